@@ -9,16 +9,20 @@ import { isOperatorRunning } from '../operator/observe/other-operator.ts';
 import { hasShards } from '../operator/render/shards.ts';
 import { observeFirstShard } from './look.ts';
 import { permissionText, MissingPermissionError } from './rights.ts';
-import { plannedView } from './view/explain-text.ts';
+import { plannedView, withChanges } from './view/explain-text.ts';
 import { drillText, restoreInPlaceText } from './view/restore-text.ts';
 import { plan } from '../operator/plan/plan.ts';
 import { LEASE_ASSUMPTION } from '../base/lease-assumption.ts';
 import { BUILD_VERSION } from '../base/build.ts';
+import { hasNoMembers } from '../operator/plan/restore-in-place.ts';
+import { NO_CHANGES, plannedChanges } from './planned-changes.ts';
 
 export async function explain(access: Access, stored: StoredStorageCluster, nowMs: number): Promise<ExplainView> {
   const status = clusterView(stored, nowMs);
   const planned = await explainPlan(access, stored, status, nowMs);
-  const view = { ...planned, notes: [...planned.notes, ...restoreNotes(status)] };
+  const parsed = parseStorageCluster(stored);
+  const changes = parsed.ok ? await plannedChanges(access, parsed.value, nowMs, new AbortController().signal) : NO_CHANGES;
+  const view = withChanges({ ...planned, notes: [...planned.notes, ...restoreNotes(status)] }, changes);
   const problem = unplannedProblem(status);
   if (problem === null) return view;
   return view.activity === null ? { ...view, activity: problem } : { ...view, notes: [...view.notes, problem.message] };
@@ -46,9 +50,14 @@ async function explainPlan(
   const { signal } = new AbortController();
   const operator = parsed.value.status?.operator;
   const operatorRunning = operator === undefined || (await isOperatorRunning(access.api, operator, nowMs, signal));
-  if (status.restoreInPlace?.state === 'Deleting') return recordedView(status, operatorRunning, [], []);
+  if (hasNoMembers(parsed.value)) return recordedView(status, operatorRunning, [], []);
   if (hasShards(parsed.value))
-    return recordedView(status, operatorRunning, [], ['the cluster has several shards; this is what the operator recorded']);
+    return recordedView(
+      status,
+      operatorRunning,
+      [],
+      ['the cluster has several shards; for their members, this is what the operator recorded'],
+    );
   try {
     const { observation, missing } = await observeFirstShard(access, parsed.value, signal);
     const named = {
@@ -87,6 +96,7 @@ function recordedView(
     operatorRunning,
     activity: progressing === undefined ? null : { reason: progressing.reason, message: progressing.message },
     steps: [],
+    later: [],
     blockedBy: status.blockedBy,
     unseen,
     notes: [...status.notes, ...readNotes(status), ...notes],

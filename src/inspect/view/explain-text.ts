@@ -7,6 +7,7 @@ import type { BlockView } from './cluster-view.ts';
 import type { Paint } from './paint.ts';
 import { stepText } from '../../operator/plan/step-text.ts';
 import { since } from './time.ts';
+import type { PlannedChanges } from '../planned-changes.ts';
 
 export interface StepView {
   readonly type: string;
@@ -25,6 +26,8 @@ export interface ExplainView {
   readonly operatorRunning: boolean;
   readonly activity: { readonly reason: string; readonly message: string } | null;
   readonly steps: readonly StepView[];
+  /** The deletions that follow when a restore in place or the removal of a shard gets that far. */
+  readonly later: readonly StepView[];
   readonly blockedBy: readonly BlockedView[];
   /** What the user may not read, although the plan depends on it. */
   readonly unseen: readonly string[];
@@ -48,7 +51,19 @@ export function plannedView(named: Named, plan: Plan, recorded: readonly BlockVi
     source: 'planned',
     activity: plan.activity,
     steps: plan.steps.map(stepView),
+    later: [],
     blockedBy: plan.blockedBy.map((gate) => blockedBy(gate, recorded)),
+  };
+}
+
+/** The operator executes these after the steps for the members. */
+export function withChanges(view: ExplainView, { steps, later, notes, unseen }: PlannedChanges): ExplainView {
+  return {
+    ...view,
+    steps: [...view.steps, ...steps.map(stepView)],
+    later: later.map(stepView),
+    notes: [...view.notes, ...notes],
+    unseen: [...new Set([...view.unseen, ...unseen])],
   };
 }
 
@@ -65,7 +80,8 @@ export function explainText(view: ExplainView, paint: Paint, nowMs: number): str
   const lines = [
     `${paint('strong', `${view.namespace}/${view.name}`)}  ${summary(view)}`,
     ...notesOf(view).map((note) => paint('warning', `note: ${note}`)),
-    ...stepLines(view.steps, paint),
+    ...stepLines('Next steps, in this order; then the plan is recomputed:', view.steps, paint),
+    ...stepLines('Later, these objects are deleted:', view.later, paint),
     ...heldBackLines(view.blockedBy, paint, nowMs),
     ...(view.unseen.length === 0 ? [] : ['', 'The plan may be incomplete:']),
     ...view.unseen.map((what) => paint('warning', `  - ${what}`)),
@@ -78,19 +94,19 @@ function notesOf({ operatorRunning, notes }: ExplainView): readonly string[] {
 }
 
 /** The state of the plan in one sentence. */
-export function summary({ activity, steps, blockedBy, source }: ExplainView): string {
+export function summary({ activity, steps, later, blockedBy, source }: ExplainView): string {
   if (activity !== null) return `${activity.reason}: ${activity.message}`;
   if (blockedBy.length > 0) return 'Blocked: the operator is waiting for something; see below.';
-  if (steps.length > 0) return 'Changes are pending.';
+  if (steps.length + later.length > 0) return 'Changes are pending.';
   return source === 'planned' ? 'Up to date: the cluster matches its spec.' : 'The operator reports no blocked steps.';
 }
 
-function stepLines(steps: readonly StepView[], paint: Paint): readonly string[] {
+function stepLines(heading: string, steps: readonly StepView[], paint: Paint): readonly string[] {
   if (steps.length === 0) return [];
   const width = String(steps.length).length;
   return [
     '',
-    'Next steps, in this order; then the plan is recomputed:',
+    heading,
     ...steps.flatMap(({ does, because, disruptive }, at) => [
       `  ${String(at + 1).padStart(width)}. ${paint('strong', does)}${disruptive ? `  ${paint('warning', '(disruptive: one at a time)')}` : ''}`,
       `  ${' '.repeat(width)}  because ${because}`,

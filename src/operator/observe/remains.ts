@@ -59,6 +59,18 @@ export async function remainsOfCluster(
   signal: AbortSignal,
 ): Promise<Remains | null> {
   const { namespace, name, resourceVersion } = cluster.metadata;
+  const remains = await listRemains(api, cluster, signal);
+  const stored = await api.find(STORAGE_CLUSTERS, { namespace, name }, { signal });
+  return stored?.metadata.resourceVersion === resourceVersion ? remains : null;
+}
+
+/** All that a restore in place would delete now. */
+export async function listRemains(
+  api: Pick<KubernetesApi, 'list'>,
+  cluster: StorageCluster,
+  signal: AbortSignal,
+): Promise<Remains> {
+  const { namespace, name } = cluster.metadata;
   const list = async <Kind extends StoredObject>(resource: Resource<Kind>): Promise<readonly Kind[]> =>
     (await api.list(resource, namespace, { labelSelector: `${LABELS.cluster}=${name}`, signal })).items;
   // In the order of their deletion, so that nothing is missed that an earlier kind creates meanwhile.
@@ -71,8 +83,6 @@ export async function remainsOfCluster(
     list(DISRUPTION_BUDGETS),
     list(STORAGE_SHARDS),
   ]);
-  const stored = await api.find(STORAGE_CLUSTERS, { namespace, name }, { signal });
-  if (stored?.metadata.resourceVersion !== resourceVersion) return null;
   const ofFurtherShards = new Set(
     shards.flatMap(({ spec }) => [archiverName(name, spec.shard), disruptionBudgetName(shardNamed(name, spec.shard))]),
   );

@@ -27,8 +27,6 @@ export interface ClusterPlan {
   readonly sharding: ShardingPlan | null;
   /** They follow the steps of the shards. The lists are independent of each other. */
   readonly sequences: readonly (readonly Step[])[];
-  /** The rest of a teardown. It is only shown, and planned again when its turn comes. */
-  readonly later: readonly Step[];
   readonly events: readonly PlannedEvent[];
   /** The steps of one shard include a transfer that spreads the leaders. */
   readonly spreadsLeaders: boolean;
@@ -40,7 +38,6 @@ const NO_PLAN: ClusterPlan = {
   shards: [],
   sharding: null,
   sequences: [],
-  later: [],
   events: [],
   spreadsLeaders: false,
   withoutMembers: null,
@@ -80,10 +77,10 @@ function recording(restore: RestoreInPlaceStatus | undefined, erasesIdentity: bo
 }
 
 function planDeletion(restore: RestoreInPlaceStatus, remains: Remains, nowMs: number): ClusterPlan {
-  const { steps, later, awaited } = teardownOfRestore(remains);
+  const { steps, awaited } = teardownOfRestore(remains);
   if (awaited === null) return recording(withState(restore, 'Restoring', 'creating new members', nowMs), true);
   const withoutMembers = withState(restore, 'Deleting', awaited, nowMs);
-  return { ...NO_PLAN, sequences: steps.map((step) => [step]), later, withoutMembers };
+  return { ...NO_PLAN, sequences: steps.map((step) => [step]), withoutMembers };
 }
 
 function planShard(observation: Observation, nowMs: number): PlannedShard {
@@ -99,7 +96,7 @@ function planSeveral({ cluster, shards: observed }: ClusterObservation, several:
     return planShard({ ...observation, archiver, otherShards: contextOf(number) }, nowMs);
   });
   const sharding = planSharding({ ...list, cluster, shards, removing: list.removing.map(({ number }) => number) });
-  const expanded = sharding.steps.map((step) => withTargets(step, cluster, shards, several));
+  const steps = sharding.steps.flatMap((step) => withTargets(step, cluster, shards, several));
   const isQuiet = sharding.isDone && sharding.disrupted.length === 0;
   const transfer = maySpreadLeaders && isQuiet ? planLeaderSpread(shards, nowMs) : null;
   const withTransfer = (shard: PlannedShard): PlannedShard =>
@@ -110,14 +107,13 @@ function planSeveral({ cluster, shards: observed }: ClusterObservation, several:
     ...NO_PLAN,
     shards: shards.map(withTransfer),
     sharding,
-    sequences: expanded.flatMap(({ steps }) => steps.map((step) => [step])),
-    later: expanded.flatMap(({ later }) => later),
+    sequences: steps.map((step) => [step]),
     spreadsLeaders: transfer !== null,
   };
 }
 
 export function teardownOfShard({ spec }: StorageCluster, number: number, remains: Remains): Teardown {
-  return planTeardown(remains, spec.storage.retention.whenScaled !== 'Delete', `shard ${number} was removed`);
+  return planTeardown(remains, spec.storage.retention.whenScaled !== 'Delete', `shard ${number} is no longer needed`);
 }
 
 /** Turns a decision about a shard into steps that name their member or object. */
@@ -126,31 +122,31 @@ function withTargets(
   cluster: StorageCluster,
   shards: readonly PlannedShard[],
   { list, remains }: SeveralShards,
-): Pick<Teardown, 'steps' | 'later'> {
-  const only = (single: Step): Pick<Teardown, 'steps' | 'later'> => ({ steps: [single], later: [] });
+): readonly Step[] {
   const leader = (): string =>
     present(shards.find((shard) => numberOf(shard) === step.shard)?.facts.leader, 'a call goes to a shard that has reported')
       .status.name;
   switch (step.type) {
     case 'add-shard':
-      return only(step);
+      return [step];
     case 'move-slots':
     case 'cancel-move':
-      return only({ ...step, member: leader() });
+      return [{ ...step, member: leader() }];
     case 'directory':
-      return only({ ...step, member: leader(), because: 'its directory is outdated' });
+      return [{ ...step, member: leader(), because: 'its directory is outdated' }];
     case 'assign-slots':
-      return only({ ...step, member: leader(), because: 'no shard owns them, and their loss was confirmed' });
+      return [{ ...step, member: leader(), because: 'no shard owns them, and their loss was confirmed' }];
     case 'empty-shard':
-      return only({ ...step, because: 'its volumes are lost, and the loss was confirmed' });
+      return [{ ...step, because: 'its volumes are lost, and the loss was confirmed' }];
     case 'own-shard':
     case 'remove-shard': {
       const shard = [...list.shards, ...list.removing].find(({ number }) => number === step.shard);
       const { name, uid } = present(shard, 'a step is planned for a listed shard').holder;
-      return only({ ...step, type: step.type, name, uid });
+      return [{ ...step, type: step.type, name, uid }];
     }
     case 'delete-shard':
-      return teardownOfShard(cluster, step.shard, present(remains.get(step.shard), 'the first removed shards are observed'));
+      return teardownOfShard(cluster, step.shard, present(remains.get(step.shard), 'the first removed shards are observed'))
+        .steps;
     default:
       return assertNever(step);
   }

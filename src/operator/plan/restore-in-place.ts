@@ -95,7 +95,7 @@ function frozenTermsOf(shards: readonly Observation[], unobserved: readonly numb
 }
 
 /** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
-function followRequest(cluster: StorageCluster, nowMs: number): RestoreInPlaceStatus | undefined {
+export function followRequest(cluster: StorageCluster, nowMs: number): RestoreInPlaceStatus | undefined {
   const [request, restore] = [cluster.spec.restoreInPlace, cluster.status?.restoreInPlace];
   if (restore?.state === 'Deleting') return restore;
   if (restore?.state === 'Restoring') return whileRestoring(cluster, restore, nowMs);

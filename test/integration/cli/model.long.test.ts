@@ -9,6 +9,8 @@ import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 import { systemClock } from '../../../src/system/clock.ts';
+import { refuse } from '../../../src/base/result.ts';
+import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
 
 let model: OperatorModel;
 let operator: ReturnType<OperatorModel['run']>;
@@ -72,6 +74,68 @@ test('explain shows what the operator will do for users', async () => {
   expect((await run('explain', 'orders')).out).not.toContain('Secret');
   model.merge(`${clusters}/orders`, { spec: { users: [{ name: 'cart', rules: '+@read' }] } });
   expect((await run('explain', 'orders')).out).toContain('Secret orders-password-cart is missing');
+});
+
+async function explained(): Promise<{ readonly steps: readonly string[]; readonly later: readonly string[] }> {
+  const view = JSON.parse((await run('explain', 'orders', '-o', 'json')).out) as ExplainView;
+  expect(view.unseen).toEqual([]);
+  return { steps: view.steps.map(({ does }) => does), later: view.later.map(({ does }) => does) };
+}
+
+test('explain shows the steps for an archiver and a link, until the operator has executed them', async () => {
+  await operator.stop();
+  const sites = { self: 'east', primary: 'east', peer: { address: 'orders-link.west.svc:7948' }, keySecret: 'site-key' };
+  model.merge(`${clusters}/orders`, { spec: { sites, backup: { storage: { volume: { claimName: 'archive' } } } } });
+  const companionSteps = async (): Promise<readonly string[]> =>
+    (await explained()).steps.filter((step) => /-(link|archiver)$/.test(step));
+  expect(await companionSteps()).toEqual([
+    'apply NetworkPolicy orders-link',
+    'apply Service orders-link',
+    'apply Deployment orders-link',
+    'apply NetworkPolicy orders-archiver',
+    'apply Deployment orders-archiver',
+  ]);
+  model.run('two', undefined, { archivers: { report: async () => refuse('no pod') } });
+  await model.until('the archiver exists', () => model.exists('/apis/apps/v1/namespaces/shop/deployments/orders-archiver'));
+  await model.clock.advance(2000);
+  expect(await companionSteps()).toEqual([]);
+});
+
+test('explain shows what a restore in place will delete, before and after the operator has decided', async () => {
+  await operator.stop();
+  const orders = `${clusters}/orders`;
+  const confirm = `${model.get(orders).metadata.uid}/1`;
+  model.merge(orders, { spec: { backup: { storage: { volume: { claimName: 'archive' } } }, restoreInPlace: { confirm } } });
+  const statefulSet = 'delete StatefulSet orders-shard-0';
+  const claims = [0, 1, 2].map((ordinal) =>
+    expect.stringMatching(`^delete PersistentVolumeClaim data-orders-shard-0-${ordinal}, but keep the volume pvc-`),
+  );
+  expect((await explained()).later).toEqual([statefulSet, ...claims]);
+  expect((await run('explain', 'orders')).out).toMatch(/Later, these objects are deleted:\n +1\. delete StatefulSet/);
+  model.merge(`${orders}/status`, { status: { restoreInPlace: { state: 'Deleting', request: 'a', confirm, point: {} } } });
+  expect(await explained()).toEqual({ steps: [statefulSet], later: claims });
+});
+
+test('explain shows what the removal of a shard will delete, and the operator deletes just that', async () => {
+  const orders = `${clusters}/orders`;
+  model.merge(orders, { spec: { shards: 2, storage: { retention: { whenScaled: 'Delete' } } } });
+  await model.untilReady(6);
+  await operator.stop();
+  model.merge(orders, { spec: { shards: 1 } });
+  const { later } = await explained();
+  expect(later).toContainEqual(
+    expect.stringMatching(/^delete PersistentVolumeClaim data-orders-shard-1-0, and release the volume/),
+  );
+  const deleted: string[] = [];
+  model.run('two', (transport) => ({
+    watch: (request) => transport.watch(request),
+    request(request) {
+      if (request.verb === 'delete') deleted.push(`delete ${request.resource.kind} ${request.name}`);
+      return transport.request(request);
+    },
+  }));
+  await model.until('the shard is gone', () => !model.exists(`${clusters.replace('clusters', 'shards')}/orders-shard-1`));
+  expect(deleted).toEqual(later.map((step) => step.split(',')[0]));
 });
 
 test('explain shows that archiving has failed, although no step of the plan is blocked', async () => {

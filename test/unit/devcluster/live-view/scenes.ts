@@ -125,7 +125,15 @@ export const stepsUnderWay: readonly StartStep[] = [
   { name: 'orders', text: '', state: 'waiting', beganAtMs: null, endedAtMs: null },
 ];
 
-const named = { namespace: 'default', name: 'orders', source: 'planned', operatorRunning: true, unseen: [], notes: [] } as const;
+const named = {
+  namespace: 'default',
+  name: 'orders',
+  source: 'planned',
+  operatorRunning: true,
+  later: [],
+  unseen: [],
+  notes: [],
+} as const;
 
 export const atRest: Scene = {
   elapsedMs: 134_000,
