@@ -162,7 +162,7 @@ export class NodeHttpServer {
   }
 }
 
-function buildApp(backend: HttpBackend, connections: OpenConnections, requestMs: number): express.Express {
+export function buildApp(backend: HttpBackend, connections: OpenConnections, requestMs: number): express.Express {
   const app = express();
   app.disable('x-powered-by');
   app.get('/healthz', (_request, response) => {

@@ -11,8 +11,10 @@ const bootstrap = 'src/operator/plan/bootstrap.ts';
 const heardNodes = 'src/operator/observe/nodes.ts';
 const observedVolumes = 'src/operator/observe/volumes.ts';
 const replacing = 'src/operator/plan/replacing.ts';
+const restoreInPlace = 'src/operator/plan/restore-in-place.ts';
 const rolling = 'src/operator/plan/rolling.ts';
 const scaling = 'src/operator/plan/scaling.ts';
+const sites = 'src/backup/sites/decide.ts';
 
 function one(id: string, file: string, find: string, replace: string): Mutant {
   return { id, edits: [{ file, find, replace }] };
@@ -239,4 +241,14 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     'if (!belongsTo(identity, status)) return NOTHING;',
     'if (!belongsTo(identity, status) || status.memberId.length > 0) return NOTHING;',
   ),
+  one('O26', restoreInPlace, 'if (confirm !== expected)', 'if (confirm === undefined)'),
+  one('O27', restoreInPlace, 'if (backups.some(({ uid }) => uid === finalBackupUid))', 'if (backups.length > 0)'),
+  one(
+    'O28',
+    sites,
+    'if (isHandedOver(own.state) && record.site === site && isWanted)',
+    "if (isWanted && wants === 'switchover')",
+  ),
+  one('O29', sites, '|| orders?.mayDiscard === true;', '|| orders !== null;'),
+  one('O30', 'src/backup/archive/verifier.ts', 'if (fromMs > endMs) gaps.push(', 'if (fromMs > endMs + 60_000) gaps.push('),
 ];

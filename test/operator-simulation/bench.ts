@@ -6,7 +6,7 @@ import { actionOf } from './actions.ts';
 import type { Action } from './actions.ts';
 import type { OperatorProcess } from './operator-process.ts';
 import { membersText, checkAction } from './rules.ts';
-import { needPods, ordinalOf, shardOf, textOf } from './scene.ts';
+import { clusterOf, needPods, ordinalOf, shardOf, textOf } from './scene.ts';
 import type { Scene } from './scene.ts';
 import { CLUSTER, LEASE, PATHS } from './paths.ts';
 import type { CrashPoint, OperatorSimulation } from './simulation.ts';
@@ -30,7 +30,16 @@ const SERVED: CallFate = { type: 'served' };
  * Status fields that the operator writes before it carries out a step. The other fields then still have the values of an earlier
  * pass.
  */
-const RECORDS: ReadonlySet<string> = new Set(['clusterId', 'generation', 'bootstrap', 'retainedVolumes', 'replaceRequests']);
+const RECORDS: ReadonlySet<string> = new Set([
+  'clusterId',
+  'generation',
+  'bootstrap',
+  'retainedVolumes',
+  'replaceRequests',
+  'restoreInPlace',
+]);
+
+const DELETIONS: ReadonlySet<Action['type']> = new Set(['delete-stateful-set', 'delete-pod', 'delete-claim']);
 
 function isRecord(status: object): boolean {
   return Object.keys(status).every((name) => RECORDS.has(name));
@@ -123,21 +132,28 @@ export class CallChecker implements Tap {
     const act = actionOf(call);
     if (act === null) return;
     if (act.type !== 'lease' && act.type !== 'event') this.#world.trace('the operator writes', { ...describeCall(call) });
-    const shard = shardOf(call.type === 'api' ? textOf(call.request.name) : (call.volume?.machine.name ?? ''));
-    if (this.rests) this.#restWrites.push({ type: act.type, fields: 'status' in act ? Object.keys(act.status) : [], shard });
+    const name = nameIn(call);
+    const shard = shardOf(name);
+    if (this.rests) this.#restWrites.push({ type: act.type, fields: 'status' in act ? Object.keys(act.status) : [], name });
     this.#checkLease(call, act);
-    const truth = this.#world.truthOf(shard);
+    const truth = this.#world.truthAbout(name);
     const scene = truth.scene();
+    if (DELETIONS.has(act.type) && name.includes('-shard-') && this.#world.copies.isTeardown(clusterOf(name))) return;
     if (act.type === 'remove-shard') this.#checkShardRemoval(shard, scene);
     // Nobody needs the members of a shard that is being removed.
     if (shard > 0 && scene.resource === null && (act.type === 'delete-stateful-set' || act.type === 'delete-claim')) return;
     // The call doesn't reach a member, so it is unknown which shard it was meant for.
-    if (call.type === 'admin' && call.volume === null && this.#world.status('sharding') !== undefined) return;
+    if (
+      call.type === 'admin' &&
+      call.volume === null &&
+      (this.#world.status('sharding') ?? this.#world.status('sites')) !== undefined
+    )
+      return;
     this.#forgetReturned();
     const breach = checkAction(act, scene, {
-      passBeganAtMs: call.process.passBeganAtMs ?? scene.nowMs,
+      passBeganAtMs: call.process.passBeganAtMs.get(clusterOf(name)) ?? scene.nowMs,
       specChangedAtMs: this.#world.specChangedAtMs,
-      inFlight: [...this.#inFlight.keys()],
+      inFlight: [...this.#inFlight.keys()].filter((member) => clusterOf(member) === clusterOf(name)),
       memberOfClaim: (claim) => this.#memberOfClaim(claim),
     });
     this.#note(breach);
@@ -162,7 +178,9 @@ export class CallChecker implements Tap {
     if (error !== null) return;
     const act = actionOf(call);
     if (act?.type === 'evict') this.#inFlight.set(act.pod, act.uid ?? '');
-    if (act?.type === 'status' && !isRecord(act.status)) this.#checkStatus(call.process);
+    if (act?.type !== 'status') return;
+    this.#world.copies.statusWritten(nameIn(call));
+    if (nameIn(call) === CLUSTER && !isRecord(act.status)) this.#checkStatus(call.process);
   }
 
   watchDelayMs(_request: WatchRequest, _event: WatchEvent): number | null {
@@ -180,7 +198,7 @@ export class CallChecker implements Tap {
     if (volume === undefined || volume.isLost) return;
     const id = volume.machine.shownId;
     const isDisposed = this.#isDisposed || this.#ofRemovedShards.has(object.metadata.name);
-    const isNeeded = id !== null && !isDisposed && this.#world.truthOf(shardOf(volume.machine.name)).isMember(id);
+    const isNeeded = id !== null && !isDisposed && this.#world.truthAbout(volume.machine.name).isMember(id);
     this.#note(checkVolumeDeletion(object.metadata.name, id, isNeeded));
     this.#world.members.destroy(volume);
   }
@@ -206,7 +224,7 @@ export class CallChecker implements Tap {
 
   #lacking(): readonly string[] {
     const scene = this.#world.truth.scene();
-    if (scene.resource === null) return [];
+    if (scene.resource === null || this.#world.copies.isBeingRestored(CLUSTER)) return [];
     return needPods(scene).flatMap(({ name }) => (ordinalOf(name) >= (scene.replicas ?? 0) ? [name] : []));
   }
 
@@ -231,9 +249,9 @@ export class CallChecker implements Tap {
       ear.pass = process.passes;
       ear.heard.clear();
     }
-    if (volume === null || error !== null) return;
+    if (volume === null || error !== null || clusterOf(volume.machine.name) !== CLUSTER) return;
     const { machine } = volume;
-    const truth = this.#world.truthOf(shardOf(machine.name));
+    const truth = this.#world.truthAbout(machine.name);
     const before = ear.heard.get(machine.name);
     ear.heard.set(machine.name, {
       name: machine.name,
@@ -272,13 +290,20 @@ export class CallChecker implements Tap {
    */
   #forgetReturned(): void {
     for (const [name, uid] of [...this.#inFlight]) {
-      const scene = this.#world.truthOf(shardOf(name)).scene();
+      const scene = this.#world.truthAbout(name).scene();
       const member = scene.members?.find((listed) => listed.name === name);
       const pod = this.#world.at(`${PATHS.pods}/${name}`, 'metadata.uid');
       const isBack = member?.isCaughtUp === true && !member.isGoing && pod !== undefined && pod !== uid;
       if (member === undefined || member.isBroken || isBack) this.#inFlight.delete(name);
     }
   }
+}
+
+/** Of the object or the member that is called. */
+function nameIn(call: Call): string {
+  return call.type === 'api'
+    ? textOf(call.request.name ?? field(call.request.body, 'metadata.name'))
+    : (call.volume?.machine.name ?? '');
 }
 
 function describeCall(call: Call): object {

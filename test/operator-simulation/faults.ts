@@ -114,7 +114,18 @@ export class Faults implements Interference {
     }
     const { operator } = world;
     if (this.kinds.has('crashes') && operator !== null) world.endOperator(operator);
+    this.#injectIntoCompanions();
     if (this.kinds.has('suspensions') && this.#random.below(2) === 0) this.#suspend();
+  }
+
+  #injectIntoCompanions(): void {
+    const { companions } = this.#world;
+    const { pods } = companions;
+    if (pods.length === 0) return;
+    if (this.kinds.has('crashes') && this.#random.below(3) === 0) companions.kill(pods[this.#random.below(pods.length)] ?? '');
+    if (!this.kinds.has('lost calls')) return;
+    const heal = companions.cutSites();
+    this.#world.scheduler.after(this.#random.below(8_000), heal);
   }
 
   /** Suspends an operator, sometimes for long enough that another one takes over. */

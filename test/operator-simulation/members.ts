@@ -12,15 +12,18 @@ import type { NodeMetrics } from '../../src/server/metrics.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
 import { generationNumberIn } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
+import type { Clock } from '../../src/base/clock.ts';
 import type { Random } from '../../src/base/random.ts';
 import { Machine } from '../simulation/machine.ts';
 import type { MachineWorld, NodeProcess } from '../simulation/machine.ts';
 import type { Network } from '../simulation/network.ts';
 import { buildOf } from './builds.ts';
 import type { NodeBuild, NodeBuilds } from './builds.ts';
+import { SimulatedClock } from './process-clock.ts';
 import { shardOf } from './scene.ts';
 
 const MIB = 1024 * 1024;
+export const ADMIN_TOKEN = 'token';
 
 /** Limits for a small store: the tests write little. */
 const LIMITS: NodeConfig['limits'] = {
@@ -126,10 +129,14 @@ export class Members implements MachineWorld {
     return new build.NodeHttpBackend({
       node,
       metrics,
-      adminToken: () => '',
+      adminToken: () => ADMIN_TOKEN,
       interfaces: [],
       stop: () => undefined,
     });
+  }
+
+  clockOf(process: NodeProcess): Clock {
+    return new SimulatedClock(this.network.scheduler, (act) => process.deliver(act));
   }
 
   /** Calls `act` when the process ends for any reason, so that its connections close. */

@@ -7,11 +7,13 @@ import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { Operator } from '../../src/operator/main.ts';
 import type { KubernetesTransport } from '../../src/kubernetes/api.ts';
+import type { ArchiverClient } from '../../src/operator/observe/archiver.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';
 import type { Clock } from '../../src/base/clock.ts';
 import type { Random } from '../../src/base/random.ts';
 import type { Scheduler } from '../simulation/scheduler.ts';
+import { CLUSTER } from './paths.ts';
 import { SimulatedClock } from './process-clock.ts';
 
 export interface OperatorProcessOptions {
@@ -20,6 +22,7 @@ export interface OperatorProcessOptions {
   readonly random: Random;
   readonly transport: (process: OperatorProcess) => KubernetesTransport;
   readonly nodes: (process: OperatorProcess) => NodeClient;
+  readonly companions: (process: OperatorProcess) => ArchiverClient;
   readonly failed: (error: unknown) => void;
 }
 
@@ -35,8 +38,9 @@ export class OperatorProcess {
   #isSuspended = false;
   /** When it last resumed. Answers that it then receives belong to requests from before. */
   wokeAtMs = -Infinity;
-  /** When the current pass began. Null between passes. */
-  passBeganAtMs: number | null = null;
+  /** By cluster: when its current pass began. */
+  readonly passBeganAtMs = new Map<string, number>();
+  /** Of the cluster under test. */
   passes = 0;
   #operator: Operator | null = null;
   readonly #aborter = new AbortController();
@@ -72,6 +76,7 @@ export class OperatorProcess {
       port: 0,
       logLevel: 'fatal',
     } as const;
+    const companions = this.#options.companions(this);
     this.#operator = new Operator({
       settings,
       log,
@@ -79,18 +84,20 @@ export class OperatorProcess {
       random,
       transport: this.#options.transport(this),
       nodes: this.#options.nodes(this),
+      archivers: companions,
+      links: companions,
       registry: new Registry(),
       createReconciler: (parts) => {
         const reconciler = createReconciler(parts);
         return {
           ...reconciler,
           reconcile: async (key, signal) => {
-            this.passBeganAtMs = this.#options.scheduler.nowMs;
-            this.passes += 1;
+            this.passBeganAtMs.set(key.name, this.#options.scheduler.nowMs);
+            if (key.name === CLUSTER) this.passes += 1;
             try {
               return await reconciler.reconcile(key, signal);
             } finally {
-              this.passBeganAtMs = null;
+              this.passBeganAtMs.delete(key.name);
             }
           },
         };

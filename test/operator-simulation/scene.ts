@@ -39,6 +39,7 @@ export interface ResourceScene {
   readonly uid: string;
   readonly replicas: number;
   readonly hibernates: boolean;
+  /** Or the one that a restore in place has chosen. */
   readonly adoptClusterId: string | null;
   readonly retryBootstrap: string | null;
   readonly clusterId: string | null;
@@ -89,6 +90,11 @@ export function ordinalOf(name: string): number {
 /** `data-orders-shard-2-4` → 2. Names without a shard belong to shard 0. */
 export function shardOf(name: string): number {
   return Number(/-shard-(\d+)/.exec(name)?.[1] ?? 0);
+}
+
+/** `data-spare-shard-2-4` → `spare`. */
+export function clusterOf(name: string): string {
+  return /^(?:data-)?([a-z]*)/.exec(name)?.[1] ?? '';
 }
 
 /** Returns the value if it is a string, and an empty string otherwise. */

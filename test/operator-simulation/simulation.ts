@@ -12,20 +12,23 @@ import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { field, ModelFixture } from '../support/model-api.ts';
 import { ClientConnection } from '../simulation/client-connection.ts';
+import { EPOCH_MS } from '../simulation/machine-clock.ts';
 import { Network } from '../simulation/network.ts';
 import { Scheduler } from '../simulation/scheduler.ts';
 import { describeError } from '../simulation/world.ts';
 import type { NodeBuilds, NodeBuild } from './builds.ts';
 import { CallChecker } from './bench.ts';
+import { Companions } from './companions/companions.ts';
 import { Members } from './members.ts';
-import type { Volume } from './members.ts';
+import type { MembersEvents, Volume } from './members.ts';
 import { OperatorProcess } from './operator-process.ts';
-import { CLUSTER, LEASE, PATHS } from './paths.ts';
+import { CLUSTER, LEASE, PATHS, SPARE } from './paths.ts';
 import { SimulatedClock } from './process-clock.ts';
-import { shardOf, textOf } from './scene.ts';
+import { clusterOf, shardOf, textOf } from './scene.ts';
 import { isBroken, Truth } from './truth.ts';
 import { adminWire, ApiWire } from './wires.ts';
 import type { CallFate } from './wires.ts';
+import { WriteChecker } from './write-checker.ts';
 import { checkWrites } from './world-rules.ts';
 import { Writer } from './writer.ts';
 import { countSlots, SLOTS } from '../../src/base/slots.ts';
@@ -66,7 +69,7 @@ export interface SimulationOptions {
   readonly trace?: boolean;
 }
 
-const definitions = ['storageclusters', 'storageshards'].map((plural) =>
+const definitions = ['storageclusters', 'storageshards', 'backups', 'scheduledbackups'].map((plural) =>
   load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8')),
 );
 
@@ -74,13 +77,15 @@ export class OperatorSimulation {
   readonly scheduler = new Scheduler();
   readonly network: Network;
   readonly members: Members;
+  readonly companions: Companions;
   readonly model: ModelCluster;
   readonly person: ModelFixture;
   /** About shard 0. */
   readonly truth: Truth;
-  readonly #truths = new Map<number, Truth>();
+  readonly #truths = new Map<string, Truth>();
   readonly bench: CallChecker;
   readonly writer: Writer;
+  readonly copies = new WriteChecker(this);
   readonly operators: OperatorProcess[] = [];
   readonly random: SeededRandom;
   readonly #trace: string[] | null;
@@ -99,16 +104,19 @@ export class OperatorSimulation {
     this.#trace = options.trace === true ? [] : null;
     this.random = new SeededRandom(options.seed);
     this.network = new Network(this.scheduler, this.random.split());
-    this.members = new Members(this.network, builds, this.random.split(), {
-      failed: (machine, error) => this.failed(`${machine?.name ?? 'a member'}: ${describeError(error)}`),
+    const events: MembersEvents = {
+      failed: (machine, error) => this.failed(`${machine?.name ?? 'a pod'}: ${describeError(error)}`),
       trace: (sentence, data) => this.trace(sentence, data),
-    });
+    };
+    this.members = new Members(this.network, builds, this.random.split(), events);
+    this.companions = new Companions(this.members, new SeededRandom(options.seed ^ 0xa2c), events);
     const clock = new SimulatedClock(this.scheduler);
     const runtime = new SimulatedRuntime({
       clock,
       hasImage: (image) => this.members.hasImage(image),
       program: (request, exit) => {
-        this.truthOf(shardOf(request.pod.metadata.name));
+        if (Companions.runsIn(request)) return this.companions.program(request, exit);
+        this.truthAbout(request.pod.metadata.name);
         return this.members.program(request, exit);
       },
     });
@@ -126,38 +134,48 @@ export class OperatorSimulation {
     );
   }
 
-  truthOf(shard: number): Truth {
-    const known = this.#truths.get(shard);
+  /** @param name of a member, or of another object of its shard */
+  truthAbout(name: string): Truth {
+    return this.truthOf(shardOf(name), clusterOf(name) === SPARE ? SPARE : CLUSTER);
+  }
+
+  truthOf(shard: number, cluster = CLUSTER): Truth {
+    const name = `${cluster}-shard-${shard}`;
+    const known = this.#truths.get(name);
     if (known !== undefined) return known;
     const kubernetes = {
       nowMs: () => this.scheduler.nowMs,
-      resource: () => (shard === 0 ? this.find(PATHS.orders) : this.#resourceOf(shard)),
+      resource: () => (shard === 0 ? this.find(`${PATHS.clusters}/${cluster}`) : this.#resourceOf(cluster, shard)),
       replicas: () => {
-        const set = this.find(`${PATHS.sets}/${CLUSTER}-shard-${shard}`);
+        const set = this.find(`${PATHS.sets}/${name}`);
         return set === null ? null : Number(field(set, 'spec.replicas'));
       },
       pods: () => this.person.get(PATHS.pods).items,
       nodes: () => this.person.get(PATHS.nodes).items,
       claims: () => this.person.get(PATHS.claims).items,
     };
-    const truth = new Truth(this.members, kubernetes, shard);
-    this.#truths.set(shard, truth);
+    const truth = new Truth(this.members, kubernetes, cluster, shard);
+    this.#truths.set(name, truth);
     return truth;
   }
 
   /** A further shard follows the same rules as a cluster with its id and its status. Null once it is being removed. */
-  #resourceOf(shard: number): object | null {
-    const stored = this.find(`${PATHS.shards}/${CLUSTER}-shard-${shard}`);
+  #resourceOf(cluster: string, shard: number): object | null {
+    const stored = this.find(`${PATHS.shards}/${cluster}-shard-${shard}`);
     if (stored === null || field(stored, 'spec.removing') === true) return null;
     return {
       metadata: { uid: field(stored, 'spec.clusterId') },
-      spec: this.at(PATHS.orders, 'spec'),
+      spec: this.at(`${PATHS.clusters}/${cluster}`, 'spec'),
       status: field(stored, 'status'),
     };
   }
 
   get nowMs(): number {
     return this.scheduler.nowMs;
+  }
+
+  get wallMs(): number {
+    return EPOCH_MS + this.nowMs;
   }
 
   get traceLines(): readonly string[] {
@@ -187,6 +205,7 @@ export class OperatorSimulation {
       random: this.random.split(),
       transport: (process) => new ApiWire(process, this.model.api, this.bench, after),
       nodes: (process) => adminWire(process, this.members, this.bench, after),
+      companions: (process) => this.companions.clientOf(process),
       failed: (error) => this.failed(`the operator: ${describeError(error)}`),
     });
     this.operators.push(made);
@@ -236,22 +255,22 @@ export class OperatorSimulation {
     return this.at(PATHS.orders, `status.${what}`);
   }
 
-  create(spec: object): void {
-    const metadata = { name: CLUSTER, namespace: 'shop' };
+  create(spec: object, name = CLUSTER): void {
+    const metadata = { name, namespace: 'shop' };
     const body = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata, spec: { ...BASE_SPEC, ...spec } };
-    this.person.apply(PATHS.orders, body, 'kubectl');
+    this.person.apply(`${PATHS.clusters}/${name}`, body, 'kubectl');
     this.specChangedAtMs = this.nowMs;
     this.trace('created', spec);
   }
 
-  change(spec: JsonObject): void {
-    this.person.merge(PATHS.orders, { spec });
+  change(spec: JsonObject, name = CLUSTER): void {
+    this.person.merge(`${PATHS.clusters}/${name}`, { spec });
     this.specChangedAtMs = this.nowMs;
     this.trace('changed', spec);
   }
 
-  annotate(annotations: JsonObject): void {
-    this.person.merge(PATHS.orders, { metadata: { annotations } });
+  annotate(annotations: JsonObject, name = CLUSTER): void {
+    this.person.merge(`${PATHS.clusters}/${name}`, { metadata: { annotations } });
     this.trace('annotated', annotations);
   }
 
@@ -271,6 +290,7 @@ export class OperatorSimulation {
   powerOff(node: string): void {
     this.trace('power off', { node });
     this.members.powerLost(node);
+    this.companions.powerLost(node);
     this.model.destroyNode(node);
   }
 
@@ -319,8 +339,9 @@ export class OperatorSimulation {
       .items.every((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy') === 'Retain');
   }
 
+  /** Of the members of the cluster under test. */
   pods(): readonly string[] {
-    return this.person.names(PATHS.pods);
+    return this.person.names(PATHS.pods).filter(isMemberName);
   }
 
   podUids(): readonly string[] {
@@ -406,6 +427,7 @@ export class OperatorSimulation {
     if (this.#failure !== null) throw new Error(this.#failure);
     await this.scheduler.run(this.nowMs + durationMs, () => {
       for (const truth of this.#truths.values()) truth.look();
+      this.copies.look();
       if (this.#failure !== null) throw new Error(this.#failure);
     });
   }
@@ -437,7 +459,7 @@ export class OperatorSimulation {
 
   isWhole(replicas: number): boolean {
     const members = this.truth.scene().members ?? [];
-    const { items } = this.person.get(PATHS.pods);
+    const items = this.person.get(PATHS.pods).items.filter(({ metadata }) => isMemberName(metadata.name));
     const ready = items.filter((pod) => pod.metadata.deletionTimestamp === undefined && isPodReady(pod));
     if (items.length !== replicas || ready.length !== replicas || members.length !== replicas) return false;
     return members.every(({ isCaughtUp, role }) => isCaughtUp && role === 'voter');
@@ -465,7 +487,7 @@ export class OperatorSimulation {
       return (
         isSaid &&
         this.pods().length === count * 3 &&
-        this.person.names(PATHS.shards).length === count - 1 &&
+        this.person.names(PATHS.shards).filter((name) => clusterOf(name) === CLUSTER).length === count - 1 &&
         shards.every(isWhole) &&
         new Set(shards.map(leaderMachineOf)).size === count
       );
@@ -535,6 +557,7 @@ export class OperatorSimulation {
     this.writer.stop();
     this.bench.checkRest(restMs);
     await this.#checkWrites();
+    await this.copies.finish();
     if (this.#failure !== null) throw new Error(this.#failure);
   }
 
@@ -564,6 +587,10 @@ export class OperatorSimulation {
     for (const operator of this.operators) if (operator.isAlive) operator.end();
     this.model.stop();
   }
+}
+
+function isMemberName(name: string): boolean {
+  return name.startsWith(`${CLUSTER}-shard-`);
 }
 
 function isPodReady(pod: object): boolean {

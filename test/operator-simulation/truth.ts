@@ -12,7 +12,8 @@ import { Watcher } from '../simulation/watcher.ts';
 import type { Machine, NodeProcess } from '../simulation/machine.ts';
 import type { Members, Volume } from './members.ts';
 import type { MemberScene, ResourceScene, Scene, VolumeScene } from './scene.ts';
-import { quorumOf, shardOf } from './scene.ts';
+import { quorumOf } from './scene.ts';
+import type { StateMachine } from '../../src/store/state-machine.ts';
 import type { ShardReport } from '../../src/api/shards.ts';
 
 /** The limit that leaders use as well (src/consensus/options.ts). */
@@ -48,7 +49,7 @@ interface Running {
 
 /** The truth about one shard. */
 export class Truth {
-  readonly #shard: number;
+  readonly #isOwn: (member: string) => boolean;
   readonly #members: Members;
   readonly #kubernetes: KubernetesTruth;
   readonly #generations = new Map<string, Generation>();
@@ -60,14 +61,14 @@ export class Truth {
   readonly #recovered = new Set<Machine>();
   #newest: Generation | null = null;
 
-  constructor(members: Members, kubernetes: KubernetesTruth, shard = 0) {
-    this.#shard = shard;
+  constructor(members: Members, kubernetes: KubernetesTruth, cluster: string, shard: number) {
+    this.#isOwn = (member) => member.startsWith(`${cluster}-shard-${shard}-`);
     this.#members = members;
     this.#kubernetes = kubernetes;
   }
 
   get #volumes(): readonly Volume[] {
-    return [...this.#members.volumes.values()].filter(({ machine }) => shardOf(machine.name) === this.#shard);
+    return [...this.#members.volumes.values()].filter(({ machine }) => this.#isOwn(machine.name));
   }
 
   get #machines(): readonly Machine[] {
@@ -81,7 +82,7 @@ export class Truth {
   look(): void {
     for (const { machine } of this.#members.volumes.values()) {
       const process = machine.touched;
-      if (process === null || shardOf(machine.name) !== this.#shard) continue;
+      if (process === null || !this.#isOwn(machine.name)) continue;
       machine.touched = null;
       this.#lookAt(machine, process);
     }
@@ -95,7 +96,8 @@ export class Truth {
     }
     const { identity } = node.dataFolder;
     const former = identity.formerIds[0];
-    if (former !== undefined && machine.shownId === former && !this.#recovered.has(machine))
+    // A restore replaces a folder that has never been a member's.
+    if (former !== undefined && machine.shownId === former && this.#memberships.has(machine) && !this.#recovered.has(machine))
       for (const { watcher } of this.#generationsOf(identity.membership?.clusterId))
         watcher.setAside(machine, former, identity.memberId);
     machine.shownId = identity.memberId;
@@ -246,11 +248,20 @@ export class Truth {
 
   /** The slots of the shard, according to the running member that has applied the most. Null if none runs. */
   slots(): ShardReport | null {
+    return this.#latest?.shards.report() ?? null;
+  }
+
+  /** Of the same member. */
+  state(): StateMachine | null {
+    return this.#latest?.replica.state ?? null;
+  }
+
+  get #latest(): Running['serving'] | null {
     const running = [...this.#running.values()]
       .filter(({ generation }) => generation === this.#newest)
       .map(({ serving }) => serving);
     const [latest] = running.sort((left, right) => right.replica.appliedIndex - left.replica.appliedIndex);
-    return latest?.shards.report() ?? null;
+    return latest ?? null;
   }
 
   leads(machine: Machine): boolean {
@@ -342,7 +353,7 @@ function resourceScene(resource: unknown): ResourceScene {
     uid: text('metadata.uid') ?? '',
     replicas: typeof replicas === 'number' ? replicas : 3,
     hibernates: field(resource, 'spec.hibernate') === true,
-    adoptClusterId: text('spec.adoptClusterId'),
+    adoptClusterId: text('status.restoreInPlace.clusterId') ?? text('spec.adoptClusterId'),
     retryBootstrap: annotations?.['quorate.io/retry-bootstrap'] ?? null,
     clusterId: text('status.clusterId'),
     generation: (field(resource, 'status.generation') ?? null) as ResourceScene['generation'],

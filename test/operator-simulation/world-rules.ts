@@ -6,24 +6,37 @@ export interface RestWrite {
   readonly type: string;
   /** For a write to status: the fields that it sets. */
   readonly fields: readonly string[];
-  /** The shard that it concerns; 0 by default. */
-  readonly shard?: number;
+  /** Of the object that it concerns. */
+  readonly name?: string;
 }
 
 /** `observedAt` may be up to five minutes old. The operator updates it a little earlier. */
 const LOOK_MS = 240_000;
+/** How often the times of an archive or a standby may be updated. */
+const PROGRESS_MS = 10_000;
 
 /** S20: while the cluster is idle, the operator writes only its Lease, and `observedAt` about every five minutes. */
 export function checkRest(writes: readonly RestWrite[], durationMs: number): string | null {
-  const others = writes.filter((write) => write.type !== 'lease' && !isLook(write));
+  const others = writes.filter((write) => write.type !== 'lease' && !isLook(write) && !isProgress(write));
   const [first] = others;
   if (first !== undefined)
     return `S20: while idle, the operator writes ${others.length} times, first ${first.type} ${first.fields.join(', ')}`;
-  const shards = writes.filter(isLook).map(({ shard = 0 }) => shard);
-  const looks = Math.max(0, ...shards.map((shard) => shards.filter((other) => other === shard).length));
+  const looks = mostOfOneObject(writes.filter(isLook));
   if (looks > Math.ceil(durationMs / LOOK_MS))
     return `S20: observedAt is written ${looks} times in ${durationMs / 1000} s of idle time`;
+  const reports = mostOfOneObject(writes.filter(isProgress));
+  if (reports > Math.ceil(durationMs / PROGRESS_MS))
+    return `S20: progress is written ${reports} times in ${durationMs / 1000} s of idle time`;
   return null;
+}
+
+function mostOfOneObject(writes: readonly RestWrite[]): number {
+  return Math.max(0, ...writes.map(({ name }) => writes.filter((other) => other.name === name).length));
+}
+
+function isProgress({ type, fields }: RestWrite): boolean {
+  const changed = fields.filter((name) => name !== 'observedAt');
+  return type === 'status' && changed.length > 0 && changed.every((name) => name === 'backup' || name === 'sites');
 }
 
 function isLook({ type, fields }: RestWrite): boolean {

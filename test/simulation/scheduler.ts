@@ -8,10 +8,9 @@ interface Scheduled {
   act: (() => void) | null;
 }
 
-/** After this many steps, the real event loop gets a turn, for signals and unhandled rejections. */
-const STEPS_BETWEEN_TURNS = 4096;
-
 export class Scheduler {
+  /** After this many steps, the real event loop gets a turn: for signals, unhandled rejections, and code that waits for `setImmediate`. */
+  stepsBetweenTurns = 4096;
   readonly #heap: Scheduled[] = [];
   #made = 0;
   #nowMs = 0;
@@ -70,7 +69,7 @@ export class Scheduler {
           return;
         }
         // `nextTick` from a microtask runs when no microtasks are left, so everything has settled by then.
-        if (this.#steps % STEPS_BETWEEN_TURNS === 0) setImmediate(step);
+        if (this.#steps % this.stepsBetweenTurns === 0) setImmediate(step);
         else queueMicrotask(() => process.nextTick(step));
       };
       // The caller's last actions may still have to schedule their first event.

@@ -428,7 +428,8 @@ export class Watcher {
     }
     if (entry.kind !== 'command') return;
     const { state } = serving.replica;
-    this.#checkTime(serving, entry, state.timeMs);
+    // A standby takes the time of the other site.
+    if (!state.isStandby) this.#checkTime(serving, entry, state.timeMs);
     // Rule S15: the same entries must lead to the same state, at the same feature level.
     const key = `${entry.index}@${entry.term}/${state.featureLevel}`;
     const known = this.#stateHashes.get(key);

@@ -108,7 +108,7 @@ export class ArchiverClient {
     if (token === null) return refuse('the Secret with the admin token is missing');
     try {
       return succeed(
-        call.parse(await this.#call(host, call.path, token, JSON.stringify({ atMs: this.#clock.wallMs(), ...call.body }))),
+        call.parse(await this.call(host, call.path, token, JSON.stringify({ atMs: this.#clock.wallMs(), ...call.body }))),
       );
     } catch (error) {
       return refuse(`no report from ${name}: ${errorMessage(error)}`);
@@ -119,7 +119,7 @@ export class ArchiverClient {
     await this.#agent.destroy();
   }
 
-  async #call(host: string, path: string, token: string, body: string): Promise<unknown> {
+  protected async call(host: string, path: string, token: string, body: string): Promise<unknown> {
     const answer = await request(`http://${addressText(this.#addresses({ host, port: PORTS.http }))}${path}`, {
       dispatcher: this.#agent,
       method: 'POST',

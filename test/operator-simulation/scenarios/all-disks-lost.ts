@@ -8,7 +8,7 @@ export const allDisksLost: Scenario = {
   async run(world) {
     await world.bootstrapped();
     for (const ordinal of [0, 1, 2]) world.members.wipe(world.volumeOf(ordinal));
-    world.writer.forgetAll();
+    world.writer.forget();
     await world.until(
       'said',
       () => world.condition('QuorumAvailable').startsWith('False') && world.gates().includes('ConfirmedLeader'),

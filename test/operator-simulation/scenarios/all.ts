@@ -43,6 +43,8 @@ import { scaleInOnSlowDisks } from './scale-in-on-slow-disks.ts';
 import { scaleInWithoutQuorum } from './scale-in-without-quorum.ts';
 import { scaleInBesideAPartition } from './scale-in-beside-a-partition.ts';
 import { leaderCutOff } from './leader-cut-off.ts';
+import { archiveOutage, restoreInPlace, restoreOfShards } from './restores.ts';
+import { promotion, switchover } from './sites.ts';
 import { rollOfShards, shardsAndBack } from './shards.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -91,4 +93,9 @@ export const SCENARIOS: readonly Scenario[] = [
   leaderCutOff,
   shardsAndBack,
   rollOfShards,
+  restoreInPlace,
+  archiveOutage,
+  switchover,
+  restoreOfShards,
+  promotion,
 ];

@@ -15,7 +15,7 @@ export const deletedWithVolumes: Scenario = {
     await world.until('the claims are owned', () => owners().every((isOwned) => isOwned));
     // Without a finalizer, an operator that is down at the deletion can't catch up on this (S4).
     await world.until('the volumes have their policy back', () => world.status('retainedVolumes') === undefined);
-    world.writer.forgetAll();
+    world.writer.forget();
     world.person.call('DELETE', `${PATHS.orders}?propagationPolicy=Foreground`);
     await world.untilExpectedState(
       'nothing is left',

@@ -18,7 +18,7 @@ export const recoveredWithoutOperator: Scenario = {
     for (const ordinal of [0, 1]) world.person.call('DELETE', `${PATHS.pods}/${world.member(ordinal)}`);
     await world.until('the quorum is lost', () => world.condition('QuorumAvailable').startsWith('False'));
     for (const operator of world.operators) if (operator.isAlive) operator.end();
-    world.writer.forgetAll();
+    world.writer.forget();
     await world.recover(2);
     const volume = String(world.at(`${PATHS.claims}/data-${world.member(2)}`, 'spec.volumeName'));
     await world.pass(5_000);

@@ -9,7 +9,7 @@ export const recovered: Scenario = {
     const before = world.memberOf(2).id;
     for (const ordinal of [0, 1]) world.members.wipe(world.volumeOf(ordinal));
     // The lost members may have acknowledged writes without the survivor.
-    world.writer.forgetAll();
+    world.writer.forget();
     await world.until('the quorum is lost', () => world.condition('QuorumAvailable').startsWith('False'));
     await world.recover(2);
     await world.until('status has the new generation', () => Number(world.status('generation.number')) === 2);
