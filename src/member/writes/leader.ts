@@ -90,6 +90,7 @@ export class Leader implements ReplicaComponent {
   #readTimeMs: number | null = null;
   /** Neither that time nor the one of the open entry is older than this, on the monotonic clock. */
   #timedAtMs = 0;
+  #tickedAtMs = 0;
 
   constructor(parts: LeaderParts) {
     this.#parts = parts;
@@ -483,7 +484,8 @@ export class Leader implements ReplicaComponent {
 
   /** Called on every tick. @param bytesPerSecondMax what the memory of all members allows */
   expire(nowMs: number, bytesPerSecondMax: number): void {
-    this.#throttle.tick(this.#replica.status, bytesPerSecondMax);
+    this.#throttle.tick(this.#replica.status, bytesPerSecondMax, nowMs - this.#tickedAtMs);
+    this.#tickedAtMs = nowMs;
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }
 

@@ -20,7 +20,8 @@ export class WriteThrottler {
     return this.#bytesLeft <= 0;
   }
 
-  tick({ writeThrottle }: Pick<CoreStatus, 'writeThrottle'>, bytesPerSecondMax = Number.POSITIVE_INFINITY): void {
+  /** @param elapsedMs since the last tick. A busy member has fewer ticks, which must not slow its writes even further */
+  tick({ writeThrottle }: Pick<CoreStatus, 'writeThrottle'>, bytesPerSecondMax = Infinity, elapsedMs = TICK_MS): void {
     // However many clients write, a write waits for at most about HOLD_MS, because clients then start to give up. Only
     // a member that would run out of memory stops them.
     const waitingBytesPerTick = bytesPerSecondMax === 0 ? 0 : (this.#admission.bytes * TICK_MS) / HOLD_MS;
@@ -31,7 +32,8 @@ export class WriteThrottler {
     const bytesPerTick = Math.max(wantedBytesPerTick, waitingBytesPerTick);
     // A large entry must not delay the next ones for longer either.
     const debtMax = (bytesPerTick * HOLD_MS) / TICK_MS;
-    this.#bytesLeft = Math.min(bytesPerTick, Math.max(this.#bytesLeft, -debtMax) + bytesPerTick);
+    const bytes = bytesPerTick * Math.max(1, Math.floor(Math.min(elapsedMs, HOLD_MS) / TICK_MS));
+    this.#bytesLeft = Math.min(bytes, Math.max(this.#bytesLeft, -debtMax) + bytes);
   }
 
   proposed(payloadBytes: number): void {

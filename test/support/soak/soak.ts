@@ -33,6 +33,8 @@ export interface SoakOptions {
 export interface SoakReport {
   readonly episodes: number;
   readonly acknowledged: number;
+  /** Of the witnesses' writes. */
+  readonly medianWaitMs: number;
   readonly longestWaitMs: number;
   /** How often the workloads got each error. */
   readonly errors: Readonly<Record<string, number>>;
@@ -94,10 +96,12 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     await Promise.all(witnesses.map((witness) => witness.stop()));
   }
   const faults = (await Promise.all(witnesses.map((witness) => witness.faults()))).flat();
+  const waitsMs = witnesses.flatMap((witness) => witness.waitsMs).sort((left, right) => left - right);
   return {
     episodes,
     acknowledged: witnesses.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
-    longestWaitMs: Math.max(...witnesses.map(({ longestWaitMs }) => longestWaitMs)),
+    medianWaitMs: waitsMs[waitsMs.length >> 1] ?? 0,
+    longestWaitMs: waitsMs.at(-1) ?? 0,
     errors,
     // A cache can always evict.
     faults: [...failures, ...faults, ...Object.keys(errors).filter((message) => message.includes('OOM'))],
@@ -126,7 +130,7 @@ async function fill(address: RespAddress, password: string, newKey: () => string
 
 class Witness {
   readonly acknowledged: number[] = [];
-  longestWaitMs = 0;
+  readonly waitsMs: number[] = [];
   readonly #connect: () => Promise<RespClient>;
   readonly #key: string;
   readonly #faults: string[] = [];
@@ -148,7 +152,7 @@ class Witness {
       const startMs = Date.now();
       const outcome = await client?.call('SADD', this.#key, number);
       if (outcome?.type !== 'replied') continue;
-      this.longestWaitMs = Math.max(this.longestWaitMs, Date.now() - startMs);
+      this.waitsMs.push(Date.now() - startMs);
       if (outcome.reply.type !== 'error') this.acknowledged.push(number);
       else if (!/^(LOADING|UNKNOWNOUTCOME)/.test(outcome.reply.message)) this.#faults.push(describeOutcome(outcome));
     }

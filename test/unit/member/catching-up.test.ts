@@ -81,20 +81,23 @@ test('S17: writes are not slowed down if a member would need less than writeByte
   await group.until('it catches up once clients write less', isCaughtUp);
 });
 
-test('S17: however many clients write, no write waits longer than HOLD_MS for a member', () => {
-  const admission = new Admission(1000, 1e9);
-  const pace = new WriteThrottler(admission);
-  const status = { writeThrottle: { member: idOf(3), bytesPerTick: 1000 } };
-  admission.enter(1e6);
-  let waiting = 1e6;
-  let waitedMs = 0;
-  for (; waiting > 0; waitedMs += TICK_MS) {
-    pace.tick(status);
-    for (; !pace.isSpent; waiting -= 10_000) pace.proposed(10_000);
-  }
-  expect(waitedMs).toBeGreaterThan(HOLD_MS / 2);
-  expect(waitedMs).toBeLessThanOrEqual(HOLD_MS + TICK_MS);
-});
+test.each([TICK_MS, 6 * TICK_MS])(
+  'S17: however many clients write, none waits longer than HOLD_MS: a tick every %i ms',
+  (tickMs) => {
+    const admission = new Admission(1000, 1e9);
+    const pace = new WriteThrottler(admission);
+    const status = { writeThrottle: { member: idOf(3), bytesPerTick: 1000 } };
+    admission.enter(1e6);
+    let waiting = 1e6;
+    let waitedMs = 0;
+    for (; waiting > 0; waitedMs += tickMs) {
+      pace.tick(status, Infinity, tickMs);
+      for (; !pace.isSpent; waiting -= 10_000) pace.proposed(10_000);
+    }
+    expect(waitedMs).toBeGreaterThan(HOLD_MS / 2);
+    expect(waitedMs).toBeLessThanOrEqual(HOLD_MS + tickMs);
+  },
+);
 
 test('S17: a small write after the largest value does not wait longer than HOLD_MS either', () => {
   const pace = new WriteThrottler(new Admission(1000, 1e9));
