@@ -242,7 +242,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     'if (!belongsTo(identity, status) || status.memberId.length > 0) return NOTHING;',
   ),
   one('O26', restoreInPlace, 'if (confirm !== expected)', 'if (confirm === undefined)'),
-  one('O27', restoreInPlace, 'if (backups.some(({ uid }) => uid === finalBackupUid))', 'if (backups.length > 0)'),
+  one('O27', restoreInPlace, 'if (backups.some(({ uid }) => uid === finalBackupUid))', 'if (frozenTerms.ok)'),
   one(
     'O28',
     sites,

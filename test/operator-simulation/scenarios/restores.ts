@@ -90,7 +90,9 @@ export const archiveOutage: Scenario = {
   callsMost: 2_000,
   mustOccur: { what: 'the status had a gap', count: (world) => Number(world.status('backup.gaps') !== undefined) },
   async run(world) {
-    await world.bootstrapped({ backup: BACKUP }, 3, async () => void (await untilArchived(world)));
+    await world.bootstrapped({ backup: BACKUP }, 3, async () => {
+      await untilArchived(world);
+    });
     const { companions } = world;
     companions.bucket.isDown = true;
     await world.until('the failure is reported', () => world.status('backup.state') === 'Failing');
