@@ -12,8 +12,8 @@ export interface RestWrite {
 
 /** `observedAt` may be up to five minutes old. The operator updates it a little earlier. */
 const LOOK_MS = 240_000;
-/** How often the times of an archive or a standby may be updated. */
-const PROGRESS_MS = 10_000;
+/** The times of an archive may be updated after each upload of the log. */
+const PROGRESS_MS = 5_000;
 
 /** S20: while the cluster is idle, the operator writes only its Lease, and `observedAt` about every five minutes. */
 export function checkRest(writes: readonly RestWrite[], durationMs: number): string | null {
