@@ -8,6 +8,7 @@ import { readConfiguration, writeConfiguration } from '../consensus/configuratio
 import { assert } from '../base/assert.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../base/bytes.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../base/build.ts';
+import { joinedCrc32 } from '../base/joined-crc32.ts';
 import type { SnapshotHeader } from './types.ts';
 
 /** Chunk boundaries are preserved: a reader gets the same chunks that were written. */
@@ -32,9 +33,9 @@ function encodeHeader(header: SnapshotHeader): Buffer {
   return writer.toBuffer();
 }
 
-function encodeChunkPrefix(chunk: Uint8Array): Buffer {
+function encodeChunkPrefix(chunk: Uint8Array, checksum: number): Buffer {
   assert(chunk.length > 0 && chunk.length <= SNAPSHOT_CHUNK_BYTES_MAX, 'a snapshot chunk has 1 byte to SNAPSHOT_CHUNK_BYTES_MAX');
-  return new ByteWriter(CHUNK_PREFIX_BYTES).uint32(chunk.length).uint32(crc32(chunk)).toBuffer();
+  return new ByteWriter(CHUNK_PREFIX_BYTES).uint32(chunk.length).uint32(checksum).toBuffer();
 }
 
 /** @param checksum of all bytes before the trailer */
@@ -55,8 +56,9 @@ export async function* encodeSnapshot(
   yield head;
   for await (const chunk of chunks) {
     if (chunk.length === 0) continue;
-    const prefix = encodeChunkPrefix(chunk);
-    checksum = crc32(chunk, crc32(prefix, checksum));
+    const own = crc32(chunk);
+    const prefix = encodeChunkPrefix(chunk, own);
+    checksum = joinedCrc32(crc32(prefix, checksum), own, chunk.length);
     chunkCount += 1;
     bodyBytes += chunk.length;
     yield prefix;
@@ -67,6 +69,8 @@ export async function* encodeSnapshot(
 
 /** Reads a file in order, and calculates the checksum of everything read so far. */
 export class ChecksummedReader {
+  /** Of the bytes that were taken last. */
+  lastChecksum = 0;
   #checksum = 0;
   #taken = 0;
   readonly #read: ReadExactly;
@@ -91,7 +95,8 @@ export class ChecksummedReader {
       throw new MalformedBytesError(`expected ${length} more bytes, but only ${this.remaining} are left`);
     const bytes = await this.#read(length);
     if (bytes.length !== length) throw new MalformedBytesError('unexpected end of file');
-    this.#checksum = crc32(bytes, this.#checksum);
+    this.lastChecksum = crc32(bytes);
+    this.#checksum = joinedCrc32(this.#checksum, this.lastChecksum, length);
     this.#taken += length;
     return bytes;
   }
@@ -126,7 +131,7 @@ export async function* readChunks(reader: ChecksummedReader): AsyncGenerator<Buf
       throw new MalformedBytesError(`invalid chunk length: ${length} bytes (at most ${SNAPSHOT_CHUNK_BYTES_MAX})`);
     const checksum = new ByteReader(await reader.take(4)).uint32();
     const chunk = await reader.take(length);
-    if (crc32(chunk) !== checksum) throw new MalformedBytesError(`the checksum of chunk ${chunkCount} does not match`);
+    if (reader.lastChecksum !== checksum) throw new MalformedBytesError(`the checksum of chunk ${chunkCount} does not match`);
     chunkCount += 1;
     bodyBytes += length;
     yield chunk;

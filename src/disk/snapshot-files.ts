@@ -3,7 +3,7 @@
  * read, each chunk and the whole file. Damaged files are reported and skipped, but never deleted because of the damage.
  * Long-running work is split up, so that the event loop can run in between.
  */
-import { assert } from '../base/assert.ts';
+import { assert, present } from '../base/assert.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
 import { DiskError } from './disk.ts';
 import type { Disk, DiskFile } from './disk.ts';
@@ -111,10 +111,20 @@ export class SnapshotFiles {
     chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
     isUrgent: () => boolean = () => false,
   ): Promise<StoredSnapshot> {
+    return this.#write(header, (file) => writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes), isUrgent));
+  }
+
+  /** Like `write`, as fast as possible: for a member that has no log and no clients yet. */
+  async writeFirst(header: SnapshotHeader, chunks: Iterable<Uint8Array>): Promise<StoredSnapshot> {
+    return this.#write(header, (file) => writeOverlapping(file, encodeSnapshot(header, chunks)));
+  }
+
+  /** @param fill returns the size of the file */
+  async #write(header: SnapshotHeader, fill: (file: DiskFile) => Promise<number>): Promise<StoredSnapshot> {
     const temporaryName = this.#temporaryName();
     const file = await this.#create(temporaryName);
     try {
-      const fileBytes = await writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes), isUrgent);
+      const fileBytes = await fill(file);
       await file.datasync();
       return await this.#publish(temporaryName, header, fileBytes);
     } catch (error) {
@@ -129,6 +139,19 @@ export class SnapshotFiles {
   /** Returns the newest valid snapshot. Each process verifies a file completely, but only once. @throws DiskError */
   async newest(): Promise<StoredSnapshot | null> {
     return this.#newestOf(await this.#names());
+  }
+
+  /** Like `newest`, if this process has just written that file. As after `write`, only the scrubber reads all of it. @throws DiskError */
+  async justWritten(): Promise<StoredSnapshot> {
+    const name = present((await this.#names()).at(-1), 'a snapshot was written');
+    const file = await this.#disk.open(pathIn(this.#folder, name));
+    try {
+      const stored = { header: await readHeader(await openChecksummedReader(file)), fileBytes: await file.size(), file: name };
+      this.#trust(stored);
+      return stored;
+    } finally {
+      await file.close();
+    }
   }
 
   /** Sorted by index, then by term, because the numbers in the names are padded. */
@@ -332,6 +355,38 @@ async function writeAll(
     }
   }
   await flush();
+  return offset;
+}
+
+/** Fills one buffer while the disk writes and syncs the other. */
+async function writeOverlapping(file: DiskFile, pieces: AsyncIterable<Uint8Array>): Promise<number> {
+  let [gathered, spare] = [Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES), Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES)];
+  let gatheredBytes = 0;
+  let offset = 0;
+  let writing = Promise.resolve();
+  const flush = async (): Promise<void> => {
+    await writing;
+    writing = writePart(file, offset, gathered.subarray(0, gatheredBytes));
+    // The next flush reports a failure.
+    writing.catch(() => undefined);
+    [gathered, spare] = [spare, gathered];
+    offset += gatheredBytes;
+    gatheredBytes = 0;
+  };
+  try {
+    for await (const piece of pieces) {
+      for (let at = 0; at < piece.length;) {
+        if (gatheredBytes === gathered.length) await flush();
+        const part = piece.subarray(at, at + gathered.length - gatheredBytes);
+        gathered.set(part, gatheredBytes);
+        gatheredBytes += part.length;
+        at += part.length;
+      }
+    }
+    await flush();
+  } finally {
+    await writing;
+  }
   return offset;
 }
 

@@ -33,7 +33,7 @@ export function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
   return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
 }
 
-/** @param snapshotState the state of the newest snapshot, if it is in memory already; a second copy might not fit */
+/** @param snapshotState the state of the newest snapshot, if this process has just written it; a second copy might not fit */
 export async function openMember(
   parts: RunningMemberParts,
   snapshotState?: StateMachine,
@@ -46,7 +46,7 @@ export async function openMember(
     folder: `${folder}/snapshots`,
     damaged: (file, message) => parts.log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
   });
-  const snapshot = await files.newest();
+  const snapshot = await (snapshotState ? files.justWritten() : files.newest());
   const state =
     snapshotState ??
     (snapshot ? await restoreState(files, snapshot, ports.clock, parts.catalog) : StateMachine.empty(parts.catalog));

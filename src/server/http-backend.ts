@@ -318,10 +318,10 @@ export class NodeHttpBackend implements HttpBackend {
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
   }
 
-  async restoreReplay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer): Promise<AdminOutcome> {
+  async restoreReplay(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[] = []): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    const answer = await this.#upload.replay.answer(request, bytes, node.config.limits.dataBytesMax);
+    const answer = await this.#upload.replay.answer(request, body, node.config.limits.dataBytesMax);
     return answer.ok ? { ok: true, body: answer.value } : { ok: false, status: 409, ...answer.reason, leader: null };
   }
 

@@ -5,7 +5,8 @@
  */
 import type { Server } from 'node:http';
 import { Writable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import type { Readable } from 'node:stream';
+import { finished, pipeline } from 'node:stream/promises';
 import { TLSSocket } from 'node:tls';
 import express from 'express';
 import type { Request, Response } from 'express';
@@ -59,7 +60,7 @@ import { PAGE_BODY_BYTES_MAX, siteRequest } from '../api/site-calls.ts';
 import type { SiteRequest } from '../api/site-calls.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
-import { createHttpServer } from '../system/http-server.ts';
+import { createHttpServer, trustedConnections } from '../system/http-server.ts';
 import { OpenConnections } from '../net/open-connections.ts';
 import type { TlsGate } from '../net/tls/gate.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
@@ -112,7 +113,7 @@ export interface HttpBackend {
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   /** @param bytes as text, in base64 */
-  restoreReplay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer): Promise<AdminOutcome>;
+  restoreReplay(request: ReplayRequest | ReplayBytesRequest, body?: readonly Buffer[]): Promise<AdminOutcome>;
   restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
@@ -215,6 +216,14 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
     await sendSnapshot(response, outcome);
   });
+  // Parsing these long bodies in small pieces would take half of the CPU time of a restore.
+  admin.use(
+    [ADMIN_PATHS.restoreChunk, ADMIN_PATHS.restoreState, ADMIN_PATHS.restoreReplayBytes],
+    ({ socket }, _response, next) => {
+      trustedConnections.add(socket);
+      next();
+    },
+  );
   admin.use(ADMIN_PATHS.site, express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
   admin.use(
     [ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard, ADMIN_PATHS.restoreReplay],
@@ -222,21 +231,26 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   );
   admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.restoreState, express.raw({ limit: RESTORE_STATE_BYTES_MAX, type: () => true }));
-  admin.use(ADMIN_PATHS.restoreReplayBytes, express.raw({ limit: REPLAY_BYTES_MAX, type: () => true }));
-  admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
     if (!outcome.ok) refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
     else if (Buffer.isBuffer(outcome.body)) response.type('application/octet-stream').end(outcome.body);
     else response.json(outcome.body);
   };
+  // `express.raw` would copy each body once more.
+  admin.post(ADMIN_PATHS.restoreReplayBytes, async (request, response) => {
+    const [query, length] = [replayBytesRequest.safeParse(request.query), Number(request.headers['content-length'])];
+    if (!query.success) refuseCall(response, 400, 'malformed', issuesText(query.error));
+    else if (length <= REPLAY_BYTES_MAX) answer(response, await backend.restoreReplay(query.data, await piecesOf(request)));
+    else refuseCall(response, 400, 'malformed', `the body needs a Content-Length of at most ${REPLAY_BYTES_MAX} bytes`);
+  });
+  admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   admin.get(ADMIN_PATHS.folder, async (_request, response) => answer(response, await backend.folder()));
   const call = <Body>(path: string, schema: z.ZodType<Body>, act: (body: Body, bytes: Buffer) => Promise<AdminOutcome>): void => {
     admin.post(path, async (request, response) => {
       const bytes = Buffer.isBuffer(request.body) ? request.body : null;
       const parsed = schema.safeParse(bytes ? request.query : request.body);
       if (!parsed.success) {
-        const text = parsed.error.issues.map((issue) => `${issue.path.join('.') || 'body'}: ${issue.message}`).join('; ');
-        refuseCall(response, 400, 'malformed', text);
+        refuseCall(response, 400, 'malformed', issuesText(parsed.error));
         return;
       }
       answer(response, await act(parsed.data, bytes ?? Buffer.alloc(0)));
@@ -261,8 +275,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
   call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, body.bytes));
   call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
-  call(ADMIN_PATHS.restoreReplay, replayRequest, (body, bytes) => backend.restoreReplay(body, bytes));
-  call(ADMIN_PATHS.restoreReplayBytes, replayBytesRequest, (query, bytes) => backend.restoreReplay(query, bytes));
+  call(ADMIN_PATHS.restoreReplay, replayRequest, (body) => backend.restoreReplay(body));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
   call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));
@@ -274,6 +287,16 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     if (request.path.startsWith('/admin/')) admin(request, response, next);
     else next();
   });
+}
+
+function issuesText({ issues }: z.ZodError): string {
+  return issues.map((issue) => `${issue.path.join('.') || 'body'}: ${issue.message}`).join('; ');
+}
+
+async function piecesOf(request: Readable): Promise<readonly Buffer[]> {
+  const pieces: Buffer[] = [];
+  await finished(request.on('data', (piece: Buffer) => pieces.push(piece)));
+  return pieces;
 }
 
 /**

@@ -34,14 +34,14 @@ export class RestoreReplay {
   #open: OpenReplay | null = null;
   #head: Iterator<Buffer, void> | null = null;
 
-  async answer(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer, dataBytesMax: number): Promise<Answer> {
+  async answer(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Promise<Answer> {
     try {
       switch (request.type) {
         case 'begin':
           return this.#begin(request, dataBytesMax);
         case 'backup':
         case 'log':
-          return this.#add(request, bytes, dataBytesMax);
+          return this.#add(request, body, dataBytesMax);
         case 'end':
           return await this.#end(request);
         case 'head':
@@ -71,11 +71,11 @@ export class RestoreReplay {
     return this.#refusalOf(request.bytes, dataBytesMax) ?? succeed({ isReplaying: true });
   }
 
-  #add({ type, offset }: ReplayBytesRequest, bytes: Buffer, dataBytesMax: number): Answer {
+  #add({ type, offset }: ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Answer {
     const open = this.#open;
     if (!open || offset !== open.offset || (type === 'backup' && open.hasLog))
       return outOfOrder(open ? `the data at offset ${open.offset} (got ${offset})` : 'a new backup');
-    open.add(type, bytes);
+    open.add(type, body);
     return this.#refusalOf(open.dataBytes, dataBytesMax) ?? succeed({});
   }
 
@@ -145,7 +145,7 @@ class OpenReplay {
   crc32: number;
   readonly #backupHash: string;
   #index: number;
-  #content: KeyspaceReader | StateMachine = new KeyspaceReader(CATALOG);
+  #content: KeyspaceReader | StateMachine = KeyspaceReader.leavingRoom(CATALOG);
   /** The start of an entry, and how many bytes it needs at least. */
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
@@ -169,11 +169,14 @@ class OpenReplay {
   }
 
   /** Any log, even an empty one, ends the backup. @throws MalformedBytesError, FeatureLevelError */
-  add(type: ReplayBytesRequest['type'], bytes: Buffer): void {
-    this.offset += bytes.length;
-    if (bytes.length > 0) this.crc32 = crc32(bytes, this.crc32);
-    if (type === 'backup' && this.#content instanceof KeyspaceReader) this.#content.push(bytes);
-    else this.#addLog(this.#state(), bytes);
+  add(type: ReplayBytesRequest['type'], body: readonly Buffer[]): void {
+    const content = type === 'log' ? this.#state() : this.#content;
+    for (const bytes of body.filter(({ length }) => length > 0)) {
+      this.offset += bytes.length;
+      this.crc32 = crc32(bytes, this.crc32);
+      if (content instanceof KeyspaceReader) content.push(bytes);
+      else this.#addLog(content, bytes);
+    }
   }
 
   /** Keeps no reference to the result. @throws MalformedBytesError */

@@ -44,6 +44,11 @@ export class Chunks {
     this.add(bytes);
   }
 
+  /** How many bytes still fit into the open chunk. */
+  get room(): number {
+    return this.#chunk.length - this.#end;
+  }
+
   get hasFull(): boolean {
     return this.#full.length > 0;
   }

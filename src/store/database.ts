@@ -6,11 +6,11 @@ import { NO_KEY, RecordTree } from './record-tree.ts';
 import { Deadlines } from './deadlines.ts';
 import { Entry, entryAt, entryBytes, HAS_DEADLINE } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
-import { positionOfSlot, slotAt } from './key.ts';
-import type { Key } from './key.ts';
+import { Key, positionOfSlot, slotAt } from './key.ts';
 import type { Pace } from './pace.ts';
 import type { Page } from './page.ts';
-import { beginRecord, copyBytes, INTEGER_BYTES, loadRecord, scratchRecord, writeInteger } from './record.ts';
+import { beginRecord, copyBytes, INTEGER_BYTES, loadRecord, partsOf, scratchRecord, writeInteger } from './record.ts';
+import type { RecordRun } from './record-run.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { Tombstones } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
@@ -68,6 +68,25 @@ export class Database {
     return accounted + this.listHash(key, null, fieldDeadlineMs);
   }
 
+  /** The same for records whose keys follow all others. */
+  restoreRun(run: RecordRun): number {
+    const { bytes } = run;
+    const before = this.dataBytes;
+    this.#matching = null;
+    this.records.append(run);
+    for (let at = 0; at < run.count; at += 1) {
+      const entry = new Entry(bytes, run.startAt(at), run.orderAt(at), null);
+      const { keyLength, deadlineMs, fieldDeadlineMs } = entry;
+      this.#add(entry, entryBytes(keyLength, entry.length, deadlineMs !== null));
+      if (deadlineMs !== null) {
+        const { keyStart, payloadStart } = partsOf(bytes, run.startAt(at));
+        this.deadlines.add(deadlineMs, bytes, keyStart, payloadStart);
+      }
+      if (fieldDeadlineMs !== null) this.listHash(new Key(entry.key, this.number, entry.position), null, fieldDeadlineMs);
+    }
+    return this.dataBytes - before;
+  }
+
   /** Stores a short string at a key that is missing or has one. Returns the accounted bytes that this adds. */
   storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null, revision: number): number {
     const { keyBytes, keyStart, keyEnd, exists, deadlineMs: beforeMs } = key;
@@ -113,7 +132,7 @@ export class Database {
     this.#add(key, bytes);
   }
 
-  #add(key: Key | KeyCursor, bytes: number): void {
+  #add(key: Pick<Key, 'position'>, bytes: number): void {
     this.dataBytes += bytes;
     const slot = slotAt(key.position);
     (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;

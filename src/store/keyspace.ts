@@ -29,6 +29,7 @@ import { NotifiedEvents } from './notifications.ts';
 import type { EventClass } from './notifications.ts';
 import { Pace } from './pace.ts';
 import type { RecordLocation } from './record-tree.ts';
+import type { RecordRun } from './record-run.ts';
 import { Scripts } from './scripts.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
@@ -937,5 +938,10 @@ export class Keyspace implements KeyspaceWriter {
   /** Like `restoreEntry`, for a valid record that contains its value. */
   restoreRecord(key: Key, bytes: Buffer, start: number, length: number): void {
     this.#dataBytes += this.databaseAt(key.database).restoreRecord(key, bytes, start, length);
+  }
+
+  /** The same for records whose keys follow all others of the database. */
+  restoreRun(database: number, run: RecordRun): void {
+    this.#dataBytes += this.databaseAt(database).restoreRun(run);
   }
 }

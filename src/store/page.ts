@@ -7,6 +7,7 @@
  */
 import { assert } from '../base/assert.ts';
 import { compareKeys, copyBytes, copyOfRange, INDEX_BYTES, pageBytesFor, partsOf } from './record.ts';
+import type { RecordRun } from './record-run.ts';
 import type { ExternalValue } from './value.ts';
 
 /** Sort keys are integers from 0 to SORT_KEYS - 1. */
@@ -285,6 +286,21 @@ export class Page {
     if (!this.#outside && !page.#outside) return;
     this.#outside ??= new Array<ExternalValue | null>(this.#count - (to - from)).fill(null);
     for (let at = from; at < to; at += 1) this.#outside.push(page.externalAt(at));
+  }
+
+  /** Appends the records from this index on, as far as they fit. Returns the index of the first one that didn't. */
+  appendRun(run: RecordRun, from: number): number {
+    const [start, target] = [run.startAt(from), this.#end];
+    let at = from;
+    for (; at < run.count; at += 1) {
+      const length = run.startAt(at + 1) - run.startAt(at);
+      if (!this.hasRoom(length + run.spareBytes)) break;
+      this.#count += 1;
+      this.#write(this.#count - 1, run.orderAt(at), this.bytes, length);
+      this.#outside?.push(null);
+    }
+    copyBytes(run.bytes, start, this.bytes, target, this.#end - target);
+    return at;
   }
 
   /** The address of an index entry. The index grows towards the front, so later entries have lower addresses. */

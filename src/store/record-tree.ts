@@ -5,7 +5,8 @@
  */
 import { present } from '../base/assert.ts';
 import { INDEX_BYTES, Page, PAGE_BYTES } from './page.ts';
-import { compareKeys, hasOwnScratch, takeScratch, unpooled } from './record.ts';
+import { compareKeys, hasOwnScratch, loadRecord, takeScratch, unpooled } from './record.ts';
+import type { RecordRun } from './record-run.ts';
 import type { ExternalValue } from './value.ts';
 
 export const NO_KEY = Buffer.alloc(0);
@@ -202,6 +203,33 @@ export class RecordTree {
     this.#put(false, 0, length, outside);
   }
 
+  /** Adds records that follow all others in the order. */
+  append(run: RecordRun): void {
+    for (let at = 0; at < run.count;) {
+      this.#seekRank(this.#size);
+      const page = this.#ownPage();
+      const next = page.appendRun(run, at);
+      this.#count(next - at);
+      at = next;
+      if (at === run.count) break;
+      const length = run.startAt(at + 1) - run.startAt(at);
+      loadRecord(run.bytes, run.startAt(at), length);
+      this.#at = page.count;
+      if (page.count > 0 && page.bytes.length === PAGE_BYTES && page.hasRoom(length)) this.#startPage(run.orderAt(at), length);
+      else this.#put(false, run.orderAt(at), length, null);
+      at += 1;
+    }
+  }
+
+  /** Stores the record from `scratchRecord` in a new page after that of the last search, which the tree must own. */
+  #startPage(order: number, length: number): void {
+    const next = new Page(this.#owner, PAGE_BYTES);
+    next.insert(0, order, takeScratch(), length, null);
+    this.#count(1);
+    this.#replacePage([this.locatedPage, next]);
+    this.#page = null;
+  }
+
   /** Replaces a record of a sequence. */
   replaceAt(rank: number, length: number, outside: ExternalValue | null): void {
     this.#put(this.#seekRank(rank), 0, length, outside);
@@ -251,8 +279,8 @@ export class RecordTree {
     this.#page = null;
   }
 
-  /** Counts a record that is added to or removed from the page of the last search, which the tree must own. */
-  #count(change: 1 | -1): void {
+  /** Counts records that are added to or removed from the page of the last search, which the tree must own. */
+  #count(change: number): void {
     this.#size += change;
     for (const branch of this.#branches) branch.size += change;
   }

@@ -16,12 +16,13 @@ import { DATABASES_MAX } from '../base/databases.ts';
 import { ElementTree } from './element-tree.ts';
 import { Entry, isEntry, trailingDataOf } from './entry.ts';
 import { EvictionSettings } from './eviction/settings.ts';
-import { Key, slotAt } from './key.ts';
+import { Key, positionIn, slotAt } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import { COMPACT_VALUE_BYTES_MAX, TOMBSTONES_PER_GENERATION_MAX, VALUE_BYTES_MAX } from './limits.ts';
-import { SORT_KEYS } from './page.ts';
+import { PAGE_BYTES, SORT_KEYS } from './page.ts';
 import type { Page } from './page.ts';
 import { copyBytes, partsOf, LONG_RECORD_BYTES_MAX, RECORD_HEADER_BYTES_MAX } from './record.ts';
+import { RecordRun } from './record-run.ts';
 import { SPACES_MARK, tableChunks, TableReader } from './spaces/table-snapshot.ts';
 import { StateHash } from './state-hash.ts';
 import { Tombstones } from './tombstones.ts';
@@ -122,8 +123,19 @@ function addFirstRecords(page: Page | null, chunks: Chunks, slots: readonly Slot
   if (!page) return null;
   let at = 0;
   const isWanted = (index: number): boolean => !slots || rangeAround(slots, slotAt(page.sortKeyAt(index))) !== null;
-  for (; at < page.count && !page.externalAt(at); at += 1)
-    if (isWanted(at)) chunks.add(page.bytes, page.startAt(at), page.lengthAt(at));
+  // Records that are next to each other are copied at once. Chunks still end between the same records on every member.
+  let [from, to] = [0, 0];
+  for (; at < page.count && !page.externalAt(at); at += 1) {
+    if (!isWanted(at)) continue;
+    const start = page.startAt(at);
+    const end = start + page.lengthAt(at);
+    if (start !== to || end - from > chunks.room) {
+      chunks.add(page.bytes, from, to - from);
+      from = start;
+    }
+    to = end;
+  }
+  chunks.add(page.bytes, from, to - from);
   const remaining = Array.from({ length: page.count - at }, (_, fromEnd) => page.count - 1 - fromEnd);
   return remaining.filter(isWanted).map((index) => {
     const start = page.startAt(index);
@@ -209,6 +221,7 @@ export class KeyspaceReader {
   /** A copy of the last key, because the next chunk overwrites its bytes. */
   #lastKey: Buffer = Buffer.alloc(0);
   #lastKeyLength = 0;
+  readonly #run = new RecordRun();
   readonly #catalog: Catalog;
   #keyspace: Keyspace | null = null;
   /** Null before the link was read. */
@@ -233,6 +246,13 @@ export class KeyspaceReader {
     const reader = new KeyspaceReader(keyspace.catalog, true);
     reader.#keyspace = keyspace;
     reader.#isComplete = true;
+    return reader;
+  }
+
+  /** A reader for a snapshot that a log follows. If its pages were full, the first change of each one would need two new ones. */
+  static leavingRoom(catalog: Catalog): KeyspaceReader {
+    const reader = new KeyspaceReader(catalog);
+    reader.#run.spareBytes = PAGE_BYTES / 8;
     return reader;
   }
 
@@ -291,7 +311,7 @@ export class KeyspaceReader {
     if (this.#collection) return this.#readElement(reader, bytes, this.#collection, keyspace, database);
     if (database.young.length < database.youngCount) return this.#readTombstone(reader, database.young, keyspace, database);
     if (database.old.length < database.oldCount) return this.#readTombstone(reader, database.old, keyspace, database);
-    return this.#readEntry(reader, bytes, keyspace, database);
+    return this.#readRun(reader, bytes, keyspace, database) || this.#readEntry(reader, bytes, keyspace, database);
   }
 
   #has(reader: ByteReader, needed: number): boolean {
@@ -384,6 +404,35 @@ export class KeyspaceReader {
     if (!keyspace || young.length < youngCount || old.length < oldCount) return;
     if (database.keysRead === 0) keyspace.databaseAt(number).tombstones = Tombstones.restore(floor, young, old);
     if (database.keysRead === database.keys) this.#database = null;
+  }
+
+  /** Reads records that contain their values, without looking each one up. It leaves all that is unusual or invalid to `#readEntry`. */
+  #readRun(reader: ByteReader, bytes: Buffer, keyspace: Keyspace, database: OpenDatabase): boolean {
+    const run = this.#run;
+    const countMax = database.keys - database.keysRead;
+    // Earlier keys are from another snapshot.
+    if (keyspace.databaseAt(database.number).records.size !== database.keysRead) return false;
+    let { lastPosition } = database;
+    let start = reader.offset;
+    run.begin(bytes, start);
+    while (!run.isFull && run.count < countMax && start + RECORD_HEADER_BYTES_MAX <= bytes.length) {
+      if (trailingDataOf(bytes, start) !== 'nothing') break;
+      const { keyStart, payloadStart, end } = partsOf(bytes, start);
+      if (end > bytes.length || !isEntry(bytes, start)) break;
+      const position = positionIn(bytes, keyStart, payloadStart);
+      if (position <= lastPosition) break;
+      run.add(position, end);
+      lastPosition = position;
+      start = end;
+    }
+    if (run.count === 0) return false;
+    keyspace.restoreRun(database.number, run);
+    const { keyStart, payloadStart } = partsOf(bytes, run.startAt(run.count - 1));
+    this.#noteLastKey(database, lastPosition, bytes.subarray(keyStart, payloadStart));
+    database.keysRead += run.count;
+    reader.skip(start - reader.offset);
+    this.#continue(keyspace, database);
+    return true;
   }
 
   #readEntry(reader: ByteReader, bytes: Buffer, keyspace: Keyspace, database: OpenDatabase): boolean {
@@ -485,11 +534,15 @@ export class KeyspaceReader {
     if (position < lastPosition || (position === lastPosition && bytes.compare(this.#lastKey, 0, this.#lastKeyLength) <= 0))
       throw new MalformedBytesError('the keys in the data are out of order');
     if (this.#isFurther && this.#keyspace?.held(key)) throw new MalformedBytesError('two parts of the data have the same key');
+    this.#noteLastKey(database, position, bytes);
+    database.keysRead += 1;
+  }
+
+  #noteLastKey(database: OpenDatabase, position: number, bytes: Buffer): void {
     database.lastPosition = position;
     if (bytes.length > this.#lastKey.length) this.#lastKey = Buffer.allocUnsafeSlow(2 * bytes.length);
     copyBytes(bytes, 0, this.#lastKey, 0, bytes.length);
     this.#lastKeyLength = bytes.length;
-    database.keysRead += 1;
   }
 }
 

@@ -75,7 +75,7 @@ export async function writeNewMember(parts: NewMemberParts): Promise<string | nu
   applyOffline(state, base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async ({ wal, snapshots }) => {
     const files = await openSnapshotFiles({ disk, folder: snapshots });
-    await files.write({ base, featureLevel: state.featureLevel }, state.chunks({ isReusing: true }));
+    await files.writeFirst({ base, featureLevel: state.featureLevel }, state.chunks({ isReusing: true }));
     const log = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
     await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });
   });

@@ -50,7 +50,7 @@ export class EmptyMember {
 
   async #replay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer = Buffer.alloc(0)): Promise<object> {
     if (this.#replayBytesMax === null) throw refused('not-found', 'no such call');
-    const answer = await this.upload.replay.answer(request, bytes, this.#replayBytesMax);
+    const answer = await this.upload.replay.answer(request, [bytes], this.#replayBytesMax);
     if (!answer.ok) throw refused(answer.reason.code, answer.reason.message);
     return answer.value;
   }
