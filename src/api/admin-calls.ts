@@ -42,8 +42,10 @@ export const ADMIN_PATHS = {
   moveSlots: '/admin/move-slots',
   cancelMove: '/admin/cancel-move',
   assignSlots: '/admin/assign-slots',
-  /** Described in site-calls.ts. */
+  /** These three are described in site-calls.ts. */
   site: '/admin/site',
+  siteChunks: '/admin/site-chunks',
+  siteChunk: '/admin/site-chunk',
   stop: '/admin/stop',
 } as const;
 

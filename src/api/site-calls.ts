@@ -4,6 +4,8 @@
  */
 import * as z from 'zod';
 import type { PrimarySite } from '../base/primary-site.ts';
+import { chunkRequest } from './admin-calls.ts';
+import { SHARDS_MAX } from './constants.ts';
 import type { DeepReadonly } from './schema.ts';
 import { printableText } from './untrusted.ts';
 
@@ -13,6 +15,10 @@ export const PAGE_BODY_BYTES_MAX = 4 * PAGE_BYTES;
 
 const count = z.int().min(0);
 const name = z.string().regex(/^[-.\w]{0,128}$/);
+const shardNumber = count.lt(SHARDS_MAX);
+const byShard = <Item extends z.ZodType>(item: Item) => z.array(item).max(SHARDS_MAX);
+
+export const shardPositions = byShard(z.object({ shard: shardNumber, timeMs: count, count }));
 
 const primarySite: z.ZodType<PrimarySite> = z.object({
   history: name,
@@ -21,9 +27,10 @@ const primarySite: z.ZodType<PrimarySite> = z.object({
   cluster: z.object({ id: name, generation: name }).nullable(),
   lostAfterMs: count.optional(),
   isCopying: z.boolean().optional(),
+  awaits: shardPositions.optional(),
 });
 
-/** The committed state of a cluster. */
+/** The committed state of one shard. */
 export const siteState = z.object({
   cluster: z.object({ id: name, generation: name }),
   record: primarySite.nullable(),
@@ -34,8 +41,10 @@ export const siteState = z.object({
   isEmpty: z.boolean(),
   dataBytes: count,
   featureLevel: count,
-  /** Why it can't be one of two sites; null if it can. */
+  /** Why release 0.3.0, or a standby that reads an archive, can't follow it; null if they can. */
   obstacle: printableText.nullable(),
+  /** `listed`: the shards in its directory. `slots`: a hash of what it knows about the slots. Absent from release 0.3.0 and from an archive. */
+  layout: z.object({ listed: byShard(shardNumber), slots: name, hasObjects: z.boolean() }).optional(),
 });
 export type SiteState = DeepReadonly<z.output<typeof siteState>>;
 
@@ -54,18 +63,49 @@ export const siteRequest = z.discriminatedUnion('type', [
 ]);
 export type SiteRequest = DeepReadonly<z.output<typeof siteRequest>>;
 
+const chunk = chunkRequest.omit({ clusterId: true });
+const blob = z.object({ id: chunk.shape.blob, size: count });
+
+/** Something that an entry has done. Two events are the same if they have the same name and, if they have slots, share one. */
+const shardEvent = z.object({ name, slots: z.array(z.object({ first: count, last: count })).optional() });
+export type ShardEvent = DeepReadonly<z.output<typeof shardEvent>>;
+
+/** How an entry relates to those of other shards, and to content (backup/sites/dependencies.ts). */
+const dependencies = z.object({
+  events: z.array(shardEvent),
+  /** A standby must follow these shards, and have these events of theirs, before it gets the entry. */
+  needs: z.array(z.object({ shard: shardNumber, event: shardEvent.optional() })),
+  /** And it must have the chunks of these blobs. */
+  blobs: z.array(blob),
+});
+export type Dependencies = DeepReadonly<z.output<typeof dependencies>>;
+
 /** The payload is in base64, and empty unless the entry is a command. The hash is that of the state after it. */
-const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string() });
+const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string(), dependencies: dependencies.optional() });
 
 export const siteAnswer = z.object({
   state: siteState,
   dataBytesMax: count,
   featureLevelMax: count,
+  /** The IDs of the voters. Absent from release 0.3.0. */
+  voters: z.array(name).optional(),
   /** No write that was acknowledged by this log time has a higher index. */
   confirmed: z.object({ index: count, timeMs: count }),
   log: z.object({ after: count, stateHash: name, entries: z.array(loggedEntry), lastIndex: count }).optional(),
 });
 export type SiteAnswer = DeepReadonly<z.output<typeof siteAnswer>>;
+
+export const CHUNKS_PER_CALL_MAX = 64;
+
+/** Sent to any member of a standby: which of these chunks does it lack? `isForCopy`: it may take long until an entry names them. */
+export const siteChunksRequest = z.object({ chunks: z.array(chunk).max(CHUNKS_PER_CALL_MAX), isForCopy: z.boolean() });
+export type SiteChunksRequest = DeepReadonly<z.output<typeof siteChunksRequest>>;
+export const siteChunksAnswer = z.object({ memberId: name, isLacking: z.array(z.boolean()) });
+export type SiteChunksAnswer = DeepReadonly<z.output<typeof siteChunksAnswer>>;
+
+/** Sent to the same member, as the query of the URL. The body is the file of the chunk. */
+export const siteChunkRequest = chunk;
+export type SiteChunkRequest = DeepReadonly<z.output<typeof siteChunkRequest>>;
 
 /** A point in the log of the other site. The index is only a hint: it differs between sites, and is unknown after a start. */
 const position = z.object({ stateHash: name, index: count.optional() });
@@ -74,7 +114,10 @@ export type Position = DeepReadonly<z.output<typeof position>>;
 /** What a link tells the other one about its site, in every call and every answer. */
 const greeting = z.object({
   site: name,
+  /** That of shard 0. */
   state: siteState,
+  /** The other shards that have answered. */
+  shards: byShard(z.object({ shard: shardNumber, state: siteState })).optional(),
   /** `switchover`: its spec names it as the primary. `promotion`: a person has also confirmed that writes may be lost. */
   wants: z.enum(['nothing', 'switchover', 'promotion']),
   /** Null unless it is a standby that follows. */
@@ -82,9 +125,23 @@ const greeting = z.object({
 });
 export type Greeting = DeepReadonly<z.output<typeof greeting>>;
 
-export const LINK_PATHS = { read: '/read', snapshot: '/snapshot', report: '/report' } as const;
+export const LINK_PATHS = {
+  read: '/read',
+  snapshot: '/snapshot',
+  chunk: '/chunk',
+  positions: '/positions',
+  report: '/report',
+} as const;
 
-export const linkRequest = z.object({ greeting, after: position.nullable() });
+export const snapshotRequest = z.object({ shard: shardNumber.default(0) });
+export const linkChunkRequest = z.object({ shard: shardNumber, chunk });
+
+/** `after` is for shard 0, and `shards` for the others. */
+export const linkRequest = z.object({
+  greeting,
+  after: position.nullable(),
+  shards: byShard(z.object({ shard: shardNumber, after: position })).optional(),
+});
 export type LinkRequest = DeepReadonly<z.output<typeof linkRequest>>;
 
 const page = z.object({
@@ -95,11 +152,19 @@ const page = z.object({
   /** How long ago that was, and the size of the later entries. */
   behindMs: count,
   behindBytes: count,
+  /** The standby needs their chunks before it logs the entries. */
+  blobs: z.array(blob).optional(),
+  /** The next entry is held back until the standby has more of this shard. */
+  heldFor: shardNumber.optional(),
 });
 export type Page = DeepReadonly<z.output<typeof page>>;
 
 /** Without a page, the link doesn't know the position. */
-export const linkAnswer = z.object({ greeting, page: page.nullable() });
+export const linkAnswer = z.object({
+  greeting,
+  page: page.nullable(),
+  shards: byShard(z.object({ shard: shardNumber, page })).optional(),
+});
 export type LinkAnswer = DeepReadonly<z.output<typeof linkAnswer>>;
 
 /** `spec.sites.primary`, and the values of the annotations that confirm a loss. */
@@ -112,8 +177,12 @@ const linkOrders = z.object({
 });
 export type LinkOrders = DeepReadonly<z.output<typeof linkOrders>>;
 
+/** The HTTP addresses of the members of each shard other than 0. */
+const shardAddresses = byShard(z.object({ shard: shardNumber.min(1), addresses: z.array(z.string()).min(1) }));
+export type ShardAddresses = DeepReadonly<z.output<typeof shardAddresses>>;
+
 /** Null keeps the previous orders. */
-export const ordersRequest = z.object({ orders: linkOrders.nullable() });
+export const ordersRequest = z.object({ orders: linkOrders.nullable(), shards: shardAddresses.optional() });
 
 export const SITE_ROLES = ['Primary', 'Standby', 'Fenced'] as const;
 export const SITE_STATES = [
@@ -141,5 +210,9 @@ export const linkReport = z.object({
   lagBytes: count.optional(),
   throughMs: count.optional(),
   lostAfterMs: count.optional(),
+  /** On a primary whose standby follows: the shards that it follows. */
+  followedShards: byShard(shardNumber).optional(),
+  /** On a standby that follows: its shards that neither site uses. */
+  unusedShards: byShard(shardNumber).optional(),
 });
 export type LinkReport = DeepReadonly<z.output<typeof linkReport>>;

@@ -30,7 +30,7 @@ const peerSchema = z.object({
         namespace: field(objectName().optional(), 'Its namespace; by default, the namespace of this StorageCluster.'),
       })
       .optional(),
-    'The archive of the other site, if the sites cannot connect. It is only read.',
+    'The archive of the other site, if the sites cannot connect. It is only read. Needs one shard, and no S3 API.',
   ),
 });
 
@@ -74,13 +74,13 @@ export type Sites = DeepReadonly<NonNullable<z.output<typeof sitesField>>>;
 /** For the whole spec. */
 export const siteRules: readonly ValidationRule[] = [
   {
-    rule: '!has(self.sites) || self.shards == 1 && (!has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1)',
-    message: 'shards and autoscale.shardsMax must be 1 with sites: a standby follows only one shard',
+    rule: '!has(self.sites) || !has(self.sites.peer.archive) || self.shards == 1 && (!has(self.autoscale) || !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1)',
+    message: 'shards and autoscale.shardsMax must be 1 with sites.peer.archive: use sites.peer.address',
     fieldPath: '.shards',
   },
   {
-    rule: '!has(self.sites) || !has(self.interfaces) || !has(self.interfaces.s3) || !has(self.interfaces.s3.enabled) || !self.interfaces.s3.enabled',
-    message: 'interfaces.s3 cannot be enabled with sites: a standby would lack the content of objects',
+    rule: '!has(self.sites) || !has(self.sites.peer.archive) || !has(self.interfaces) || !has(self.interfaces.s3) || !has(self.interfaces.s3.enabled) || !self.interfaces.s3.enabled',
+    message: 'interfaces.s3 cannot be enabled with sites.peer.archive: use sites.peer.address',
     fieldPath: '.sites',
   },
   {
@@ -111,7 +111,7 @@ export const sitesStatusSchema = z.object({
   lostAfter: timeField('After a promotion: later writes of the previous primary may be lost.'),
   confirmation: field(
     z.string().max(128).optional(),
-    'The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with every change of a role, when the standby follows again, and when the link restarts.',
+    'The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with every change of a role, when the standby follows again, and when the link restarts. Absent while a copy is incomplete.',
   ),
 });
 export type SitesStatus = DeepReadonly<z.output<typeof sitesStatusSchema>>;

@@ -15,6 +15,18 @@ export interface PrimarySite {
   readonly lostAfterMs?: number | undefined;
   /** The data is being replaced, and is incomplete. */
   readonly isCopying?: boolean | undefined;
+  /**
+   * Where the other shards of the primary were after this one was copied. Until the standby's shards have got that far, they may not fit
+   * together. Only a copy sets this, and no entry passes it on.
+   */
+  readonly awaits?: readonly ShardPosition[] | undefined;
+}
+
+/** The log time of a shard, and its number of entries of changes. The time decides, because another history counts differently. */
+export interface ShardPosition {
+  readonly shard: number;
+  readonly timeMs: number;
+  readonly count: number;
 }
 
 /** Only this program writes the text, and the admin call has validated the record. */

@@ -63,7 +63,17 @@ export interface SpaceWriter extends SpaceView {
   readonly isAnswered: boolean;
 }
 
+/** A row that an entry has added to one of the `watchedTables`, or removed from it. */
+export interface WatchedRow {
+  readonly table: string;
+  readonly key: string;
+  /** Null if it was removed. */
+  readonly value: string | null;
+}
+
 export interface SpaceMachine {
+  /** Their rows refer to files or to other shards, so the link of a site has to know which entries add and remove them (rule S28). */
+  readonly watchedTables?: ReadonlySet<string>;
   /** Returns the reply. Must be bounded, never throw, and be deterministic for feature level 1. `payload` is only valid during the call. */
   apply(space: SpaceWriter, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */

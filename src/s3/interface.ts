@@ -8,6 +8,7 @@ import type { StreamingServer } from '../system/streaming-server.ts';
 import type { ChunkClient } from './chunks/chunk-client.ts';
 import { RequestMetrics } from '../member/request-metrics.ts';
 import { ShardContent } from './content/shard-content.ts';
+import type { SiteFiles } from './content/site-files.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import { describeObjects, storesContent } from './content/copies-report.ts';
 import type { Measurements } from '../member/metric.ts';
@@ -28,6 +29,11 @@ export class S3Interface implements Interface {
   /** Null if this member stores no content. */
   get chunkClient(): ChunkClient | null {
     return this.#content?.copies.client ?? null;
+  }
+
+  /** Null if this member stores no content. */
+  get siteFiles(): SiteFiles | null {
+    return this.#content?.copies.siteFiles ?? null;
   }
 
   async listen(): Promise<void> {

@@ -22,7 +22,7 @@ import type {
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
-import type { Completeness, SiteRequest } from '../api/site-calls.ts';
+import type { Completeness, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import { assignSlots } from '../member/shards/assign-slots.ts';
@@ -37,6 +37,7 @@ import { ADMIN_TIMEOUT_MS, CONFIRM_TIMEOUT_MS } from '../member/limits.ts';
 import type { NodeMetrics } from './metrics.ts';
 import { removalRefusal } from '../s3/content/copies-report.ts';
 import { ObjectsError, ObjectSpace } from '../s3/content/object-space.ts';
+import type { SiteFiles } from '../s3/content/site-files.ts';
 import type { ShardPart } from '../member/shards/shard-part.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import type { MemberTls } from '../net/tls/member-tls.ts';
@@ -58,6 +59,8 @@ export interface HttpBackendParts {
   readonly users?: UsersWatch | null;
   /** Reads the content of objects from other members. */
   readonly chunks?: () => ChunkClient | null;
+  /** Takes content from the other site. Null if this member stores none. */
+  readonly siteFiles?: () => SiteFiles | null;
   /** Stops the process gracefully. */
   readonly stop: () => void;
 }
@@ -283,6 +286,22 @@ export class NodeHttpBackend implements HttpBackend {
     );
   }
 
+  async siteChunks(request: SiteChunksRequest): Promise<AdminOutcome> {
+    return this.#withSiteFiles((files) => files.lacking(request));
+  }
+
+  async siteChunk(chunk: SiteChunkRequest, bytes: Buffer): Promise<AdminOutcome> {
+    return this.#withSiteFiles((files) => files.receive(chunk, bytes));
+  }
+
+  async #withSiteFiles(act: (files: SiteFiles) => Promise<Result<object, string>>): Promise<AdminOutcome> {
+    const files = this.#parts.siteFiles?.();
+    const result = files ? await act(files) : refuse('the primary has objects; set spec.interfaces.s3.enabled to true here, too');
+    return result.ok
+      ? { ok: true, body: result.value }
+      : { ok: false, status: 409, code: 'not-storable', message: result.reason, leader: null };
+  }
+
   async chunk(request: ChunkRequest): Promise<AdminOutcome> {
     const read = await this.#chunks.read(request);
     if (read.ok) return { ok: true, body: read.value };
@@ -290,6 +309,8 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async keepGarbage({ sinceMs }: KeepGarbageRequest): Promise<AdminOutcome> {
+    // A standby can log nothing of its own, and keeps garbage for longer than its primary.
+    if (this.#parts.node.serving?.replica.state.isStandby) return { ok: true, body: {} };
     try {
       await new ObjectSpace(this.#parts.node).write({ type: 'keep-garbage', sinceMs });
       return { ok: true, body: {} };

@@ -56,8 +56,8 @@ import type {
 import type { NodeMember, NodeStatus } from '../api/node-status.ts';
 import { assignSlotsRequest, cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../api/shards.ts';
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
-import { PAGE_BODY_BYTES_MAX, siteRequest } from '../api/site-calls.ts';
-import type { SiteRequest } from '../api/site-calls.ts';
+import { PAGE_BODY_BYTES_MAX, siteChunkRequest, siteChunksRequest, siteRequest } from '../api/site-calls.ts';
+import type { SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { createHttpServer, trustedConnections } from '../system/http-server.ts';
@@ -108,6 +108,8 @@ export interface HttpBackend {
   recover(request: RecoverRequest): Promise<AdminOutcome>;
   log(request: LogRequest): Promise<AdminOutcome>;
   site(request: SiteRequest): Promise<AdminOutcome>;
+  siteChunks(request: SiteChunksRequest): Promise<AdminOutcome>;
+  siteChunk(request: SiteChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
@@ -229,7 +231,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     [ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard, ADMIN_PATHS.restoreReplay],
     express.json({ limit: DIRECTORY_BYTES_MAX, type: () => true }),
   );
-  admin.use(ADMIN_PATHS.restoreChunk, express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
+  admin.use([ADMIN_PATHS.restoreChunk, ADMIN_PATHS.siteChunk], express.raw({ limit: CHUNK_BODY_BYTES_MAX, type: () => true }));
   admin.use(ADMIN_PATHS.restoreState, express.raw({ limit: RESTORE_STATE_BYTES_MAX, type: () => true }));
   const answer = (response: Response, outcome: AdminOutcome): void => {
     if (!outcome.ok) refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
@@ -270,6 +272,8 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.recover, recoverRequest, (body) => backend.recover(body));
   call(ADMIN_PATHS.log, logRequest, (body) => backend.log(body));
   call(ADMIN_PATHS.site, siteRequest, (body) => backend.site(body));
+  call(ADMIN_PATHS.siteChunks, siteChunksRequest, (body) => backend.siteChunks(body));
+  call(ADMIN_PATHS.siteChunk, siteChunkRequest, (query, bytes) => backend.siteChunk(query, bytes));
   call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
   call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));

@@ -117,7 +117,17 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const adminToken = secretReader(config.adminTokenFile, log);
   const chunks = (): ChunkClient | null => s3.chunkClient;
   const http = new NodeHttpServer(
-    new NodeHttpBackend({ node, tls, metrics, interfaces, users, adminToken, chunks, stop: stopRequested }),
+    new NodeHttpBackend({
+      node,
+      tls,
+      metrics,
+      interfaces,
+      users,
+      adminToken,
+      chunks,
+      siteFiles: () => s3.siteFiles,
+      stop: stopRequested,
+    }),
   );
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
   await node.start();

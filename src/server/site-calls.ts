@@ -2,8 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Completeness, SiteAnswer, SiteRequest } from '../api/site-calls.ts';
 import { revisionJumpOperations } from '../backup/offline-spaces.ts';
-import { describeSite } from '../backup/sites/site-state.ts';
+import { dependenciesOf } from '../backup/sites/dependencies.ts';
+import { describeSite, layoutOf } from '../backup/sites/site-state.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
+import type { PrimarySite } from '../base/primary-site.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { RunningMember } from '../member/running-member.ts';
@@ -30,7 +32,8 @@ export async function answerSiteCall(
   // A new leader may not have applied the writes of the previous one.
   if (replica.termAt(replica.appliedIndex) !== replica.status.term) return refuse('busy');
   return succeed({
-    state: describeSite(replica.state, member.identity()),
+    state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
+    voters: replica.status.configuration.members.filter(({ role }) => role === 'voter').map(({ id }) => id),
     dataBytesMax,
     featureLevelMax: FEATURE_LEVEL_MAX,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
@@ -47,14 +50,23 @@ export function completeThroughMs({ awaitsCopy, stateHash, timeMs }: StateMachin
   return awaitsCopy ? 0 : Math.max(0, timeMs - 1, told?.stateHash === stateHash ? told.throughMs : 0);
 }
 
-function logAfter({ tail }: RunningMember, wanted: number): SiteAnswer['log'] {
+function logAfter({ tail, shards }: RunningMember, wanted: number): SiteAnswer['log'] {
   const after = wanted >= tail.baseIndex && wanted <= tail.lastIndex ? wanted : tail.baseIndex;
   return {
     after,
     stateHash: tail.stateHashAt(after) ?? '',
-    entries: tail.entriesAfter(after, 'link') ?? [],
+    entries: (tail.entriesAfter(after, 'link') ?? []).map((entry, at) => {
+      const effects = tail.effectsAt(after + 1 + at);
+      return { ...entry, dependencies: effects && dependenciesOf(effects, shards.number) };
+    }),
     lastIndex: tail.lastIndex,
   };
+}
+
+function withoutAwaits(record: PrimarySite | null): PrimarySite | null {
+  if (!record) return null;
+  const { awaits: _, ...rest } = record;
+  return rest;
 }
 
 /** The checks and the change happen in one step, so that nothing comes between them. */
@@ -70,12 +82,16 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
     return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));
   }
   const { record, expected } = request;
-  const isCurrent = isDeepStrictEqual(state.latestPrimarySite, expected);
+  const isCurrent = isDeepStrictEqual(withoutAwaits(state.latestPrimarySite), withoutAwaits(expected));
   if (!isCurrent || state.featureLevel < 2) return 'site-changed';
   // Clients of the etcd API may have seen later revisions on the previous primary.
   const isPromotion = state.isStandby && record.cluster !== null && record.history !== expected?.history;
   const [jump] = isPromotion ? revisionJumpOperations(state, replica.timeMs()) : [];
-  const operation = { type: 'primary-site', text: JSON.stringify(record), payload: jump?.payload ?? Buffer.alloc(0) } as const;
+  const operation = {
+    type: 'primary-site',
+    text: JSON.stringify(withoutAwaits(record)),
+    payload: jump?.payload ?? Buffer.alloc(0),
+  } as const;
   return new Promise((resolve) =>
     leader.execute({ operation, done: ({ type }) => resolve(type === 'replied' ? null : 'unknown') }),
   );

@@ -5,6 +5,7 @@
 import { assert, present } from '../base/assert.ts';
 import type { PrimarySite } from '../base/primary-site.ts';
 import type { Reply } from '../base/reply.ts';
+import type { WatchedRow } from '../base/space.ts';
 import type { Announcement } from './announcement.ts';
 import type { ChangedKeys } from './changed-keys.ts';
 import { sealEntry } from './changes/entry.ts';
@@ -42,6 +43,7 @@ export interface EntryFacts {
   readonly eviction: EvictionSettings;
   readonly announcements: readonly Announcement[];
   readonly changedKeys: ChangedKeys | null;
+  readonly watchedRows: readonly WatchedRow[];
 }
 
 export interface EntryStart {
@@ -198,10 +200,11 @@ export class Drafts {
 
   /** A committed entry that is no draft announces nothing. */
   skip(): void {
-    if (this.#committed) this.#committed = { ...this.#committed, announcements: [], changedKeys: null };
+    if (this.#committed) this.#committed = { ...this.#committed, announcements: [], changedKeys: null, watchedRows: [] };
     else {
       this.#keyspace.announcements = [];
       this.#keyspace.changedKeys = null;
+      this.#keyspace.watchedRows = [];
     }
   }
 
@@ -230,11 +233,26 @@ export class Drafts {
     this.#keyspace.index = this.#committed.index;
     this.#keyspace.announcements = [...this.#committed.announcements];
     this.#keyspace.changedKeys = this.#committed.changedKeys;
+    this.#keyspace.watchedRows = [...this.#committed.watchedRows];
     this.#committed = null;
   }
 }
 
 function factsOf(source: EntryFacts, index = source.index, hash = source.hash.clone()): EntryFacts {
-  const { nowMs, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys } = source;
-  return { index, nowMs, hash, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys };
+  const { nowMs, link, featureLevel, primarySite, shard, notifiedEvents, eviction, announcements, changedKeys, watchedRows } =
+    source;
+  return {
+    index,
+    nowMs,
+    hash,
+    link,
+    featureLevel,
+    primarySite,
+    shard,
+    notifiedEvents,
+    eviction,
+    announcements,
+    changedKeys,
+    watchedRows,
+  };
 }

@@ -5,6 +5,7 @@
 import { assert, present } from '../base/assert.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import type { PrimarySite } from '../base/primary-site.ts';
+import type { SpaceName, WatchedRow } from '../base/space.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
 import { CommandBudget } from './budget.ts';
@@ -60,6 +61,7 @@ export interface Savepoint {
   readonly changes: number;
   readonly announcements: number;
   readonly changedKeys: number;
+  readonly watchedRows: number;
   readonly needsRevision: boolean;
 }
 
@@ -100,6 +102,8 @@ export class Keyspace implements KeyspaceWriter {
   /** The keys that it has changed so far; null unless `listsChangedKeys`. */
   changedKeys: ChangedKeys | null = null;
   listsChangedKeys = false;
+  /** The rows that it has added and removed so far; none unless the cluster is one of two sites. */
+  watchedRows: WatchedRow[] = [];
   /** The spaces before the open entry; null unless it has changed them. */
   spacesBefore: Spaces | null = null;
   /** The entry holds commands, so the hash has to cover what they do (rule S15). */
@@ -187,8 +191,9 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   set primarySite(record: PrimarySite | null) {
-    this.#changes?.text(CHANGE.primarySite, JSON.stringify(record));
-    this.#primarySite = record;
+    this.#changes?.text(CHANGE.primarySite, JSON.stringify(record && { ...record, awaits: undefined }));
+    const awaits = record?.awaits ?? this.#primarySite?.awaits;
+    this.#primarySite = record && awaits ? { ...record, awaits } : record;
   }
 
   /** Only entries of the other site may change the data (rule S28). */
@@ -318,6 +323,7 @@ export class Keyspace implements KeyspaceWriter {
   beginChanges(): void {
     this.#cursor.release();
     this.announcements = [];
+    if (this.watchedRows.length > 0) this.watchedRows = [];
     this.changedKeys = this.listsChangedKeys ? new ChangedKeys() : null;
     this.hashesChanges = this.#needsRevision = false;
   }
@@ -341,7 +347,8 @@ export class Keyspace implements KeyspaceWriter {
     const changes = this.#changes?.out.length ?? 0;
     const announcements = this.announcements.length;
     const changedKeys = this.changedKeys?.names?.length ?? 0;
-    const savepoint = { undo: undo.length, changes, announcements, changedKeys, needsRevision: this.#needsRevision };
+    const watchedRows = this.watchedRows.length;
+    const savepoint = { undo: undo.length, changes, announcements, changedKeys, watchedRows, needsRevision: this.#needsRevision };
     undo.add(this.#settings());
     this.#editor = {};
     return savepoint;
@@ -357,6 +364,7 @@ export class Keyspace implements KeyspaceWriter {
     this.#changes?.out.truncate(savepoint.changes);
     this.announcements.length = savepoint.announcements;
     this.changedKeys?.truncate(savepoint.changedKeys);
+    this.watchedRows.length = savepoint.watchedRows;
     this.#needsRevision = savepoint.needsRevision;
   }
 
@@ -816,6 +824,14 @@ export class Keyspace implements KeyspaceWriter {
       this.spaces.changes = this.#changes;
     }
     return this.spaces;
+  }
+
+  /** Call this for each row that is added, or removed (with null). */
+  noteRow(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void {
+    if (!this.#primarySite || this.#primarySite.isCopying || !this.catalog.spaces[space].watchedTables?.has(table)) return;
+    // An earlier entry may still refer to the empty list.
+    if (this.watchedRows.length === 0) this.watchedRows = [];
+    this.watchedRows.push({ table, key: key.toString(), value: value?.toString() ?? null });
   }
 
   /** The counts only guide rebalancing, so they are never undone. */

@@ -128,7 +128,13 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'a standby',
     page: 'docs/guides/standby.md',
-    headings: ['Connect two sites', 'Switch over', 'Promote after a disaster', 'Bring the old primary back'],
+    headings: [
+      'Connect two sites',
+      'Add or remove a shard',
+      'Switch over',
+      'Promote after a disaster',
+      'Bring the old primary back',
+    ],
     test: 'test/docs/standby-page.ts',
   },
   {

@@ -20,6 +20,9 @@ export async function readStandby({ shell }: ClusterReader): Promise<void> {
     expect(await ask('west', 'connect orders SET a 1')).toContain('READONLY');
     expect(await ask('west', 'status orders')).toMatch(/Site +Standby, Connected[^]*the standby is up to \d+ s/);
 
+    await run('"shards": 3');
+    await arrives('west', 'first');
+
     await run('"primary": "west"');
     expect(await ask('west', 'connect orders SET second yes')).toContain('OK');
     await arrives('east', 'second');
@@ -34,7 +37,7 @@ export async function readStandby({ shell }: ClusterReader): Promise<void> {
     expect(await ask('west', 'status orders')).toContain('Fenced');
     await run('discard-site-data');
     for (const key of ['first', 'second', 'third']) await arrives('west', key);
-    expect([await pods(), reading.unread]).toEqual([before, []]);
+    expect([(await pods()).split(' '), reading.unread]).toEqual([expect.arrayContaining(before.split(' ')), []]);
   } finally {
     await shell.ask('kubectl delete namespace east west --ignore-not-found --wait=false');
   }

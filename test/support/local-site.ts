@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SIGNATURE_HEADER, signatureOf } from '../../src/api/archiver-calls.ts';
 import { LINK_PATHS, linkReport } from '../../src/api/site-calls.ts';
-import type { LinkOrders, LinkReport } from '../../src/api/site-calls.ts';
+import type { LinkOrders, LinkReport, ShardAddresses } from '../../src/api/site-calls.ts';
 import { LocalCluster, TOKEN } from './local-cluster.ts';
 import type { LocalClusterOptions } from './local-cluster.ts';
 import { freePorts } from './ports.ts';
@@ -53,7 +53,7 @@ export class LocalSite {
 
   /** Null if the link doesn't answer. */
   async report(): Promise<LinkReport | null> {
-    const body = JSON.stringify({ orders: this.orders });
+    const body = JSON.stringify({ orders: this.orders, shards: this.#furtherShards() });
     const request = { method: 'POST', body, headers: { [SIGNATURE_HEADER]: signatureOf(TOKEN, body) } };
     const answer = await fetch(`http://127.0.0.1:${this.#port}${LINK_PATHS.report}`, request).catch(() => null);
     return answer && linkReport.parse(await answer.json());
@@ -79,15 +79,19 @@ export class LocalSite {
     await this.cluster.stop();
   }
 
+  #addressesOf(shard: number): readonly string[] {
+    return this.cluster.members.filter((member) => member.shard === shard).map(({ httpPort }) => `127.0.0.1:${httpPort}`);
+  }
+
+  #furtherShards(): ShardAddresses {
+    const numbers = new Set(this.cluster.members.map(({ shard }) => shard));
+    return [...numbers].slice(1).map((shard) => ({ shard, addresses: this.#addressesOf(shard) }));
+  }
+
   async #start(command: 'link' | 'archive', words: readonly string[]): Promise<void> {
     await this.kill(command);
-    const { members, folder } = this.cluster;
-    const access = [
-      '--token-file',
-      join(folder, 'admin-token'),
-      '--address',
-      ...members.map(({ httpPort }) => `127.0.0.1:${httpPort}`),
-    ];
+    const { folder } = this.cluster;
+    const access = ['--token-file', join(folder, 'admin-token'), '--address', ...this.#addressesOf(0)];
     const env = { ...process.env, QUORATE_HOST: '127.0.0.1' };
     const stdio = ['ignore', process.env['TRACE'] ? 'inherit' : 'ignore', 'inherit'] as const;
     this.#processes.set(

@@ -1622,7 +1622,9 @@ spec:
                           maxLength: 260
                           pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*|\[[0-9a-fA-F:]+\]):[1-9][0-9]{0,4}$
                         archive:
-                          description: The archive of the other site, if the sites cannot connect. It is only read.
+                          description: >-
+                            The archive of the other site, if the sites cannot connect. It is only read. Needs one shard, and no
+                            S3 API.
                           type: object
                           properties:
                             storage:
@@ -2765,14 +2767,14 @@ spec:
                   message: 'eviction.prefixes are not patterns: remove the * at the end'
                   fieldPath: .eviction.prefixes
                 - rule: >-
-                    !has(self.sites) || self.shards == 1 && (!has(self.autoscale) || !has(self.autoscale.shardsMax) ||
-                    self.autoscale.shardsMax == 1)
-                  message: 'shards and autoscale.shardsMax must be 1 with sites: a standby follows only one shard'
+                    !has(self.sites) || !has(self.sites.peer.archive) || self.shards == 1 && (!has(self.autoscale) ||
+                    !has(self.autoscale.shardsMax) || self.autoscale.shardsMax == 1)
+                  message: 'shards and autoscale.shardsMax must be 1 with sites.peer.archive: use sites.peer.address'
                   fieldPath: .shards
                 - rule: >-
-                    !has(self.sites) || !has(self.interfaces) || !has(self.interfaces.s3) || !has(self.interfaces.s3.enabled) ||
-                    !self.interfaces.s3.enabled
-                  message: 'interfaces.s3 cannot be enabled with sites: a standby would lack the content of objects'
+                    !has(self.sites) || !has(self.sites.peer.archive) || !has(self.interfaces) || !has(self.interfaces.s3) ||
+                    !has(self.interfaces.s3.enabled) || !self.interfaces.s3.enabled
+                  message: 'interfaces.s3 cannot be enabled with sites.peer.archive: use sites.peer.address'
                   fieldPath: .sites
                 - rule: '!has(self.sites) || !has(self.sites.peer.archive) || has(self.backup)'
                   message: 'sites.peer.archive needs backup: the other site reads the archive of this one'
@@ -3392,7 +3394,8 @@ spec:
                     confirmation:
                       description: >-
                         The value for the annotations quorate.io/promote-site and quorate.io/discard-site-data. It changes with
-                        every change of a role, when the standby follows again, and when the link restarts.
+                        every change of a role, when the standby follows again, and when the link restarts. Absent while a copy is
+                        incomplete.
                       type: string
                       maxLength: 128
                   required:

@@ -2,6 +2,10 @@
 import type { Greeting, LinkReport, Page, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { PrimarySite } from '../../base/primary-site.ts';
 import { continues, historyName } from '../../store/site-history.ts';
+import { isHandedOver, isPrimary, isSource, roleOf } from './roles.ts';
+import { followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
+import type { ShardStates } from './shard-states.ts';
+import { obstacleOf } from './site-state.ts';
 
 /** A primary only stops its writes for a standby that is this close, so that the pause is short. */
 export const SWITCHOVER_LAG_MS_MAX = 2000;
@@ -23,6 +27,14 @@ export interface Orders {
   readonly restoredEpoch?: number | undefined;
 }
 
+export interface ShardSituation {
+  readonly shard: number;
+  readonly own: SiteAnswer;
+  /** The entries of the other site after our state; null if it doesn't have them. */
+  readonly page: Page | null;
+}
+
+/** `own` and `page` are those of shard 0, whose record decides the role of the site. */
 export interface Situation {
   readonly site: string;
   /** Null until the operator has called. */
@@ -32,6 +44,9 @@ export interface Situation {
   readonly peer: Greeting | string;
   /** Its entries after our state; null if it doesn't have them. */
   readonly page: Page | null;
+  readonly further?: readonly ShardSituation[];
+  /** The further shards of this site that don't answer, with the reason. */
+  readonly failures?: ReadonlyMap<number, string>;
   /** False if the other site is only seen through its archive. */
   readonly isDirect: boolean;
   /** How long ago its archive ends. */
@@ -49,26 +64,17 @@ export interface Situation {
   readonly newHistory: string;
 }
 
+export type Wait = { readonly type: 'wait' } & Pick<LinkReport, 'state' | 'message'>;
+
+/** By shard. These follow, even while another one is copied or has a problem. */
+type Pages = ReadonlyMap<number, Page>;
+
 export type Decision =
   | { readonly type: 'record'; readonly record: PrimarySite; readonly because: string }
-  | { readonly type: 'follow'; readonly page: Page }
-  | { readonly type: 'copy' }
-  | ({ readonly type: 'wait' } & Pick<LinkReport, 'state' | 'message'>);
-
-export function isPrimary({ record, cluster }: SiteState): boolean {
-  return record?.cluster?.id === cluster.id;
-}
-
-/** Whether it has stopped writing in favour of a site that hasn't accepted yet. */
-export function isHandedOver({ record }: SiteState): boolean {
-  return record !== null && record.site !== null && record.cluster === null;
-}
-
-export function roleOf(state: SiteState): NonNullable<LinkReport['role']> {
-  const { record, isEmpty } = state;
-  if (record === null || isPrimary(state)) return 'Primary';
-  return record.site === null && !record.isCopying && !isEmpty ? 'Fenced' : 'Standby';
-}
+  | { readonly type: 'follow'; readonly pages: Pages; readonly problem: Wait | null }
+  /** `isLast`: no other shard needs a copy. */
+  | { readonly type: 'copy'; readonly shard: number; readonly isLast: boolean; readonly pages: Pages }
+  | Wait;
 
 export function wishOf(site: string, orders: Orders | null): Greeting['wants'] {
   if (orders?.primary !== site) return 'nothing';
@@ -76,19 +82,16 @@ export function wishOf(site: string, orders: Orders | null): Greeting['wants'] {
 }
 
 /** Whether a copy of the source may replace our data: it provably loses nothing, or a person has accepted the loss. */
-export function mayReplace(own: SiteState, source: SiteState, orders: Orders | null): boolean {
-  if (own.record === null || isPrimary(own) || !isSource(source)) return false;
-  return own.record.isCopying === true || own.isEmpty || continues(source, own) || orders?.mayDiscard === true;
-}
-
-/** After a recovery, the record is outdated until the site's own link has renewed it. */
-function isSource(state: SiteState): boolean {
-  return isHandedOver(state) || (isPrimary(state) && state.record?.cluster?.generation === state.cluster.generation);
+export function mayReplace(states: ShardStates, shard: number, source: SiteState, orders: Orders | null): boolean {
+  const own = states.get(shard);
+  if (!own?.record || isPrimary(own) || !isSource(source)) return false;
+  return own.record.isCopying === true || isDispensable(states, shard) || continues(source, own) || orders?.mayDiscard === true;
 }
 
 /** Why this site can't hold the data of the source; null if it can. */
-export function misfitOf({ dataBytesMax, featureLevelMax }: SiteAnswer, source: SiteState): string | null {
-  if (source.obstacle !== null) return `cannot follow the other site, because ${source.obstacle}`;
+export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, source: SiteState): string | null {
+  const obstacle = state.layout ? obstacleOf(source) : source.obstacle;
+  if (obstacle !== null) return `cannot follow the other site, because ${obstacle}`;
   if (source.featureLevel > featureLevelMax)
     return `the other site has feature level ${source.featureLevel}, but this version supports only ${featureLevelMax}; raise spec.version`;
   if (source.dataBytes > DATA_SLACK * dataBytesMax)
@@ -97,8 +100,8 @@ export function misfitOf({ dataBytesMax, featureLevelMax }: SiteAnswer, source: 
 }
 
 export function decide(situation: Situation): Decision {
-  const { site, own, peer } = situation;
-  const { record, obstacle } = own.state;
+  const { site, own, peer, isDirect } = situation;
+  const [{ record }, obstacle] = [own.state, isDirect ? obstacleOf(own.state) : own.state.obstacle];
   if (obstacle !== null) return wait('Failing', `this cluster cannot be one of two sites, because ${obstacle}`);
   if (typeof peer !== 'string' && peer.site === site)
     return wait('Failing', `the other site is also named ${site}; check spec.sites.self and spec.sites.peer`);
@@ -109,16 +112,39 @@ export function decide(situation: Situation): Decision {
   return isPrimary(own.state) ? asPrimary(situation, record) : asStandby(situation, record);
 }
 
+function shardsOf({ own, page, further = [] }: Situation): readonly ShardSituation[] {
+  return [{ shard: 0, own, page }, ...further];
+}
+
+function statesOf(situation: Situation): ShardStates {
+  return new Map(shardsOf(situation).map(({ shard, own }) => [shard, own.state]));
+}
+
+/** About the first of these shards that this site lacks, or that doesn't answer. */
+function missingShard(situation: Situation, numbers: readonly number[]): Wait | null {
+  const [{ orders, failures }, states] = [situation, statesOf(situation)];
+  const missing = numbers.find((number) => !states.has(number) || failures?.has(number));
+  if (missing === undefined) return null;
+  const failure = failures?.get(missing);
+  if (failure !== undefined) return wait('Failing', `shard ${missing} of this site: ${failure}`);
+  if (orders === null) return wait('Starting', 'waiting for the operator');
+  return wait('Failing', `this site has no shard ${missing} yet; spec.shards must be at least ${Math.max(...numbers) + 1}`);
+}
+
 function firstRole(situation: Situation): Decision {
-  const { site, orders, own, peer, newHistory } = situation;
+  const { site, orders, peer, newHistory } = situation;
   if (orders === null) return wait('Starting', 'waiting for the operator');
   if (orders.primary !== site) return stepDown(situation, 'spec.sites.primary names the other site');
   // A person chose this data, even if it is empty. With its old epoch, it still fences an earlier primary, and yields to a later one.
   if (orders.restoredEpoch !== undefined)
     return accept(situation, { history: newHistory, epoch: orders.restoredEpoch }, 'this primary was restored in place');
   // A primary that was lost and created again must not hide the data that its standby has.
-  if (own.state.isEmpty && typeof peer !== 'string' && peer.state.record !== null && !peer.state.isEmpty)
-    return stepDown(situation, 'this cluster is empty, and the other site has data');
+  if (typeof peer !== 'string' && peer.state.record !== null && !isSiteEmpty(statesIn(peer))) {
+    const states = statesOf(situation);
+    if (isSiteEmpty(states)) return stepDown(situation, 'this cluster is empty, and the other site has data');
+    const missing = missingShard(situation, usedShards(states));
+    if (missing) return missing;
+  }
   return accept(situation, { history: newHistory, epoch: 0 }, 'spec.sites.primary names this site');
 }
 
@@ -138,8 +164,12 @@ function asPrimary(situation: Situation, record: PrimarySite): Decision {
     return wait('TwoPrimaries', 'both sites take writes; set spec.sites.primary to the same name in both');
   }
   if (!isDirect) return successor === null ? wait('ArchiveOnly') : handOver(record, successor);
+  const states = statesOf(situation);
+  const missing = missingShard(situation, usedShards(states));
+  if (missing) return missing;
   if (typeof peer === 'string') return wait('Disconnected', peer);
-  if (peer.lagMs === null || historyName(peer.state.record) !== historyName(record))
+  const followed = followedShards(states, statesIn(peer));
+  if (peer.lagMs === null || !usedShards(states).every((number) => followed.includes(number)))
     return wait('Disconnected', `site ${peer.site} does not follow this one; see its status`);
   const isAgreed = peer.wants === 'promotion' || (peer.wants === 'switchover' && successor === peer.site);
   if (isAgreed && peer.lagMs <= SWITCHOVER_LAG_MS_MAX) return handOver(record, peer.site);
@@ -150,35 +180,70 @@ function asPrimary(situation: Situation, record: PrimarySite): Decision {
 }
 
 function asStandby(situation: Situation, record: PrimarySite): Decision {
-  const { site, orders, own, peer } = situation;
+  const { site, orders, peer } = situation;
   const wants = wishOf(site, orders);
   // If the switchover was cancelled too late, this site has to accept, so that it can hand back.
   const isWanted = wants !== 'nothing' || (typeof peer !== 'string' && peer.wants !== 'nothing');
-  if (isHandedOver(own.state) && record.site === site && isWanted)
+  const states = statesOf(situation);
+  const isHandedHere = (state: SiteState | undefined): boolean => state?.record?.site === site && isHandedOver(state);
+  if (isWanted && usedShards(states).every((number) => isHandedHere(states.get(number))))
     return accept(situation, { history: record.history, epoch: record.epoch + 1 }, 'the other site has handed over');
   const next = following(situation);
-  if (wants !== 'promotion' || getsCloser(situation, next)) return next;
+  if (wants !== 'promotion' || getsCloser(situation, next) || mismatchIn(states) !== null) return next;
+  // Even an unused shard may have a copy that is ahead of the others.
+  const silent = missingShard(situation, [...(situation.failures?.keys() ?? [])]);
+  if (silent) return silent;
   const { newHistory, nowMs, throughMs } = situation;
   const epoch = Math.max(nowMs, record.epoch + 1, typeof peer === 'string' ? 0 : (peer.state.record?.epoch ?? 0) + 1);
   return accept(situation, { history: newHistory, epoch, lostAfterMs: throughMs }, 'a person has confirmed the promotion');
 }
 
-function following({ own, orders, peer, page, isDirect }: Situation): Decision {
+function following(situation: Situation): Decision {
+  const { peer } = situation;
   if (typeof peer === 'string') return wait('Disconnected', peer);
-  const misfit = misfitOf(own, peer.state);
+  const theirs = statesIn(peer);
+  const used = usedShards(theirs);
+  const steps = new Map(shardsOf(situation).map((each) => [each.shard, stepOf(situation, each, theirs)]));
+  const [pages, copies, waits] = [new Map<number, Page>(), [] as number[], [] as Wait[]];
+  for (const [shard, step] of steps) {
+    if (step === 'copy') copies.push(shard);
+    else if ('payloads' in step) pages.set(shard, step);
+    else if (used.includes(shard) || step.state === 'Diverged')
+      waits.push(shard === 0 ? step : { ...step, message: `shard ${shard}: ${step.message ?? ''}` });
+  }
+  // Until a person has decided, all shards keep their data.
+  const conflict = waits.find(({ state }) => state === 'Diverged' || state === 'Failing');
+  if (conflict) return conflict;
+  const problem = missingShard(situation, used) ?? waits[0] ?? null;
+  // Shard 0 comes last, because its record is part of a confirmation.
+  const shard = copies.at(-1);
+  // While a shard can't follow, a copy of another one would leave a standby that can't be promoted.
+  if (shard !== undefined && problem === null) return { type: 'copy', shard, isLast: copies.length === 1, pages };
+  return problem && pages.size === 0 ? problem : { type: 'follow', pages, problem };
+}
+
+function stepOf(situation: Situation, { shard, own, page }: ShardSituation, theirs: ShardStates): Page | 'copy' | Wait {
+  const [{ orders, isDirect }, ours, source] = [situation, statesOf(situation), theirs.get(shard)];
+  if (!source) return wait('Disconnected', 'the members of the other site have no leader');
+  if (roleOf(own.state) === 'Primary') return wait('SwitchingOver', 'it still takes writes');
+  const misfit = misfitOf(own, source);
   if (misfit !== null) return wait('Failing', misfit);
-  if (page && page.payloads.length === 0 && page.behindMs > SILENCE_MS_MAX[isDirect ? 'direct' : 'archive'])
+  if (
+    page?.payloads.length === 0 &&
+    page.heldFor === undefined &&
+    page.behindMs > SILENCE_MS_MAX[isDirect ? 'direct' : 'archive']
+  )
     return wait(
       'Disconnected',
       isDirect ? 'the members of the other site have no leader' : 'the other site has stopped archiving',
     );
-  if (page) return { type: 'follow', page };
-  if (peer.state.stateHash === own.state.stateHash || !isSource(peer.state))
-    return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', noPrimaryText(own.state, peer.state));
-  if (mayReplace(own.state, peer.state, orders)) return { type: 'copy' };
-  if (historyName(own.state.record) === historyName(peer.state.record))
+  if (page) return page;
+  if (source.stateHash === own.state.stateHash || !isSource(source))
+    return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', noPrimaryText(ours, theirs, source));
+  if (mayReplace(ours, shard, source, orders)) return 'copy';
+  if (historyName(own.state.record) === historyName(source.record))
     return wait('Diverged', 'the other site may lack writes that it had sent here');
-  const { lostAfterMs } = peer.state.record ?? {};
+  const { lostAfterMs } = source.record ?? {};
   const which = lostAfterMs === undefined ? 'the data' : `the writes after ${new Date(lostAfterMs).toISOString()}`;
   return wait('Diverged', `the primary may lack ${which} of this site`);
 }
@@ -188,21 +253,26 @@ function silentRivalText({ timeMs }: SiteState): string {
 }
 
 /** After a primary was created again, its spec names the site that must not be promoted. */
-function noPrimaryText(own: SiteState, other: SiteState): string {
-  if (roleOf(other) === 'Primary' || isHandedOver(other) || own.isEmpty === other.isEmpty)
+function noPrimaryText(ours: ShardStates, theirs: ShardStates, other: SiteState): string {
+  if (roleOf(other) === 'Primary' || isHandedOver(other) || isSiteEmpty(ours) === isSiteEmpty(theirs))
     return 'the other site is not a primary';
-  return own.isEmpty
+  return isSiteEmpty(ours)
     ? 'this site is empty, and the other one has data but takes no writes; promote that one'
     : 'the other site is empty and takes no writes; promote this one';
 }
 
 /** A promotion first takes all that the other site can still give. */
 function getsCloser({ isDirect, promotingMs, troubleMs, cannotStore }: Situation, next: Decision): boolean {
-  const mayReconnect = next.type === 'wait' && next.state === 'Disconnected' && troubleMs < FAILING_AFTER_MS;
-  if (next.type !== 'follow') return (next.type === 'copy' || mayReconnect) && promotingMs < PROMOTION_WAIT_MS;
-  const { payloads, behindMs } = next.page;
-  if (!isDirect) return payloads.length > 0 && (!cannotStore || promotingMs < PROMOTION_WAIT_MS);
-  return promotingMs < PROMOTION_WAIT_MS && (payloads.length > 0 || behindMs <= SWITCHOVER_LAG_MS_MAX);
+  const isInTime = promotingMs < PROMOTION_WAIT_MS;
+  const mayReconnect = (problem: Wait): boolean => problem.state === 'Disconnected' && troubleMs < FAILING_AFTER_MS;
+  if (next.type !== 'follow') return isInTime && (next.type === 'copy' || (next.type === 'wait' && mayReconnect(next)));
+  const pages = [...next.pages.values()];
+  const hasEntries = pages.some(({ payloads }) => payloads.length > 0);
+  if (!isDirect) return hasEntries && (!cannotStore || isInTime);
+  const mayHandOver = next.problem
+    ? mayReconnect(next.problem)
+    : pages.every(({ behindMs }) => behindMs <= SWITCHOVER_LAG_MS_MAX);
+  return isInTime && (hasEntries || mayHandOver);
 }
 
 function accept({ site, own }: Situation, rest: Omit<PrimarySite, 'site' | 'cluster'>, because: string): Decision {
@@ -218,6 +288,6 @@ function stepDown({ own, newHistory }: Situation, because: string): Decision {
   return { type: 'record', record, because };
 }
 
-function wait(state: LinkReport['state'], message?: string): Decision {
+function wait(state: LinkReport['state'], message?: string): Wait {
   return { type: 'wait', state, message };
 }

@@ -7,14 +7,25 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { Agent, createServer, request } from 'node:https';
 import type { AgentOptions, Server } from 'node:https';
-import { text } from 'node:stream/consumers';
+import { buffer, text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import express from 'express';
-import { LINK_PATHS, linkAnswer, linkRequest, PAGE_BODY_BYTES_MAX } from '../../api/site-calls.ts';
+import {
+  LINK_PATHS,
+  linkAnswer,
+  linkChunkRequest,
+  linkRequest,
+  PAGE_BODY_BYTES_MAX,
+  shardPositions,
+  snapshotRequest,
+} from '../../api/site-calls.ts';
 import type { LinkAnswer, LinkRequest } from '../../api/site-calls.ts';
 import { printable } from '../../api/untrusted.ts';
 import type { Address } from '../../base/address-book.ts';
 import { errorMessage } from '../../base/error-message.ts';
+import type { ShardPosition } from '../../base/primary-site.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
+import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
 import type { Link } from './link.ts';
 import type { OwnSite } from './own-site.ts';
 import { copyFrom } from './peer.ts';
@@ -23,6 +34,8 @@ import type { Peer, SiteCopy } from './peer.ts';
 /** How long the other site may be silent. Before a snapshot, its leader may have to write one. */
 const READ_CALL_MS = 5000;
 const SNAPSHOT_CALL_MS = 120_000;
+/** Its link may have to try several members. */
+const CHUNK_CALL_MS = 40_000;
 const CONNECTIONS_MAX = 256;
 const IDENTITY = 'quorate-site';
 /** OpenSSL only accepts such keys with SHA-256. */
@@ -71,8 +84,19 @@ export class DirectPeer implements Peer {
     return linkAnswer.parse(JSON.parse(await text(answer)));
   }
 
-  async copy(): Promise<SiteCopy> {
-    return copyFrom(await this.#call(LINK_PATHS.snapshot, '{}', SNAPSHOT_CALL_MS));
+  async copy(shard = 0): Promise<SiteCopy> {
+    return copyFrom(await this.#call(LINK_PATHS.snapshot, JSON.stringify({ shard }), SNAPSHOT_CALL_MS));
+  }
+
+  async chunk(shard: number, chunk: Chunk): Promise<Buffer | null> {
+    const bytes = await buffer(await this.#call(LINK_PATHS.chunk, JSON.stringify({ shard, chunk }), CHUNK_CALL_MS));
+    if (bytes.length === 0) return null;
+    await verifyChunk(chunk, bytes);
+    return bytes;
+  }
+
+  async positions(): Promise<readonly ShardPosition[]> {
+    return shardPositions.parse(JSON.parse(await text(await this.#call(LINK_PATHS.positions, '{}', READ_CALL_MS))));
   }
 
   close(): void {
@@ -100,15 +124,24 @@ export class DirectPeer implements Peer {
 /** Without the key, a client doesn't get past the handshake. */
 export async function serveOtherSite(
   link: Pick<Link, 'answer'>,
-  own: Pick<OwnSite, 'snapshot'>,
+  own: Pick<OwnSite, 'snapshot' | 'chunk' | 'positions'>,
   key: SiteKey,
   { host, port }: Address,
 ): Promise<Server> {
   const app = express().disable('x-powered-by').disable('etag');
-  app.post(LINK_PATHS.read, express.json({ type: () => true }), ({ body }, response) => {
+  app.use(express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
+  app.post(LINK_PATHS.read, ({ body }, response) => {
     response.json(link.answer(linkRequest.parse(body)));
   });
-  app.post(LINK_PATHS.snapshot, async (_request, response) => pipeline(await own.snapshot(), response));
+  app.post(LINK_PATHS.snapshot, async ({ body }, response) =>
+    pipeline(await own.snapshot(snapshotRequest.parse(body).shard), response),
+  );
+  app.post(LINK_PATHS.chunk, async ({ body }, response) => {
+    const { shard, chunk } = linkChunkRequest.parse(body);
+    // No chunk is empty, so an empty answer means that it is gone.
+    response.end((await own.chunk(shard, chunk)) ?? '');
+  });
+  app.post(LINK_PATHS.positions, async (_request, response) => void response.json(await own.positions()));
   app.use((error: unknown, _request: express.Request, response: express.Response, _next: express.NextFunction) => {
     if (response.headersSent) response.destroy();
     else response.status(503).type('text/plain').send(errorMessage(error));

@@ -3,39 +3,32 @@
  * must remember is in the state of the members, so it can be restarted at any time.
  */
 import type { Greeting, LinkAnswer, LinkOrders, LinkReport, LinkRequest, Page, Position } from '../../api/site-calls.ts';
-import type { Completeness, SiteAnswer, SiteState } from '../../api/site-calls.ts';
+import type { ShardAddresses, SiteAnswer, SiteState } from '../../api/site-calls.ts';
+import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Random } from '../../base/random.ts';
+import { mapConcurrently } from '../../base/semaphore.ts';
 import type { StructuredLog } from '../../base/structured-log.ts';
 import { pause } from '../../base/timing.ts';
-import { copyEntries } from '../../store/changes/copy.ts';
 import { Confirmation } from './confirmation.ts';
-import {
-  decide,
-  FAILING_AFTER_MS,
-  isHandedOver,
-  isPrimary,
-  mayReplace,
-  misfitOf,
-  PROMOTION_WAIT_MS,
-  roleOf,
-  wishOf,
-} from './decide.ts';
-import type { Orders, Situation } from './decide.ts';
+import { ContentTransfer } from './content-transfer.ts';
+import { decide, FAILING_AFTER_MS, mayReplace, misfitOf, PROMOTION_WAIT_MS, wishOf } from './decide.ts';
+import type { Decision, Orders, Situation } from './decide.ts';
+import { Download } from './download.ts';
+import type { ShardCopy } from './download.ts';
+import { CONTENT_AGE_MS_MAX, Follower } from './follower.ts';
 import type { OwnSite } from './own-site.ts';
-import type { Peer, SiteCopy } from './peer.ts';
+import type { Peer } from './peer.ts';
+import { isHandedOver, isPrimary, roleOf } from './roles.ts';
+import { followedShards, mismatchIn, roleChanges, roleOfSite, statesIn, usedShards } from './shard-states.ts';
+import type { RoleChange, ShardStates } from './shard-states.ts';
 
 /** How often the link of a primary reads new entries. */
 export const ENTRIES_POLL_MS = 100;
 const IDLE_POLL_MS = 500;
 /** What the other site said when it called counts for this long. */
 const GREETING_MS_MAX = 2000;
-const COPY_CALL_BYTES = 1024 * 1024;
-/** If entries have no effect this many times in a row, their beginning is missing. */
-const MISSES_MAX = 3;
-/** If the members refuse entries this many times in a row, as with a full disk, a promotion stops waiting for them. */
-const REFUSALS_MAX = 5;
 const TROUBLES: readonly LinkReport['state'][] = ['Failing', 'Disconnected', 'Diverged', 'TwoPrimaries'];
 
 export interface LinkParts {
@@ -49,29 +42,41 @@ export interface LinkParts {
 
 type Activity = Pick<LinkReport, 'state' | 'message'>;
 
+/** What the shards of this site have answered in one step. */
+interface Reading {
+  /** That of shard 0. */
+  readonly first: SiteAnswer;
+  readonly answers: ReadonlyMap<number, SiteAnswer>;
+  readonly states: ShardStates;
+  readonly failures: Map<number, string>;
+  readonly atMs: number;
+}
+
+/** `isLast`: no other shard needs a copy. `atMs`: when its content had arrived. */
+type ReadyCopy = ShardCopy & { readonly isLast: boolean; readonly atMs: number };
+
 const REPLACING: Activity = { state: 'Copying', message: 'replacing the data of this site' };
 
 export class Link {
   readonly #parts: LinkParts;
   readonly #confirmation: Confirmation;
+  readonly #content: ContentTransfer;
+  #followers: ReadonlyMap<number, Follower> = new Map();
   #orders: LinkOrders | null = null;
-  #state: SiteState | null = null;
   #activity: Activity = { state: 'Starting' };
   #troubleSinceMs: number | null = null;
   #heard: { readonly greeting: Greeting; readonly atMs: number } | null = null;
-  #position: Position | null = null;
-  #misses = 0;
-  #refusals = 0;
+  /** What the other site has answered last; null if it didn't. */
+  #theirs: ShardStates | null = null;
+  #download: Download | null = null;
   #hasDownloadFailed = false;
-  /** The standby has all writes up to `throughMs`, which was at `atMs` on our monotonic clock. Null unless it follows. */
-  #progress: { readonly throughMs: number; readonly atMs: number; readonly behindBytes: number } | null = null;
-  /** It is read completely before the standby gives up its data, so that losing the primary meanwhile leaves one of the two. */
-  #copy: SiteCopy | null = null;
+  #copy: ReadyCopy | null = null;
   #promotingSinceMs: number | null = null;
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
     this.#confirmation = new Confirmation(parts.random);
+    this.#content = new ContentTransfer(parts.own, parts.peer, parts.clock);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -79,137 +84,209 @@ export class Link {
     const repeat = async (act: () => Promise<number>): Promise<void> => {
       while (await pause(clock, await act(), signal));
     };
-    // `#step` reports a missing leader.
-    const update = (): Promise<void> => own.update(peer.isDirect).catch(() => undefined);
+    const update = async (): Promise<number> => {
+      own.update(peer.isDirect);
+      return own.isBuffering ? ENTRIES_POLL_MS : IDLE_POLL_MS;
+    };
     await Promise.all([
-      repeat(() => update().then(() => (own.isBuffering ? ENTRIES_POLL_MS : IDLE_POLL_MS))),
+      repeat(update),
       repeat(() => this.#step().catch((error: unknown) => this.#wait({ state: 'Failing', message: errorMessage(error) }))),
     ]);
   }
 
   /** Answers the link of the other site. */
-  answer({ greeting, after }: LinkRequest): LinkAnswer {
+  answer({ greeting, after, shards = [] }: LinkRequest): LinkAnswer {
     const { own, clock } = this.#parts;
     this.#heard = { greeting, atMs: clock.monotonicMs() };
-    if (!own.state) throw new Error('the members of this site have no leader');
-    return { greeting: this.#greeting(own.state), page: after && own.pageAfter(after) };
+    const { states } = own;
+    if (!states.has(0)) throw new Error('the members of this site have no leader');
+    const positions = new Map(shards.map((each) => [each.shard, each.after]));
+    const pages = own.pagesAfter(after ? new Map([[0, after], ...positions]) : positions);
+    const further = [...pages].flatMap(([shard, page]) => (shard === 0 ? [] : { shard, page }));
+    return { greeting: this.#greeting(states), page: pages.get(0) ?? null, ...(further.length > 0 && { shards: further }) };
   }
 
   /** Answers the operator. */
-  report(orders: LinkOrders | null): LinkReport {
+  report(orders: LinkOrders | null, shards?: ShardAddresses): LinkReport {
     this.#orders = orders ?? this.#orders;
-    const state = this.#state;
+    if (shards) this.#parts.own.setFurtherShards(shards);
+    const states = this.#states;
+    const state = states.get(0);
     if (!state) return this.#activity;
     const facts = {
       ...this.#activity,
-      role: roleOf(state),
+      role: roleOfSite(states),
       confirmation: this.#confirmation.valueFor(state),
       epoch: state.record?.epoch,
     };
-    if (facts.role === 'Primary')
-      return { ...facts, lagMs: this.#recentGreeting()?.lagMs ?? undefined, lostAfterMs: state.record?.lostAfterMs };
+    const theirs = facts.state === 'Connected' ? this.#theirs : null;
+    if (facts.role === 'Primary') {
+      const followed = theirs && { followedShards: followedShards(states, theirs) };
+      return { ...facts, ...followed, lagMs: this.#recentGreeting()?.lagMs ?? undefined, lostAfterMs: state.record?.lostAfterMs };
+    }
+    const mismatch = mismatchIn(states);
+    if (mismatch !== null) return mismatchReport(facts, mismatch);
     if (state.record?.site === null) return facts;
-    const throughMs = this.#throughMs(state);
-    const lagMs = this.#lagMs() ?? Math.max(0, this.#parts.clock.wallMs() - throughMs);
-    return { ...facts, throughMs, lagMs, lagBytes: this.#progress?.behindBytes };
+    const throughMs = this.#throughMs(states);
+    const lagMs = this.#lagMs(states) ?? Math.max(0, this.#parts.clock.wallMs() - throughMs);
+    const behind = this.#used(states).flatMap((follower) => follower?.progress?.behindBytes ?? []);
+    const lagBytes = behind.length === 0 ? undefined : behind.reduce((sum, bytes) => sum + bytes, 0);
+    const used = new Set([...usedShards(states), ...usedShards(theirs ?? states)]);
+    return {
+      ...facts,
+      throughMs,
+      lagMs,
+      lagBytes,
+      ...(theirs && { unusedShards: [...states.keys()].filter((each) => !used.has(each)) }),
+    };
+  }
+
+  /** The last ones that the shards have reported. */
+  get #states(): ShardStates {
+    return new Map([...this.#followers].flatMap(([shard, { state }]) => (state ? [[shard, state] as const] : [])));
+  }
+
+  #follower(shard: number): Follower {
+    return present(this.#followers.get(shard), 'each shard that has answered has a follower');
   }
 
   /** Returns the pause before the next step. */
   async #step(): Promise<number> {
-    const { site, peer, clock, random, log } = this.#parts;
-    const own = await this.#parts.own.read(null, this.#completeness());
-    const [{ state }, askedAtMs] = [own, clock.monotonicMs()];
-    // A recovery of this cluster may have lost entries.
-    const isSetBack = state.link.count < (this.#state?.link.count ?? 0);
-    this.#state = state;
-    if (isPrimary(state) || state.record?.site === null || isSetBack) this.#progress = this.#position = null;
-    const isPromoting = wishOf(site, this.#ordersFor(state)) === 'promotion';
-    this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? askedAtMs) : null;
-    const promotingMs = askedAtMs - (this.#promotingSinceMs ?? askedAtMs);
-    const cannotStore = this.#refusals >= REFUSALS_MAX;
+    const { site, peer, clock, random } = this.#parts;
+    const reading = await this.#read();
+    const { first: own, answers, states, failures, atMs } = reading;
+    if (await this.#alignRoles(reading)) return 0;
+    const isPromoting = wishOf(site, this.#ordersFor(own.state)) === 'promotion';
+    this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? atMs) : null;
+    const promotingMs = atMs - (this.#promotingSinceMs ?? atMs);
+    const cannotStore = [...this.#followers.values()].some((follower) => follower.cannotStore);
     // The old data is still complete: no confirmation is valid once a copy has begun to replace it.
-    if (cannotStore && promotingMs >= PROMOTION_WAIT_MS) this.#copy = null;
-    if (this.#copy) return this.#load(own, this.#copy);
+    if (cannotStore && promotingMs >= PROMOTION_WAIT_MS && mismatchIn(states) === null) this.#copy = null;
+    if (this.#copy) return this.#load(reading, this.#copy);
+    const { pages, ...heard } = await this.#ask(reading);
     const decision = decide({
-      ...{ site, own, orders: this.#ordersFor(state), isDirect: peer.isDirect, ...(await this.#ask(state)) },
+      ...{ site, own, page: pages.get(0) ?? null, orders: this.#ordersFor(own.state), isDirect: peer.isDirect, ...heard },
+      further: [...answers].flatMap(([shard, each]) => (shard === 0 ? [] : { shard, own: each, page: pages.get(shard) ?? null })),
+      failures,
       promotingMs,
       cannotStore,
-      troubleMs: askedAtMs - (this.#troubleSinceMs ?? askedAtMs),
-      throughMs: this.#throughMs(state),
+      troubleMs: atMs - (this.#troubleSinceMs ?? atMs),
+      throughMs: this.#throughMs(states),
       nowMs: clock.wallMs(),
       newHistory: random.hex(8),
     });
-    if (decision.type !== 'copy') this.#hasDownloadFailed = false;
+    if (decision.type !== 'copy') [this.#download, this.#hasDownloadFailed] = [null, false];
     switch (decision.type) {
       case 'wait': {
         const pauseMs = this.#wait(decision);
-        return isHandedOver(state) ? Math.min(pauseMs, peer.pollMs) : pauseMs;
+        return isHandedOver(own.state) ? Math.min(pauseMs, peer.pollMs) : pauseMs;
       }
-      case 'record':
-        this.#state = (await this.#parts.own.change({ type: 'record', expected: state.record, record: decision.record })).state;
-        this.#refusals = 0;
-        log.info({ event: 'site-role-changed', role: roleOf(this.#state), because: decision.because }, 'the role has changed');
-        this.#show({ state: isHandedOver(this.#state) ? 'SwitchingOver' : 'Starting' });
+      case 'record': {
+        const state = await this.#changeRole(own.state, { ...decision, shard: 0 });
+        this.#show({ state: isHandedOver(state) ? 'SwitchingOver' : 'Starting' });
         return 0;
+      }
       case 'copy':
-        // Another attempt must not hide the failure of the previous one.
-        if (!this.#hasDownloadFailed) this.#show({ state: 'Copying', message: 'reading all data of the other site' });
-        this.#hasDownloadFailed = true;
-        this.#copy = await peer.copy();
-        this.#hasDownloadFailed = false;
-        return 0;
+        await this.#applyPages(reading, decision.pages);
+        return this.#continueDownload(reading, decision);
       case 'follow':
-        return this.#follow(state, decision.page, askedAtMs);
+        return this.#follow(reading, decision);
     }
+  }
+
+  /** Shard 0 comes last (see `roleChanges`). @throws if it has no leader */
+  async #read(): Promise<Reading> {
+    const { own, clock } = this.#parts;
+    const followerOf = (shard: number): Follower => {
+      const known = this.#followers.get(shard);
+      return known?.own === own.shard(shard) ? known : new Follower(shard, own.shard(shard), this.#content, clock);
+    };
+    this.#followers = new Map(own.numbers.map((shard) => [shard, followerOf(shard)]));
+    const [further, failures] = [new Map<number, SiteAnswer>(), new Map<number, string>()];
+    const readFurther = async ([shard, follower]: readonly [number, Follower]): Promise<void> => {
+      // Waiting for members that are down would delay the other shards.
+      const answer = own.failureOf(shard) ?? (await follower.read().catch(errorMessage));
+      if (typeof answer === 'string') failures.set(shard, answer);
+      else further.set(shard, answer);
+    };
+    await Promise.all([...this.#followers].filter(([shard]) => shard !== 0).map(readFurther));
+    const first = await this.#follower(0).read();
+    const answers = new Map([[0, first], ...[...further].sort(([left], [right]) => left - right)]);
+    const states = new Map([...answers].map(([shard, { state }]) => [shard, state]));
+    return { first, answers, states, failures, atMs: clock.monotonicMs() };
+  }
+
+  /** Resolves with true if a role has changed. A shard that refuses must not keep the site from being fenced, so it only counts as failed. */
+  async #alignRoles({ states, failures }: Reading): Promise<boolean> {
+    const { site, random } = this.#parts;
+    if (states.size === 1) return false;
+    const change = (each: RoleChange): Promise<boolean> =>
+      this.#changeRole(present(states.get(each.shard), 'the shard has answered'), each).then(
+        () => true,
+        (error: unknown) => {
+          failures.set(each.shard, errorMessage(error));
+          return false;
+        },
+      );
+    return (await Promise.all(roleChanges(site, states, random.hex(8)).map(change))).includes(true);
+  }
+
+  async #changeRole(before: SiteState, { shard, record, because }: RoleChange): Promise<SiteState> {
+    const state = await this.#follower(shard).changeRole(before, record);
+    this.#parts.log.info({ event: 'site-role-changed', shard, role: roleOf(state), because }, 'the role has changed');
+    return state;
   }
 
   #ordersFor(state: SiteState): Orders | null {
     return this.#confirmation.check(this.#orders, state);
   }
 
-  #completeness(): Completeness | undefined {
-    return this.#position && this.#progress
-      ? { stateHash: this.#position.stateHash, throughMs: this.#progress.throughMs }
-      : undefined;
-  }
-
-  async #ask(state: SiteState): Promise<Pick<Situation, 'peer' | 'page' | 'silentMs'>> {
-    const canContinue = state.record !== null && state.record.site !== null && !isPrimary(state) && this.#misses < MISSES_MAX;
-    const position = this.#position?.stateHash === state.stateHash ? this.#position : { stateHash: state.stateHash };
+  async #ask({ states }: Reading): Promise<Pick<Situation, 'peer' | 'silentMs'> & { readonly pages: ReadonlyMap<number, Page> }> {
+    const positions = [...states.keys()].flatMap((shard): { readonly shard: number; readonly after: Position }[] => {
+      const after = this.#follower(shard).position;
+      return after ? [{ shard, after }] : [];
+    });
+    const [after, shards] = [this.#follower(0).position, positions.filter(({ shard }) => shard !== 0)];
     try {
-      const request = { greeting: this.#greeting(state), after: canContinue ? position : null };
-      const { greeting, page, silentMs } = await this.#parts.peer.read(request);
-      return { peer: greeting, page: canContinue ? page : null, silentMs };
+      const answer = await this.#parts.peer.read({
+        greeting: this.#greeting(states),
+        after,
+        ...(shards.length > 0 && { shards }),
+      });
+      const pages = new Map(answer.shards?.map(({ shard, page }) => [shard, page]));
+      if (after && answer.page) pages.set(0, answer.page);
+      this.#theirs = statesIn(answer.greeting);
+      return { peer: answer.greeting, pages, silentMs: answer.silentMs };
     } catch (error) {
       // A primary is also fenced if only the other site can connect.
-      const heard = roleOf(state) === 'Primary' ? this.#recentGreeting() : null;
-      return { peer: heard ?? `cannot read the other site (spec.sites.peer): ${errorMessage(error)}`, page: null };
+      const heard = roleOfSite(states) === 'Primary' ? this.#recentGreeting() : null;
+      this.#theirs = heard && statesIn(heard);
+      return { peer: heard ?? `cannot read the other site (spec.sites.peer): ${errorMessage(error)}`, pages: new Map() };
     }
   }
 
-  async #follow(before: SiteState, page: Page, askedAtMs: number): Promise<number> {
+  /** Resolves with true if all shards have reached the ends of their pages. */
+  async #applyPages({ answers, atMs }: Reading, pages: ReadonlyMap<number, Page>): Promise<boolean> {
+    const reached = await mapConcurrently([...pages], pages.size, ([shard, page]) =>
+      this.#follower(shard).follow(present(answers.get(shard), 'the shard has answered'), page, atMs),
+    );
+    return !reached.includes(false);
+  }
+
+  async #follow(reading: Reading, { pages, problem }: Decision & { readonly type: 'follow' }): Promise<number> {
     const { site, peer } = this.#parts;
-    const { payloads, end, throughMs, behindMs, behindBytes } = page;
-    this.#position = null;
-    const state = payloads.length === 0 ? before : await this.#store(before, payloads);
-    this.#state = state;
-    if (state.stateHash !== end.stateHash) {
-      this.#misses = state.stateHash === before.stateHash ? this.#misses + 1 : 0;
-      return peer.pollMs;
+    const hasReachedEnds = await this.#applyPages(reading, pages);
+    const state = this.#follower(0).state ?? reading.first.state;
+    if (problem) this.#wait(problem);
+    else if (hasReachedEnds) {
+      this.#expireConfirmation(state, reading.atMs);
+      const isWaiting = isHandedOver(state) || this.#orders?.primary === site;
+      this.#show(isWaiting ? { state: 'SwitchingOver', message: switchoverText(site, state) } : { state: 'Connected' });
     }
-    if (state.stateHash !== before.stateHash) this.#misses = 0;
-    [this.#position, this.#progress] = [end, { throughMs, atMs: askedAtMs - behindMs, behindBytes }];
-    this.#expireConfirmation(state, askedAtMs);
-    const isWaiting = isHandedOver(state) || this.#orders?.primary === site;
-    this.#show(isWaiting ? { state: 'SwitchingOver', message: switchoverText(site, state) } : { state: 'Connected' });
-    return payloads.length > 0 && (behindBytes > 0 || isHandedOver(state)) ? 0 : peer.pollMs;
-  }
-
-  async #store({ stateHash }: SiteState, payloads: readonly string[]): Promise<SiteState> {
-    this.#refusals += 1;
-    const { state } = await this.#parts.own.change({ type: 'follow', stateHash, payloads });
-    this.#refusals = 0;
-    return state;
+    const all = [...pages.values()];
+    const hasMore =
+      all.some(({ payloads }) => payloads.length > 0) && (all.some(({ behindBytes }) => behindBytes > 0) || isHandedOver(state));
+    return hasReachedEnds && hasMore ? 0 : peer.pollMs;
   }
 
   /** The standby follows, so the incident that it has reported is over. A promotion that was ordered during it still happens. */
@@ -220,47 +297,73 @@ export class Link {
     else this.#confirmation.expireIfUnused(orders, nowMs);
   }
 
+  async #continueDownload({ answers }: Reading, { shard, isLast }: Decision & { readonly type: 'copy' }): Promise<number> {
+    const { peer, clock } = this.#parts;
+    // Another attempt must not hide the failure of the previous one.
+    if (!this.#hasDownloadFailed) this.#show({ state: 'Copying', message: 'reading all data of the other site' });
+    this.#hasDownloadFailed = true;
+    if (this.#download?.shard !== shard) this.#download = new Download(shard, peer, this.#content, clock);
+    const copy = await this.#download.advance(present(answers.get(shard), 'the shard has answered'));
+    this.#hasDownloadFailed = false;
+    if (copy) [this.#copy, this.#download] = [{ ...copy, isLast, atMs: clock.monotonicMs() }, null];
+    return 0;
+  }
+
   /** After a failure, the next step begins again with the same copy. */
-  async #load(own: SiteAnswer, { state: source, described }: SiteCopy): Promise<number> {
-    const { site, clock, log } = this.#parts;
-    if (!mayReplace(own.state, described, this.#ordersFor(own.state)) || misfitOf(own, described) !== null) {
+  async #load({ first, answers, states, failures, atMs }: Reading, copy: ReadyCopy): Promise<number> {
+    const { site, log } = this.#parts;
+    const [{ shard, state: source, described }, own] = [copy, answers.get(copy.shard)];
+    const failure = failures.get(shard);
+    if (failure !== undefined) throw new Error(`shard ${shard} of this site: ${failure}`);
+    // While a shard has a part of a copy, its members delete no chunks.
+    const isOutdated = described.layout?.hasObjects && !own?.state.record?.isCopying && atMs - copy.atMs > CONTENT_AGE_MS_MAX;
+    if (
+      !own ||
+      isOutdated ||
+      !mayReplace(states, shard, described, this.#ordersFor(first.state)) ||
+      misfitOf(own, described) !== null
+    ) {
       this.#copy = null;
       return IDLE_POLL_MS;
     }
     // An attempt that is refused at once, as with a full disk, must not hide the failure of the previous one.
     if (this.#troubleSinceMs === null) this.#show(REPLACING);
-    let { state } = own;
-    const start = { link: state.link, attempt: clock.wallMs(), timeMs: own.confirmed.timeMs + 1 };
-    for (const payloads of callsOf(copyEntries(source.frozenKeys(), start))) {
-      this.#state = state = await this.#store(state, payloads);
-      this.#show(REPLACING);
-    }
-    if (state.stateHash !== described.stateHash) throw new Error('the copy was interrupted');
-    [this.#copy, this.#misses] = [null, 0];
+    await this.#follower(shard).load(own, copy, () => this.#show(REPLACING));
+    this.#copy = null;
     // A promotion may have been waiting for this copy, and has to stay valid.
-    const orders = this.#ordersFor(state);
-    if (orders?.mayDiscard || wishOf(site, orders) !== 'promotion') this.#confirmation.endIncident();
-    log.info({ event: 'site-copied', keys: source.keys, dataBytes: source.dataBytes }, 'copied the data of the other site');
+    const orders = this.#ordersFor(this.#follower(0).state ?? first.state);
+    if (copy.isLast && (orders?.mayDiscard || wishOf(site, orders) !== 'promotion')) this.#confirmation.endIncident();
+    log.info(
+      { event: 'site-copied', shard, keys: source.keys, dataBytes: source.dataBytes },
+      'copied the data of the other site',
+    );
     return 0;
   }
 
-  #greeting(state: SiteState): Greeting {
-    const { site } = this.#parts;
-    const isFollowing = this.#troubleSinceMs === null && !isPrimary(state);
-    return { site, state, wants: wishOf(site, this.#ordersFor(state)), lagMs: isFollowing ? this.#lagMs() : null };
+  #greeting(states: ShardStates): Greeting {
+    const [{ site }, state] = [this.#parts, present(states.get(0), 'shard 0 has answered')];
+    const isFollowing = this.#troubleSinceMs === null && !isPrimary(state) && mismatchIn(states) === null;
+    const shards = [...states].flatMap(([shard, each]) => (shard === 0 ? [] : { shard, state: each }));
+    const wants = wishOf(site, this.#ordersFor(state));
+    return { site, state, ...(shards.length > 0 && { shards }), wants, lagMs: isFollowing ? this.#lagMs(states) : null };
   }
 
   #recentGreeting(): Greeting | null {
     return this.#heard && this.#parts.clock.monotonicMs() - this.#heard.atMs < GREETING_MS_MAX ? this.#heard.greeting : null;
   }
 
-  #lagMs(): number | null {
-    return this.#progress && Math.round(this.#parts.clock.monotonicMs() - this.#progress.atMs);
+  #used(states: ShardStates): readonly (Follower | undefined)[] {
+    return usedShards(states).map((shard) => this.#followers.get(shard));
   }
 
-  /** Further writes may have the time of the last entry. */
-  #throughMs({ timeMs, record }: SiteState): number {
-    return record?.site === null ? 0 : Math.max(this.#progress?.throughMs ?? 0, timeMs - 1, 0);
+  /** That of the shard that is furthest behind; null unless all of them follow. */
+  #lagMs(states: ShardStates): number | null {
+    const atMs = Math.min(...this.#used(states).map((follower) => follower?.progress?.atMs ?? -Infinity));
+    return atMs === -Infinity ? null : Math.round(this.#parts.clock.monotonicMs() - atMs);
+  }
+
+  #throughMs(states: ShardStates): number {
+    return Math.min(...this.#used(states).map((follower) => follower?.throughMs ?? 0));
   }
 
   #wait(activity: Activity): number {
@@ -278,20 +381,19 @@ export class Link {
   }
 }
 
+/** Shards that don't fit together can't be promoted, and have no time through which they are complete. They can still be discarded. */
+function mismatchReport({ role, state, message, confirmation, epoch }: LinkReport, mismatch: string): LinkReport {
+  const reason = `this site cannot be promoted now, because ${mismatch}`;
+  return {
+    role,
+    epoch,
+    state: state === 'Connected' ? 'Copying' : state,
+    message: message === undefined ? reason : `${message}; ${reason}`,
+    confirmation: state === 'Diverged' ? confirmation : undefined,
+  };
+}
+
 function switchoverText(site: string, state: SiteState): string {
   const successor = isHandedOver(state) ? (state.record?.site ?? site) : site;
   return `waiting until spec.sites.primary is ${successor} in both sites`;
-}
-
-/** In base64. */
-function* callsOf(payloads: Iterable<Buffer>): Generator<readonly string[], void, undefined> {
-  let [call, bytes] = [[] as string[], 0];
-  for (const payload of payloads) {
-    call.push(payload.toString('base64'));
-    bytes += payload.length;
-    if (bytes < COPY_CALL_BYTES) continue;
-    yield call;
-    [call, bytes] = [[], 0];
-  }
-  if (call.length > 0) yield call;
 }

@@ -1,126 +1,143 @@
-/** The cluster of a link: calls its leader, and keeps its newest entries for the other site. */
-import { siteAnswer } from '../../api/site-calls.ts';
-import type { Completeness, Page, Position, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
-import { ADMIN_PATHS } from '../../api/admin-calls.ts';
+/** The cluster of a link, as the source for the other site. It sends no entry before the standby has those that it depends on (rule S28). */
+import { PAGE_BYTES } from '../../api/site-calls.ts';
+import type { Page, Position, ShardAddresses, SiteState } from '../../api/site-calls.ts';
+import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
-import type { MemberClient } from '../archive/member-client.ts';
-import { isHandedOver, isPrimary } from './decide.ts';
-import { LogBuffer } from './log-buffer.ts';
+import type { ShardPosition } from '../../base/primary-site.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
+import type { PageLimits } from './log-buffer.ts';
+import { OwnShard } from './own-shard.ts';
+import type { SiteMember } from './own-shard.ts';
+import { usedShards } from './shard-states.ts';
+import type { ShardStates } from './shard-states.ts';
 
-const READ_CALL_MS = 3000;
-const WRITE_CALL_MS = 30_000;
-/** The leader may be slowed down for a member that catches up. */
-const BUSY_RETRY = { pauseMs: 20, countMax: 500 } as const;
-/** The entries that are kept, as a part of the limit for data. */
-export const BUFFER_PER_DATA_BYTE = 0.5;
-
-export type SiteMember = Pick<MemberClient, 'post' | 'snapshot'>;
+/** A page has at least one entry, so many shards could exceed the limit for an answer. */
+const ANSWER_BYTES = 2 * PAGE_BYTES;
 
 export class OwnSite {
-  readonly #members: readonly SiteMember[];
+  readonly #shards = new Map<number, OwnShard>();
   readonly #clock: Clock;
-  #leader: SiteMember | null = null;
-  #buffer: LogBuffer | null = null;
-  /** The last answer, for which the buffer has all entries. */
-  #seen: SiteAnswer | null = null;
-  /** The last answer. Under load, the buffer may not reach its end for a long time. */
-  #latest: { readonly answer: SiteAnswer; readonly atMs: number } | null = null;
+  readonly #memberAt: ((address: string) => SiteMember) | undefined;
+  /** Null until the operator has named the further shards. */
+  #addresses: ReadonlyMap<number, string> | null = null;
+  readonly #updating = new Set<OwnShard>();
+  /** Why the last update of a shard has failed. */
+  readonly #failures = new WeakMap<OwnShard, string>();
+  /** The member that sent the last chunk of a shard comes first, so that one that is down delays only one call. */
+  readonly #chunkSources = new WeakMap<OwnShard, SiteMember>();
 
-  constructor(members: readonly SiteMember[], clock: Clock) {
-    this.#members = members;
-    this.#clock = clock;
+  /** @param members those of shard 0 */
+  constructor(members: readonly SiteMember[], clock: Clock, memberAt?: (address: string) => SiteMember) {
+    [this.#clock, this.#memberAt] = [clock, memberAt];
+    this.#shards.set(0, new OwnShard(members, clock));
   }
 
-  /** What the other site is told. Null until a leader has answered. */
-  get state(): SiteAnswer['state'] | null {
-    return this.#seen?.state ?? null;
+  get numbers(): readonly number[] {
+    return [...this.#shards.keys()];
+  }
+
+  /** What the other site is told. A shard is missing until its leader has answered. */
+  get states(): ShardStates {
+    return new Map([...this.#shards].flatMap(([number, { state }]) => (state ? [[number, state] as const] : [])));
   }
 
   get isBuffering(): boolean {
-    return this.#buffer !== null;
+    return [...this.#shards.values()].some(({ isBuffering }) => isBuffering);
   }
 
-  /** Finds the leader if necessary. */
-  async read(after: number | null = null, complete?: Completeness): Promise<SiteAnswer> {
-    const ask = async (member: SiteMember): Promise<SiteAnswer> => {
-      const answer = await this.#call(member, { type: 'read', after, complete }, READ_CALL_MS);
-      this.#leader = member;
-      return answer;
-    };
-    const askAll = (): Promise<SiteAnswer> =>
-      Promise.any(this.#members.map(ask)).catch((cause: unknown) => {
-        const reasons = cause instanceof AggregateError ? cause.errors.map(errorMessage) : [];
-        throw new Error(`no leader found: ${reasons.join('; ')}`, { cause });
-      });
-    return this.#leader ? ask(this.#leader).catch(askAll) : askAll();
+  /** @throws if there is no such shard */
+  shard(number: number): OwnShard {
+    const shard = this.#shards.get(number);
+    if (!shard) throw new Error(`this site has no shard ${number}`);
+    return shard;
   }
 
-  /** Calls the member that has answered the last `read`. */
-  async change(request: SiteRequest): Promise<SiteAnswer> {
-    for (let count = 1; ; count += 1) {
-      try {
-        return await this.#call(this.#knownLeader(), request, WRITE_CALL_MS);
-      } catch (error) {
-        if (!isBusy(error) || count === BUSY_RETRY.countMax) throw error;
-        await new Promise<void>((resolve) => this.#clock.schedule(BUSY_RETRY.pauseMs, resolve));
-      }
+  /** Why the members of the shard don't answer; null if they do, or haven't been asked yet. */
+  failureOf(number: number): string | null {
+    return this.#failures.get(this.shard(number)) ?? null;
+  }
+
+  /** A shard that stays keeps its entries. */
+  setFurtherShards(shards: ShardAddresses): void {
+    const before = this.#addresses;
+    this.#addresses = new Map(shards.map(({ shard, addresses }) => [shard, addresses.join()]));
+    for (const number of this.numbers) if (number !== 0 && !this.#addresses.has(number)) this.#shards.delete(number);
+    for (const { shard, addresses } of shards) {
+      if (before?.get(shard) === addresses.join()) continue;
+      const members = addresses.map(present(this.#memberAt, 'a link with further shards can reach their members'));
+      const known = this.#shards.get(shard);
+      if (known) known.members = members;
+      else this.#shards.set(shard, new OwnShard(members, this.#clock));
     }
   }
 
-  async snapshot(): Promise<AsyncIterable<Buffer>> {
-    return (await this.#knownLeader().snapshot()).file;
-  }
-
-  /** Reads the state, and the new entries if the other site may need them. */
-  async update(keepsEntries: boolean): Promise<void> {
-    for (let after = this.#buffer?.end.index ?? null; ; after = this.#buffer?.end.index ?? 0) {
-      const atMs = this.#clock.monotonicMs();
-      const answer = await this.read(after);
-      const isSource = keepsEntries && (isPrimary(answer.state) || isHandedOver(answer.state));
-      if (!isSource) this.#buffer = null;
-      this.#latest = { answer, atMs };
-      if (isSource && !this.#keep(answer)) continue;
-      this.#seen = answer;
-      return;
+  /** Begins to read the new entries of each shard, unless that is still running. So a shard without a leader delays no other. */
+  update(keepsEntries: boolean): void {
+    for (const shard of this.#shards.values()) {
+      if (this.#updating.has(shard)) continue;
+      this.#updating.add(shard);
+      void shard
+        .update(keepsEntries, this.#shards.size)
+        .then(
+          () => this.#failures.delete(shard),
+          (error: unknown) => this.#failures.set(shard, errorMessage(error)),
+        )
+        .then(() => this.#updating.delete(shard));
     }
   }
 
-  /** Null if this site isn't the source, or no longer has the entries. @throws if the position may be among those that it hasn't read yet */
-  pageAfter(position: Position): Page | null {
-    const { log, confirmed } = this.#latest?.answer ?? {};
-    if (!this.#latest || !this.#buffer || !log || !confirmed) return null;
-    const { index } = this.#buffer.end;
-    const nowMs = confirmed.timeMs + this.#clock.monotonicMs() - this.#latest.atMs;
-    const page = this.#buffer.pageAfter(position, {
-      index,
-      throughMs: index >= confirmed.index ? confirmed.timeMs : null,
-      nowMs,
-    });
-    if (!page && index < log.lastIndex) throw new Error('its link is still reading the newest entries');
-    return page;
+  /** Each page is safe to apply whatever happens to the others. Without a page, the standby has to copy the shard. */
+  pagesAfter(positions: ReadonlyMap<number, Position>): ReadonlyMap<number, Page> {
+    const indexes = new Map([...positions].map(([number, position]) => [number, this.#shards.get(number)?.indexOf(position)]));
+    const heldFor: PageLimits['heldFor'] = ({ needs, knownAtMs }) =>
+      needs.find(({ shard, event }) => {
+        const index = indexes.get(shard) ?? null;
+        return index === null || (event !== undefined && !this.shard(shard).includes(index, event, knownAtMs));
+      })?.shard ?? null;
+    const pages = new Map<number, Page>();
+    let bytes = 0;
+    for (const [number, position] of positions) {
+      const bytesMax = bytes < ANSWER_BYTES ? PAGE_BYTES / positions.size : 0;
+      const page = this.#shards.get(number)?.pageAfter(position, { bytesMax, heldFor });
+      if (!page || (page.payloads.length === 0 && page.heldFor !== undefined && this.#wasRemoved(page.heldFor))) continue;
+      pages.set(number, page);
+      bytes += page.payloads.reduce((sum, { length }) => sum + length, 0);
+    }
+    return pages;
   }
 
-  /** True if the buffer now has all entries of the answer's state. */
-  #keep({ log, dataBytesMax }: SiteAnswer): boolean {
-    if (!log) return false;
-    const { index, stateHash } = this.#buffer?.end ?? {};
-    if (!this.#buffer || log.after !== index || log.stateHash !== stateHash)
-      this.#buffer = new LogBuffer({ index: log.after, stateHash: log.stateHash }, BUFFER_PER_DATA_BYTE * dataBytesMax);
-    this.#buffer.add(log.entries.map((entry) => ({ ...entry, payload: Buffer.from(entry.payload, 'base64') })));
-    return this.#buffer.end.index >= log.lastIndex;
+  #wasRemoved(number: number): boolean {
+    return this.#addresses !== null && !this.#shards.has(number) && !usedShards(this.states).includes(number);
   }
 
-  #knownLeader(): SiteMember {
-    if (!this.#leader) throw new Error('no leader found');
-    return this.#leader;
+  snapshot(number = 0): Promise<AsyncIterable<Buffer>> {
+    return this.shard(number).snapshot();
   }
 
-  async #call(member: SiteMember, request: SiteRequest, timeoutMs: number): Promise<SiteAnswer> {
-    return siteAnswer.parse(await member.post(ADMIN_PATHS.site, request, timeoutMs));
+  /** They include every entry that was committed before this call. @throws if a shard has no leader */
+  async positions(): Promise<readonly ShardPosition[]> {
+    const read = async (number: number): Promise<readonly [number, SiteState]> => [
+      number,
+      (await this.shard(number).read()).state,
+    ];
+    const states = await Promise.all(usedShards(this.states).map(read));
+    return states.map(([shard, { timeMs, link }]) => ({ shard, timeMs, count: link.count }));
   }
-}
 
-function isBusy(error: unknown): boolean {
-  return error instanceof Error && error.cause instanceof Error && 'code' in error.cause && error.cause.code === 'busy';
+  /** Null if a majority of the members lacks it: it has been deleted, or is lost. */
+  async chunk(number: number, chunk: Chunk): Promise<Buffer | null> {
+    const shard = this.shard(number);
+    if (!shard.state) throw new Error(`shard ${number} has no leader`);
+    const [{ id }, last] = [shard.state.cluster, this.#chunkSources.get(shard)];
+    const failures: string[] = [];
+    for (const member of shard.members.toSorted((left, right) => Number(right === last) - Number(left === last))) {
+      const bytes = await member.chunk(id, chunk).catch((error: unknown) => void failures.push(errorMessage(error)));
+      if (!bytes) continue;
+      this.#chunkSources.set(shard, member);
+      return bytes;
+    }
+    if (2 * failures.length < shard.members.length) return null;
+    throw new Error(`failed to read the content of an object: ${failures.join('; ')}`);
+  }
 }

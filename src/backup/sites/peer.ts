@@ -1,10 +1,12 @@
 /** The other site, as a link sees it: directly (direct-peer.ts), or through its archive (archive-peer.ts). */
 import type { LinkAnswer, LinkRequest, SiteState } from '../../api/site-calls.ts';
+import type { ShardPosition } from '../../base/primary-site.ts';
 import { CATALOG } from '../../catalog.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
-import { describeSite } from './site-state.ts';
+import { describeSite, layoutOf } from './site-state.ts';
 
 export interface SiteCopy {
   readonly state: StateMachine;
@@ -21,8 +23,12 @@ export interface Peer {
   /** How often a standby that has caught up asks again. */
   readonly pollMs: number;
   read(request: LinkRequest): Promise<PeerAnswer>;
-  /** All of its data, in memory. It doesn't change until the next `read`. */
-  copy(): Promise<SiteCopy>;
+  /** All data of a shard, in memory. That of an archive changes with the next `read`. */
+  copy(shard: number): Promise<SiteCopy>;
+  /** Only if it is direct. Null if it has deleted or lost the chunk. */
+  chunk?(shard: number, chunk: Chunk): Promise<Buffer | null>;
+  /** Only if it is direct: where its shards are now. */
+  positions?(): Promise<readonly ShardPosition[]>;
 }
 
 /** @throws MalformedBytesError if the file of the snapshot is damaged or incomplete */
@@ -46,7 +52,7 @@ export async function copyFrom(file: AsyncIterable<Uint8Array>): Promise<SiteCop
     const restorer = new StateMachineRestorer(CATALOG);
     for await (const chunk of chunks) restorer.push(chunk);
     const state = restorer.finish();
-    return { state, described: describeSite(state, origin) };
+    return { state, described: { ...describeSite(state, origin), layout: layoutOf(state) } };
   } finally {
     await pieces.return?.();
   }

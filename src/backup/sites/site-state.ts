@@ -1,7 +1,11 @@
 /** Describes a state for the links: that of a leader, or one that was read from the other site. */
+import { createHash } from 'node:crypto';
 import type { SiteState } from '../../api/site-calls.ts';
 import type { Generation } from '../../base/ids.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
+
+const LEVEL_TOO_LOW = 'it has feature level 1; finish its upgrade first (spec.update.featureLevel)';
+const NEEDS_MORE = 'which need spec.sites.peer.address, and version 0.4.0 or later in both sites';
 
 export function describeSite(
   state: StateMachine,
@@ -13,8 +17,26 @@ export function describeSite(
   return { cluster, record, stateHash, link, timeMs, isEmpty, dataBytes, featureLevel, obstacle: obstacleIn(state) };
 }
 
+export function layoutOf({ shard, spaces }: StateMachine): NonNullable<SiteState['layout']> {
+  const slots = createHash('sha256')
+    .update(shard?.toText() ?? '')
+    .digest('hex')
+    .slice(0, 16);
+  return {
+    listed: shard?.directory.shards.map(({ number }) => number) ?? [],
+    slots,
+    hasObjects: spaces.view('objects').bytes > 0,
+  };
+}
+
+/** Why this link can't serve or follow the shard; null if it can. */
+export function obstacleOf({ featureLevel, layout, obstacle }: SiteState): string | null {
+  if (featureLevel < 2) return LEVEL_TOO_LOW;
+  return layout ? null : obstacle;
+}
+
 function obstacleIn({ featureLevel, shard, spaces }: StateMachine): string | null {
-  if (featureLevel < 2) return 'it has feature level 1; finish its upgrade first (spec.update.featureLevel)';
-  if (shard?.isSharded) return 'it has several shards (spec.shards)';
-  return spaces.view('objects').table('buckets').size > 0 ? 'it has S3 buckets, which a standby cannot hold' : null;
+  if (featureLevel < 2) return LEVEL_TOO_LOW;
+  if (shard?.isSharded) return `it has several shards, ${NEEDS_MORE}`;
+  return spaces.view('objects').table('buckets').size > 0 ? `it has S3 buckets, ${NEEDS_MORE}` : null;
 }

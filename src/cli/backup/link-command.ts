@@ -7,6 +7,7 @@ import { LINK_PORT } from '../../api/constants.ts';
 import { KEY_CHARACTERS_MIN } from '../../backup/archive/sealed-store.ts';
 import { ArchivePeer } from '../../backup/sites/archive-peer.ts';
 import { Link } from '../../backup/sites/link.ts';
+import type { SiteMember } from '../../backup/sites/own-shard.ts';
 import { OwnSite } from '../../backup/sites/own-site.ts';
 import { ALL_ADDRESSES } from '../../base/address-book.ts';
 import { systemClock } from '../../system/clock.ts';
@@ -23,7 +24,7 @@ export function addLinkCommand(program: CommandUnknownOpts, context: CommandCont
   storageCommand(program, 'link', ['<SOURCE>', 'the other site: HOST:PORT of its link with --key-file, or else its archive'])
     .description('connect a cluster with its other site; the operator runs this, and gives it orders')
     .requiredOption('--site <NAME>', 'name of this site')
-    .requiredOption('--address <HOST:PORT...>', 'HTTP addresses of all members')
+    .requiredOption('--address <HOST:PORT...>', 'HTTP addresses of all members of shard 0')
     .option('--key-file <FILE>', 'file with the key that both sites share')
     .option('--link-port <PORT>', 'with --key-file: port for the other site', PORT_NUMBER, LINK_PORT)
     .addOption(TOKEN_FILE)
@@ -42,15 +43,16 @@ export function addLinkCommand(program: CommandUnknownOpts, context: CommandCont
       const peer = key
         ? new DirectPeer(() => addresses(parseAddress(source)), key)
         : new ArchivePeer(await openArchive(source, options, context), systemClock);
-      const own = new OwnSite(
-        options.address.map((address) => memberAt(address, options, context)),
-        systemClock,
-      );
+      const member = (address: string): SiteMember => memberAt(address, options, context);
+      const own = new OwnSite(options.address.map(member), systemClock, member);
       const link = new Link({ site, own, peer, clock: systemClock, random: systemRandom, log });
       const task = {
         path: LINK_PATHS.report,
         isReady: () => true,
-        answer: (body: unknown) => link.report(ordersRequest.parse(body).orders),
+        answer: (body: unknown) => {
+          const { orders, shards } = ordersRequest.parse(body);
+          return link.report(orders, shards);
+        },
       };
       const servers = [
         await serveOperator(task, () => readToken(tokenFile), addresses({ host, port })),

@@ -23,5 +23,7 @@ export const MOVE_RETRY_MS = 500;
  * shards on the same connection.
  */
 export const OUTAGE_MS = 5000;
+/** How long a standby keeps the claims that it has learned from other shards. */
+export const STANDBY_CLAIMS_MS = 1000;
 /** During such an outage, one shard is asked this often which slots it has. */
 export const ASK_FOR_CLAIMS_MS = 250;

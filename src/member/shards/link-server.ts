@@ -48,7 +48,7 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
 
   /** Sends a notice if something has changed. Claims can be long, so they are sent only when the other member needs them. */
   notify(withClaims = false): void {
-    const { number, leader, isStopping, map } = this.#shards;
+    const { number, leader, isStopping, sharedMap: map } = this.#shards;
     const hasClaims = withClaims && map !== this.#sentMap;
     if (!hasClaims && this.#sentNotice?.leader === leader && this.#sentNotice.isStopping === isStopping) return;
     this.#sentNotice = { leader, isStopping };

@@ -66,8 +66,10 @@ export class Mover {
   /** Called regularly. */
   check(nowMs: number): void {
     const outgoing = this.#shards.committed?.outgoing;
-    if (!outgoing) [this.#failures, this.#reason, this.#isRefused] = [0, null, false];
+    if (!outgoing || this.#replica.state.isStandby) [this.#failures, this.#reason, this.#isRefused] = [0, null, false];
     if (!outgoing || this.#isRunning || !this.#shards.isLeader || nowMs < this.#retryAtMs) return;
+    // The primary completes the move, or this site after its promotion (rule S28).
+    if (this.#replica.state.isStandby) return;
     this.#isRunning = true;
     void this.#attempt(outgoing).finally(() => (this.#isRunning = false));
   }

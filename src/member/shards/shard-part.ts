@@ -4,6 +4,7 @@
  * An asynchronous protocol applies entries before a majority has them, and may discard them later. So everything here that others can see
  * is based on the committed state of the shard (rule S25).
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { ShardReport } from '../../api/shards.ts';
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
 import type { Command } from '../../store/command.ts';
@@ -25,7 +26,7 @@ import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from '../writes/command-handler.ts';
 import { Dispatcher } from './dispatcher.ts';
-import { ASK_FOR_CLAIMS_MS, THROTTLE_PERIOD_MS } from './limits.ts';
+import { ASK_FOR_CLAIMS_MS, STANDBY_CLAIMS_MS, THROTTLE_PERIOD_MS } from './limits.ts';
 import { LinkServer } from './link-server.ts';
 import { Mover } from './mover.ts';
 import { RemoteShard } from './remote-shard.ts';
@@ -50,6 +51,8 @@ interface Pending {
   readonly run: (isCommitted: boolean) => void;
 }
 
+/** The name that the operator gives a member: that of its cluster, its shard and its ordinal. */
+const MEMBER_NAME = /^(.+)(-shard-\d+-\d+)$/;
 const NO_BYTES = Buffer.alloc(0);
 /** Anyone can ask for the status, and adding up the slots takes about a millisecond. */
 const LOAD_REUSE_MS = 1000;
@@ -80,6 +83,8 @@ export class ShardPart implements ReplicaComponent {
   #noted: ShardState | null = null;
   #appliedTerm = 0;
   #isSweeping = false;
+  /** On a standby: the claims of its own log, and when it last forgot all others. */
+  #ownClaims: { readonly map: SlotMap; readonly atMs: number } | null = null;
   #askedForClaims = { times: 0, atMs: 0 };
   #load: { readonly atMs: number; readonly owned: object; readonly parts: ShardReport['load'] } | null = null;
 
@@ -96,6 +101,11 @@ export class ShardPart implements ReplicaComponent {
   /** The applied state, which may not be committed yet. */
   get state(): ShardState | null {
     return this.#parts.replica.state.shard;
+  }
+
+  /** The claims for the members of other shards. They get them again whenever this is another object. */
+  get sharedMap(): SlotMap {
+    return this.#ownClaims?.map ?? this.map;
   }
 
   get isSharded(): boolean {
@@ -256,6 +266,7 @@ export class ShardPart implements ReplicaComponent {
     this.#servers = this.#servers.filter(({ isClosed }) => !isClosed);
     for (const server of this.#servers) server.expire(nowMs);
     this.notify();
+    this.#forgetClaims(nowMs);
     this.#askForClaims(nowMs);
     this.#mover.check(nowMs);
     this.#sweep();
@@ -292,9 +303,27 @@ export class ShardPart implements ReplicaComponent {
     this.committed = state;
     if (!state) return;
     if (state.directory !== before?.directory)
-      this.#members = new Map(state.directory.shards.map(({ number, members }) => [number, members]));
+      this.#members = new Map(
+        state.directory.shards.map(({ number, members }) => [number, members.map((name) => this.#inThisSite(name))]),
+      );
     if (state.map !== before?.map) this.#learn(state.map.claims);
     if (state.isSharded !== before?.isSharded) this.routesVersion += 1;
+  }
+
+  /** The directory of a standby comes from the primary, whose cluster may have another name. */
+  #inThisSite(member: string): string {
+    const [cluster, rest] = [MEMBER_NAME.exec(this.name)?.[1], MEMBER_NAME.exec(member)?.[2]];
+    return cluster === undefined || rest === undefined ? member : cluster + rest;
+  }
+
+  /** A copy can replace the shards of a standby with another history, in which the claims that were learned before are wrong. */
+  #forgetClaims(nowMs: number): void {
+    if (!this.#parts.replica.state.isStandby || !this.committed) this.#ownClaims = null;
+    else if (nowMs - (this.#ownClaims?.atMs ?? -Infinity) >= STANDBY_CLAIMS_MS) {
+      const { map } = this.committed;
+      this.#ownClaims = { map: SlotMap.initial.merge(map.claims), atMs: nowMs };
+      if (!isDeepStrictEqual(map.claims, this.map.claims)) [this.map, this.routesVersion] = [map, this.routesVersion + 1];
+    }
   }
 
   #learn(claims: readonly SlotClaim[]): void {
@@ -315,7 +344,8 @@ export class ShardPart implements ReplicaComponent {
 
   /** Deletes the keys of slots that have moved away, in small steps. */
   #sweep(): void {
-    if (this.#isSweeping || !this.isLeader || !this.#parts.replica.state.needsSweep) return;
+    const { state } = this.#parts.replica;
+    if (this.#isSweeping || !this.isLeader || state.isStandby || !state.needsSweep) return;
     this.#isSweeping = true;
     void this.commitStep({ type: 'sweep' }).then(({ type }) => {
       this.#isSweeping = false;

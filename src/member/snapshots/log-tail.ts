@@ -10,21 +10,33 @@ import { asBuffer } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
+import type { WatchedRow } from '../../base/space.ts';
+import type { ShardState } from '../../store/shard/shard-state.ts';
 import type { StateHash } from '../../store/state-hash.ts';
 
 /** A page ends with the entry that exceeds this size. */
 const PAGE_BYTES = 1024 * 1024;
 /** A reader that hasn't asked for this long is gone. */
 const READER_SILENCE_MS_MAX = 10_000;
+/** The memory of one row or claim in the effects of an entry. */
+const EFFECT_BYTES = 256;
 const NO_BYTES = new Uint8Array(0);
 
 type TailReader = 'archiver' | 'link';
+
+/** What an entry has changed that concerns other shards or files (rule S28). */
+export interface EntryEffects {
+  readonly rows: readonly WatchedRow[];
+  readonly shardBefore: ShardState | null;
+  readonly shard: ShardState | null;
+}
 
 interface AppliedEntry {
   readonly timeMs: number;
   readonly hash: StateHash;
   readonly payload: Uint8Array;
   readonly isCopying: boolean | undefined;
+  readonly effects: EntryEffects | undefined;
 }
 
 export class LogTail implements ReplicaComponent {
@@ -35,6 +47,8 @@ export class LogTail implements ReplicaComponent {
   #baseIndex = 0;
   #baseHash: StateHash | null = null;
   #bytes = 0;
+  /** After the last entry. */
+  #shard: ShardState | null = null;
   readonly #clock: Clock;
   /** The last request of each reader. */
   readonly #asked = new Map<TailReader, { readonly after: number; readonly atMs: number }>();
@@ -62,15 +76,20 @@ export class LogTail implements ReplicaComponent {
   installed(): void {
     this.#entries.clear();
     this.#bytes = this.#partsBytes = this.#extraBytes = 0;
+    this.#shard = this.#replica.state.shard;
     this.#baseIndex = this.#replica.appliedIndex;
     this.#baseHash = this.#replica.state.drafts.committed.hash.clone();
   }
 
   applied(entry: Entry): void {
-    const { nowMs: timeMs, hash, primarySite } = this.#replica.state.drafts.committed;
+    const { nowMs: timeMs, hash, primarySite, shard, watchedRows } = this.#replica.state.drafts.committed;
     const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
-    this.#entries.set(entry.index, { timeMs, hash: hash.clone(), payload, isCopying: primarySite?.isCopying });
-    this.#bytes += payload.length + ENTRY_MEMORY_BYTES;
+    const hasEffects = primarySite !== null && payload.length > 0 && (watchedRows.length > 0 || shard !== this.#shard);
+    const effects = hasEffects ? { rows: watchedRows, shardBefore: this.#shard, shard } : undefined;
+    const applied = { timeMs, hash: hash.clone(), payload, isCopying: primarySite?.isCopying, effects };
+    this.#shard = shard;
+    this.#entries.set(entry.index, applied);
+    this.#bytes += memoryOf(applied);
     if (isPart(payload)) {
       this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;
       this.#extraBytes = Math.max(this.#extraBytes, this.#partsBytes);
@@ -86,7 +105,7 @@ export class LogTail implements ReplicaComponent {
       this.#baseIndex += 1;
       this.#baseHash = oldest.hash;
       this.#entries.delete(this.#baseIndex);
-      this.#bytes -= oldest.payload.length + ENTRY_MEMORY_BYTES;
+      this.#bytes -= memoryOf(oldest);
     }
     this.#extraBytes = this.#partsBytes;
   }
@@ -99,6 +118,10 @@ export class LogTail implements ReplicaComponent {
 
   stateHashAt(index: number): string | null {
     return (index === this.#baseIndex ? this.#baseHash : this.#entries.get(index)?.hash)?.toString() ?? null;
+  }
+
+  effectsAt(index: number): EntryEffects | undefined {
+    return this.#entries.get(index)?.effects;
   }
 
   entriesAfter(after: number, reader: TailReader = 'archiver'): LogPage['entries'] {
@@ -115,4 +138,9 @@ export class LogTail implements ReplicaComponent {
     }
     return page;
   }
+}
+
+function memoryOf({ payload, effects }: AppliedEntry): number {
+  const claims = effects?.shard === effects?.shardBefore ? 0 : (effects?.shard?.map.claims.length ?? 0);
+  return payload.length + ENTRY_MEMORY_BYTES + EFFECT_BYTES * (claims + (effects?.rows.length ?? 0));
 }

@@ -21,7 +21,8 @@ import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render/archiver.ts';
-import { LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
+import { furtherAddresses, LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
+import type { Shard } from '../shard.ts';
 import { standingRequests } from '../status/restore-drill.ts';
 import { podObservation } from './objects.ts';
 import { restoredEpochOf } from '../plan/restore-in-place.ts';
@@ -69,7 +70,12 @@ export class ArchiverClient {
   }
 
   /** Also gives the link its orders. While the operator is paused, it keeps the last ones. */
-  async linkReport(cluster: StorageCluster, pods: readonly Pod[], token: string | null): Promise<Result<LinkReport, string>> {
+  async linkReport(
+    cluster: StorageCluster,
+    pods: readonly Pod[],
+    token: string | null,
+    shards: readonly Shard[] = [],
+  ): Promise<Result<LinkReport, string>> {
     const [{ name, annotations = {} }, { sites, paused }] = [cluster.metadata, cluster.spec];
     const [promote, discard] = [annotations[ANNOTATIONS.promoteSite], annotations[ANNOTATIONS.discardSiteData]];
     const orders: LinkOrders | null =
@@ -79,7 +85,7 @@ export class ArchiverClient {
       deployment: linkName(name),
       settings: [LINK_ANNOTATION, linkSettingsHash(cluster)],
       path: LINK_PATHS.report,
-      body: { orders },
+      body: { orders, shards: furtherAddresses(shards) },
       parse: (answer) => linkReport.parse(answer),
     });
   }

@@ -67,7 +67,8 @@ async function observeShards(
   const [shards, remains, companions] = await Promise.all([
     mapShards(
       list.shards,
-      async (shard) => reuse(shard) ?? observeShard(world, await objectsOf(shard.number), shard, shared, signal),
+      async (shard) =>
+        reuse(shard) ?? observeShard(world, await objectsOf(shard.number), shard, { ...shared, all: list.shards }, signal),
     ),
     mapShards(removing, async (shard) => {
       return [shard.number, await remainsOfShard(world.api, shard, await objectsOf(shard.number), signal)] as const;

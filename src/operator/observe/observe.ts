@@ -34,6 +34,8 @@ export interface Observed {
 /** What all shards have in common. */
 export interface Shared extends Pick<Observed, 'token' | 'ca'>, Pick<Observation, 'tls' | 'generationFiles'> {
   readonly users: UsersObservation;
+  /** The shards of the cluster, for its link. */
+  readonly all?: readonly Shard[];
 }
 
 export async function observeShared(world: ReconcileContext, cluster: StorageCluster, signal: AbortSignal): Promise<Shared> {
@@ -49,7 +51,7 @@ export async function observeShard(
   world: ReconcileContext,
   listed: ShardObjects,
   shard: Shard,
-  { token, ca, generationFiles, tls, users }: Shared,
+  { token, ca, generationFiles, tls, users, all = [] }: Shared,
   signal: AbortSignal,
 ): Promise<Observed> {
   const { cluster } = shard;
@@ -69,7 +71,7 @@ export async function observeShard(
   const [surroundings, podCreationFailure, link, zones] = await Promise.all([
     surroundingsOf(world, objects, shard, answers, signal),
     missingPodsReason(world, objects, signal),
-    isFirst ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token) : undefined,
+    isFirst ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token, all) : undefined,
     world.zones.observe(world.api, pods, signal),
   ]);
   const own = observationOf(world, objects, shard, { ...children, surroundings, podCreationFailure }, answers);

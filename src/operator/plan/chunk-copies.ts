@@ -3,6 +3,7 @@ import type { NodeMember } from '../../api/node-status.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import { confirmationFor, unusedName } from './confirmations.ts';
 import { foreignClusterOf } from './evidence.ts';
+import { quorumOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import type { ConfirmedLeader } from './observation.ts';
@@ -11,7 +12,7 @@ import type { Proposal } from './proposal.ts';
 
 /** Null if the member may be removed. */
 export function awaitChunkCopies(facts: Facts, leader: ConfirmedLeader, listed: NodeMember): Proposal | null {
-  const chunks = chunksNeeding(leader, listed);
+  const chunks = chunksNeeding(facts, leader, listed);
   if (chunks === 0 || mayIgnoreCopies(facts, listed)) return null;
   const { name, namespace } = facts.cluster.metadata;
   const message = `Without ${listed.name}, ${chunks} chunks of objects would not be on a majority of the voters.`;
@@ -21,11 +22,20 @@ export function awaitChunkCopies(facts: Facts, leader: ConfirmedLeader, listed: 
 
 /** The field of the step `remove-member` that makes the leader skip its own check. */
 export function chunkCopiesOverride(facts: Facts, leader: ConfirmedLeader, listed: NodeMember): { ignoresChunkCopies?: true } {
-  return chunksNeeding(leader, listed) > 0 && mayIgnoreCopies(facts, listed) ? { ignoresChunkCopies: true } : {};
+  return chunksNeeding(facts, leader, listed) > 0 && mayIgnoreCopies(facts, listed) ? { ignoresChunkCopies: true } : {};
 }
 
-function chunksNeeding({ status }: ConfirmedLeader, { id }: NodeMember): number {
-  return status.objects?.needed.find((member) => member.id === id)?.chunks ?? 0;
+function chunksNeeding({ observation }: Facts, { status, replication }: ConfirmedLeader, { id }: NodeMember): number {
+  const { objects, isStandby } = status;
+  if (!objects || isStandby !== true) return objects?.needed.find((member) => member.id === id)?.chunks ?? 0;
+  // The state of a standby doesn't count its copies, so a majority of the other voters must report that they lack nothing.
+  const others = replication.committedConfiguration.members.filter((member) => member.role === 'voter' && member.id !== id);
+  const missing = others.map((voter) => {
+    const member = memberNamed(observation, voter.name);
+    const answer = member && answerOf(member);
+    return (answer?.memberId === voter.id ? answer.objects?.missingChunks : undefined) ?? objects.chunks;
+  });
+  return missing.sort((left, right) => left - right)[quorumOf(others.length) - 1] ?? 0;
 }
 
 /** Keeping a member whose volume is gone or wiped protects no copies, and only delays its replacement. */

@@ -22,6 +22,7 @@ import { planOwnerlessSlots } from './ownerless-slots.ts';
 import type { OwnerlessPlan } from './ownerless-slots.ts';
 import { planShardRestores } from './shard-restores.ts';
 import type { EmptyShardCall } from './shard-restores.ts';
+import { asStandby, awaitingStandby, followsOtherSite, siteGates } from './site-shards.ts';
 import { isExclusive } from './step.ts';
 import { cannotArchiveShards } from './archivers.ts';
 
@@ -86,20 +87,21 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const { spec, status, metadata } = cluster;
   const isActive = !spec.paused && !spec.hibernate && metadata.deletionTimestamp === undefined && status?.clusterId !== undefined;
   const running = shards.flatMap(runningMove);
-  const disrupted = turnsOf(seen, running);
+  const all = shards.map(({ facts }) => facts);
+  const isStandby = followsOtherSite(all);
+  // The moves of the primary don't depend on the members of its standby.
+  const disrupted = turnsOf(seen, isStandby ? [] : running);
   // A turn that ends still counts, because its end is not recorded yet.
   const busy = new Set([...disrupted, ...(status?.sharding?.disrupted ?? [])]);
-  const unarchived = shards.filter((shard) => awaitsFirstBackup(seen, shard)).map(numberOf);
+  const unarchived = isStandby ? [] : shards.filter((shard) => awaitsFirstBackup(seen, shard)).map(numberOf);
+  const waiting = [...unarchived, ...awaitingStandby(all)];
   const observations = shards
     .map((shard) => shardObservationOf(shard, busy))
-    .map((shard) => (unarchived.includes(shard.number) ? { ...shard, members: [], report: null } : shard));
+    .map((shard) => (waiting.includes(shard.number) ? { ...shard, members: [], report: null } : shard));
   const movesMax = Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
-  const restoring = planShardRestores(
-    cluster,
-    shards.map(({ facts }) => facts),
-    seen.lost.size === 0,
-  );
-  const planned = planShards(observations, { shards: spec.shards, movesMax });
+  const restoring = planShardRestores(cluster, all, seen.lost.size === 0);
+  const forPrimary = planShards(observations, { shards: spec.shards, movesMax });
+  const planned = isStandby ? asStandby(forPrimary, all, spec.shards) : forPrimary;
   const lingering = shards
     .filter((shard) => planned.removable.includes(numberOf(shard)) && awaitsLastEntries(seen, shard))
     .map(numberOf);
@@ -109,15 +111,10 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const moves = [...running, ...(isActive ? slots.calls.flatMap(startedMove) : [])].slice(0, DISRUPTIONS_MAX);
   const isCovered = slots.unclaimed.length === 0;
   // The shards are asked at different times, so slots that are just changing hands can seem to have no owner.
-  const mayBeMoving = moves.length + (status?.sharding?.moves?.length ?? 0) > 0;
+  // Those of a standby don't fit together during a copy.
+  const mayBeMoving = isStandby || moves.length + (status?.sharding?.moves?.length ?? 0) > 0;
   const lacksOwner = !isCovered && !mayBeMoving && missing.length === 0 && observations.every(({ report }) => report !== null);
-  const ownerless = lacksOwner
-    ? planOwnerlessSlots(
-        cluster,
-        shards.map(({ facts }) => facts),
-        slots.unclaimed,
-      )
-    : null;
+  const ownerless = lacksOwner ? planOwnerlessSlots(cluster, all, slots.unclaimed) : null;
   const steps = isActive
     ? [...slots.calls, ...restoring.calls, ...(ownerless?.calls ?? []), ...shardChanges(seen, missing, slots)]
     : [];
@@ -140,6 +137,7 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
       ? [
           ...restoring.blockedBy,
           ...archiverGates(seen, [...unarchived, ...lingering]),
+          ...siteGates(all, planned),
           ...takenGates(seen, missing),
           ...slotGates(seen, observations, slots, moves, ownerless),
         ]

@@ -1,12 +1,14 @@
 /** The link of a cluster with `spec.sites`: its Deployment, and the Service and NetworkPolicy through which the other site reaches it. */
+import type { ShardAddresses } from '../../api/site-calls.ts';
 import type { Sites } from '../../api/site-fields.ts';
 import { LABEL_VALUES, LABELS, LINK_PORT, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Shard } from '../shard.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
-import { archiveLocation, besideArchiver, companionTemplate, memberAddresses, SECRETS_PATH } from './companion.ts';
+import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses, SECRETS_PATH } from './companion.ts';
 import type { Companion } from './companion.ts';
 import { archiverLabels } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor, wantsNetworkPolicy } from './network-policy.ts';
@@ -26,6 +28,14 @@ function linkLabels(cluster: string): Record<string, string> {
 /** Without `primary`, which the operator tells the running pod. */
 export function linkSettingsHash({ metadata, spec: { sites } }: StorageCluster): string {
   return hashOf([metadata.uid, sites?.self, sites?.peer, sites?.keySecret]);
+}
+
+/** The operator tells these to the running pod, because a restart would lose the entries that it keeps. Only shards that have members. */
+export function furtherAddresses(shards: readonly Shard[]): ShardAddresses {
+  return shards.flatMap(({ cluster, number, status }) => {
+    const addresses = status.configuration?.members.map(({ name }) => memberAddress(cluster, name)) ?? [];
+    return number === 0 || addresses.length === 0 ? [] : { shard: number, addresses };
+  });
 }
 
 /** Null if the cluster needs none now. @param members a template with which the members work */

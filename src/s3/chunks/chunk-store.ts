@@ -205,6 +205,15 @@ export class ChunkStore {
     return true;
   }
 
+  /** The chunks in this member's own folder whose blobs begin with these two digits. @throws DiskError */
+  async list(prefix: string): Promise<readonly Pick<Chunk, 'blob' | 'index'>[]> {
+    const names = await this.#calls.run(() => this.#disk.list(subfolderOf(this.#folder, { blob: prefix })));
+    return names.flatMap((name) => {
+      const [, blob, index] = /^([0-9a-f]{32})\.(\d+)$/.exec(name) ?? [];
+      return blob === undefined ? [] : { blob, index: Number(index) };
+    });
+  }
+
   /** Call `syncRemovals` before reporting that the blob is deleted. */
   async remove(blob: Blob): Promise<void> {
     for (const chunk of chunksOf(blob))

@@ -25,6 +25,7 @@ import type { StorageNode } from '../../member/storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
 import { OtherShards } from './other-shards.ts';
+import { SiteFiles } from './site-files.ts';
 
 /** Damaged blobs that wait to be reported. If there are more, the next scrub finds them again. */
 export const DAMAGED_BLOBS_MAX = 4096;
@@ -37,6 +38,7 @@ export class ChunkCopies {
   readonly clock: Clock;
   readonly space: ObjectSpace;
   readonly client: ChunkClient;
+  readonly siteFiles: SiteFiles;
   readonly shards = new OtherShards(this);
   /** Blobs that the state lists on this member, but whose files are damaged. */
   readonly damaged = new Set<string>();
@@ -53,6 +55,7 @@ export class ChunkCopies {
     [this.#parts, this.node, this.log, this.clock] = [parts, node, log, clock];
     this.activity = activity;
     this.space = new ObjectSpace(node);
+    this.siteFiles = new SiteFiles(node, () => this.store());
     this.#secret = secretReader(node.config.peerSecretFile, log);
     const dial = (name: string) => {
       const address = this.#addressOf(name);
@@ -114,7 +117,7 @@ export class ChunkCopies {
 
   /** While this is true, nothing may be reported as lost (`ObjectActivity.searchedAs`). */
   get isSearching(): boolean {
-    return this.activity.searchedAs !== this.node.dataFolder.identity.memberId;
+    return this.space.isStandby || this.activity.searchedAs !== this.node.dataFolder.identity.memberId;
   }
 
   suspect({ name }: Peer): void {
@@ -130,10 +133,16 @@ export class ChunkCopies {
     return local && holdersOf(local, blob);
   }
 
+  /** The state of a standby names only the members of the primary. Its own are expected to have every blob. */
+  isHolderOf(blob: string): boolean {
+    const [holders, { memberId }] = [this.holdersOf(blob), this.node.dataFolder.identity];
+    if (holders === null) return false;
+    return this.space.isStandby ? this.activity.missingOnStandby(memberId) === 0 : holders.includes(memberId);
+  }
+
   /** Ignores chunks that this member doesn't hold, because their files are expected to be missing. */
   reportDamage({ blob }: Chunk, error: string): void {
-    const isHolder = this.holdersOf(blob)?.includes(this.node.dataFolder.identity.memberId) === true;
-    if (!isHolder || this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
+    if (!this.isHolderOf(blob) || this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
     this.damaged.add(blob);
     this.activity.damagedBlobs += 1;
     this.log.error({ event: 'chunk-damaged', blob, error }, 'found a damaged chunk; copying it from another member');

@@ -15,10 +15,10 @@ export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean
 export function describeObjects(node: StorageNode, activity: ObjectActivity | undefined): NodeObjects | undefined {
   const view = node.serving?.replica.state.spaces.view('objects');
   if (!view || (view.bytes === 0 && !storesContent(node.config))) return undefined;
-  const { memberIds, voterIds } = new ObjectSpace(node);
+  const { memberIds, voterIds, isStandby } = new ObjectSpace(node);
   const own = node.dataFolder.identity.memberId;
   const withoutCopies = sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id)));
-  return {
+  const described: NodeObjects = {
     buckets: view.table('buckets').size,
     objects: view.table('objects').size,
     uploads: view.table('uploads').size,
@@ -31,6 +31,16 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
     needed: memberIds.map((id) => ({ id, chunks: lackingCopiesWithout(view, voterIds, id) })).filter(({ chunks }) => chunks > 0),
     garbageBlobs: view.table('garbage').size,
     isFull: activity?.isFull ?? false,
+  };
+  if (!isStandby) return described;
+  // The state counts the copies of the primary. Here, each member knows only its own files.
+  const missing = activity?.missingOnStandby(own) ?? null;
+  return {
+    ...described,
+    missingChunks: missing ?? described.chunks,
+    chunksLackingCopies: missing ?? 0,
+    chunksWithoutCopies: 0,
+    needed: [],
   };
 }
 
@@ -46,6 +56,8 @@ export async function removalRefusal(
   const space = new ObjectSpace(node);
   if (describeObjects(node, undefined) === undefined) return null;
   if (!space.service.isLeader) return 'not-leader';
+  // Only the operator sees what the other members of a standby have.
+  if (space.isStandby) return null;
   try {
     await space.write({ type: 'fence' });
     if (ignoresChunkCopies) return null;

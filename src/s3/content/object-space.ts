@@ -29,6 +29,10 @@ export class ObjectSpace {
     return this.service.local('objects');
   }
 
+  get isStandby(): boolean {
+    return this.service.node.serving?.replica.state.isStandby === true;
+  }
+
   get memberIds(): readonly MemberId[] {
     return this.service.members.map(({ id }) => id);
   }

@@ -23,8 +23,9 @@ interface KnownRedundancy {
   readonly elsewhere: readonly (Location & { readonly id: string })[];
 }
 
-/** False if shard 0 has all content, and all chunks have enough copies. */
+/** False if shard 0 has all content, and all chunks have enough copies. Also on a standby, whose state doesn't count its copies. */
 export function mayLackCopies({ space }: ChunkCopies, view: SpaceView): boolean {
+  if (space.isStandby) return false;
   return view.table('shards').size > 0 || lackingCopies(view, space.voterIds) > 0;
 }
 

@@ -18,6 +18,7 @@ import type { ChunkCopies } from './chunk-copies.ts';
 import { LifecycleUpkeep } from './lifecycle-upkeep.ts';
 import { ObjectsError } from './object-space.ts';
 import { ShardUpkeep } from './shard-upkeep.ts';
+import { StandbyCopies } from './standby-copies.ts';
 
 /** How often an idle task checks for work. */
 export const UPKEEP_MS = 500;
@@ -58,16 +59,31 @@ export class Upkeep {
   start(): void {
     const shards = new ShardUpkeep(this.#copies, (error) => this.#report(error));
     const lifecycle = new LifecycleUpkeep(this.#copies.space);
-    const tasks: readonly Task[] = [
-      (store, view) => this.#copyMissing(store, view),
+    const standby = new StandbyCopies(this.#copies, (store, blob) => this.#copy(store, blob));
+    const { space, activity, siteFiles } = this.#copies;
+    const copy: Task = (store, view) => {
+      if (!space.isStandby) standby.forget();
+      // After a promotion, the state names none of the members here as a holder, so they need a whole pass.
+      else [this.#copyingAs, activity.searchedAs] = ['', null];
+      return space.isStandby ? standby.step(store, view) : this.#copyMissing(store, view);
+    };
+    const prune: Task = async (store) => {
+      const deleted = await siteFiles.prune(store);
+      activity.deletedChunks += deleted;
+      if (space.isStandby) activity.isFull = !(await store.hasRoom(CHUNK_BYTES));
+      return false;
+    };
+    // A standby logs nothing of its own (rule S28).
+    const writing: readonly Task[] = [
       (store, view) => this.#sweep(store, view),
-      (store, view) => this.#scrubNext(store, view),
       (_, view) => this.#expire(view),
       (_, view) => lifecycle.step(view),
       (_, view) => shards.drop(view),
       (_, view) => shards.move(view),
     ];
+    const tasks: readonly Task[] = [copy, prune, (store, view) => this.#scrubNext(store, view)];
     for (const task of tasks) void this.#repeat(task);
+    for (const task of writing) void this.#repeat(async (store, view) => !space.isStandby && task(store, view));
   }
 
   /** Doesn't wait for the tasks, which must tolerate a crash at any point anyway. */
@@ -203,6 +219,7 @@ export class Upkeep {
     const nowMs = copies.clock.monotonicMs();
     // Without a leader, this member may not have applied its log yet.
     if (nowMs < scrub.notBeforeMs || !copies.node.readiness().ready) return false;
+    if (copies.space.isStandby && copies.activity.missingOnStandby(store.memberId) === null) return false;
     const [row] = firstOf(rowsOf(view, 'blobs', '', scrub.next), 1);
     if (row === undefined && !scrub.hasWrapped) [scrub.next, scrub.hasWrapped] = ['', true];
     else if (row === undefined || (scrub.hasWrapped && row[0] >= scrub.start)) {
@@ -211,7 +228,7 @@ export class Upkeep {
     } else {
       const [id, [size]] = row;
       scrub.next = `${id}\0`;
-      for (const chunk of copies.holdersOf(id)?.includes(store.memberId) === true ? chunksOf({ id, size }) : []) {
+      for (const chunk of copies.isHolderOf(id) ? chunksOf({ id, size }) : []) {
         const damage = await store.damageOf(chunk);
         if (damage !== null) copies.reportDamage(chunk, damage);
         if (damage !== null || this.#isStopped) break;

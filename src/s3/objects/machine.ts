@@ -74,6 +74,7 @@ export const objectsMachine: SpaceMachine = {
     return Buffer.from(JSON.stringify({ ...reply, timeMs: space.timeMs } satisfies OperationReply));
   },
   usedShards,
+  watchedTables: new Set(['blobs', 'locations', 'drops']),
   addsData(payload) {
     const operation = parseOperation(payload);
     return operation === null || addsData(operation);

@@ -144,7 +144,7 @@ export interface Group {
   readonly bytes: number;
 }
 
-interface Rows {
+export interface Rows {
   readonly buckets: Bucket;
   /** By bucket; never empty. */
   readonly lifecycles: readonly LifecycleRule[];

@@ -150,9 +150,12 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
       return;
     case CHANGE.putRow:
     case CHANGE.removeRow: {
-      const table = keyspace.spaces.table(known(SPACE_NAMES[reader.number()]), reader.text());
-      if (kind === CHANGE.putRow) table.set(reader.bytes(), reader.bytes());
-      else table.delete(reader.bytes());
+      const [space, name, key] = [known(SPACE_NAMES[reader.number()]), reader.text(), reader.bytes()];
+      const [table, value] = [keyspace.spaces.table(space, name), kind === CHANGE.putRow ? reader.bytes() : null];
+      const { size } = table;
+      if (value) table.set(key, value);
+      else table.delete(key);
+      if (table.size !== size) keyspace.noteRow(space, name, key, value);
       return;
     }
     case CHANGE.putScript: {

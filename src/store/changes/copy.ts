@@ -24,10 +24,12 @@ export interface CopyStart {
   readonly attempt: number;
   /** The log time of the standby now. A restore from its archive to an earlier time must stop before these entries. */
   readonly timeMs: number;
+  /** For the record of the standby. By default, it keeps what it has. */
+  readonly awaits?: PrimarySite['awaits'];
 }
 
 /** Yields the payloads. @param source it must not change meanwhile */
-export function* copyEntries(source: Keyspace, { link, attempt, timeMs }: CopyStart): Generator<Buffer, void, undefined> {
+export function* copyEntries(source: Keyspace, { link, attempt, timeMs, awaits }: CopyStart): Generator<Buffer, void, undefined> {
   const [chain, recorder] = [new Keyspace(source.catalog), new ChangeRecorder()];
   chain.link = link;
   chain.advanceTime(timeMs);
@@ -45,7 +47,7 @@ export function* copyEntries(source: Keyspace, { link, attempt, timeMs }: CopySt
   yield* seal();
   const data = recordData(source, recorder);
   while (data.next().done !== true) if (recorder.out.length >= ENTRY_BYTES) yield* seal();
-  recordEnd(source, recorder);
+  recordEnd(source, recorder, awaits);
   yield* seal();
 }
 
@@ -75,12 +77,12 @@ function* recordData(source: Keyspace, recorder: ChangeRecorder): Generator<void
   }
 }
 
-function recordEnd(source: Keyspace, recorder: ChangeRecorder): void {
+function recordEnd(source: Keyspace, recorder: ChangeRecorder, awaits: PrimarySite['awaits']): void {
   const { notifiedEvents, eviction, shard, primarySite, nowMs, link, hash } = source;
   recorder.text(CHANGE.notifiedEvents, notifiedEvents.text);
   recorder.text(CHANGE.eviction, eviction.text);
   if (shard) recorder.text(CHANGE.shard, shard.toText());
-  recorder.text(CHANGE.primarySite, JSON.stringify(primarySite));
+  recorder.text(CHANGE.primarySite, JSON.stringify(primarySite && { ...primarySite, awaits }));
   for (const space of SPACE_NAMES) recorder.announce({ type: 'space', space });
   recorder.record(CHANGE.resume, nowMs, link.term, link.count, hash.first, hash.second);
 }

@@ -26,6 +26,7 @@ interface ApplyContext {
   readonly hashesChanges: boolean;
   readonly budget: Budget;
   announce(announcement: Announcement): void;
+  noteRow(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void;
 }
 
 export interface StoredTable {
@@ -43,6 +44,8 @@ export class Spaces {
   changes: ChangeRecorder | null = null;
   /** Called for each row that is added. */
   onNewRow: ((space: SpaceName, table: string, key: Buffer) => void) | null = null;
+  /** Set while an operation runs. */
+  context: ApplyContext | null = null;
   /** Set while an operation of format 2 runs. */
   #hash: StateHash | null = null;
   readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
@@ -95,9 +98,10 @@ export class Spaces {
   apply({ space, payload }: SpaceOperation, state: ApplyContext, isAnswered: boolean): Reply {
     const writer = new Writer(this, space, this.#tablesOf(space), state, isAnswered);
     this.#hash = state.hashesChanges ? state.hash : null;
+    this.context = state;
     const changesBefore = this.#changes;
     const reply = bulkReply(state.catalog.spaces[space].apply(writer, payload));
-    this.#hash = null;
+    this.#hash = this.context = null;
     if (this.#changes > changesBefore) state.announce({ type: 'space', space });
     return reply;
   }
@@ -220,7 +224,10 @@ class SpaceTable implements Table {
   set(key: Buffer, value: Buffer): void {
     assert(key.length <= TABLE_KEY_BYTES_MAX && value.length <= TABLE_VALUE_BYTES_MAX, 'a space checks the length of its rows');
     const before = this.tree.bytes;
-    if (this.tree.set(ORDER, key, value)) this.#spaces.onNewRow?.(this.#space, this.#name, key);
+    if (this.tree.set(ORDER, key, value)) {
+      this.#spaces.onNewRow?.(this.#space, this.#name, key);
+      this.#spaces.context?.noteRow(this.#space, this.#name, key, value);
+    }
     this.#spaces.changes?.row(this.#space, this.#name, key, value);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, value);
   }
@@ -228,6 +235,7 @@ class SpaceTable implements Table {
   delete(key: Buffer): boolean {
     const before = this.tree.bytes;
     if (!this.tree.delete(ORDER, key)) return false;
+    this.#spaces.context?.noteRow(this.#space, this.#name, key, null);
     this.#spaces.changes?.row(this.#space, this.#name, key, null);
     this.#spaces.changed(this.tree.bytes - before, this.#checksum, key, null);
     return true;

@@ -252,7 +252,7 @@
     details:
       causes:
         - field: spec.shards
-          message: 'Invalid value: "object": shards and autoscale.shardsMax must be 1 with sites: a standby follows only one shard'
+          message: 'Invalid value: "object": shards and autoscale.shardsMax must be 1 with sites.peer.archive: use sites.peer.address'
           reason: FieldValueInvalid
       group: quorate.io
       kind: StorageCluster
@@ -260,7 +260,7 @@
     kind: Status
     message: >-
       StorageCluster.quorate.io "orders" is invalid: spec.shards: Invalid value: "object": shards and autoscale.shardsMax must be
-      1 with sites: a standby follows only one shard
+      1 with sites.peer.archive: use sites.peer.address
     metadata: {}
     reason: Invalid
     status: Failure
@@ -273,7 +273,7 @@
     details:
       causes:
         - field: spec.sites
-          message: 'Invalid value: "object": interfaces.s3 cannot be enabled with sites: a standby would lack the content of objects'
+          message: 'Invalid value: "object": interfaces.s3 cannot be enabled with sites.peer.archive: use sites.peer.address'
           reason: FieldValueInvalid
       group: quorate.io
       kind: StorageCluster
@@ -281,7 +281,7 @@
     kind: Status
     message: >-
       StorageCluster.quorate.io "orders" is invalid: spec.sites: Invalid value: "object": interfaces.s3 cannot be enabled with
-      sites: a standby would lack the content of objects
+      sites.peer.archive: use sites.peer.address
     metadata: {}
     reason: Invalid
     status: Failure

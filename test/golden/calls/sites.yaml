@@ -10,8 +10,14 @@
 - PATCH: &cluster /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
   as: merge
   body: { spec: { sites: { primary: west } } }
-- { PATCH: *cluster, as: merge, body: { spec: { shards: 2 } } }
-- { PATCH: *cluster, as: merge, body: { spec: { interfaces: { s3: { enabled: true } } } } }
+- PATCH: *cluster
+  as: merge
+  body:
+    spec:
+      shards: 2
+      backup: &backup { storage: { volume: { claimName: archive } } }
+      sites: &archived { peer: { address: null, archive: { cluster: orders, storage: { volume: { claimName: archive } } } } }
+- { PATCH: *cluster, as: merge, body: { spec: { interfaces: { s3: { enabled: true } }, backup: *backup, sites: *archived } } }
 - { PATCH: *cluster, as: merge, body: { spec: { sites: { keySecret: null } } } }
 - { PATCH: *cluster, as: merge, body: { spec: { sites: { peer: { address: east.example.com } } } } }
 - PATCH: *cluster

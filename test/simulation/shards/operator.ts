@@ -45,7 +45,7 @@ async function observe(cluster: ShardedCluster, number: number): Promise<ShardOb
   };
 }
 
-function send(backend: NodeHttpBackend, call: ShardCall): Promise<AdminOutcome> {
+export function send(backend: NodeHttpBackend, call: ShardCall): Promise<AdminOutcome> {
   if (call.type === 'directory') return backend.storeDirectory(call.request);
   if (call.type === 'assign-slots') return backend.assignSlots(call.request);
   return call.type === 'move-slots' ? backend.moveSlots(call.request) : backend.cancelMove(call.request);

@@ -1,9 +1,17 @@
 /** Two clusters of simulated machines with their links, 50 ms apart. */
-import { LINK_PATHS, linkAnswer, linkRequest, siteRequest } from '../../../src/api/site-calls.ts';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
+import {
+  LINK_PATHS,
+  linkAnswer,
+  linkRequest,
+  siteChunkRequest,
+  siteChunksRequest,
+  siteRequest,
+} from '../../../src/api/site-calls.ts';
 import type { LinkOrders, LinkReport } from '../../../src/api/site-calls.ts';
 import { Link } from '../../../src/backup/sites/link.ts';
+import type { SiteMember } from '../../../src/backup/sites/own-shard.ts';
 import { OwnSite } from '../../../src/backup/sites/own-site.ts';
-import type { SiteMember } from '../../../src/backup/sites/own-site.ts';
 import { copyFrom } from '../../../src/backup/sites/peer.ts';
 import type { Peer } from '../../../src/backup/sites/peer.ts';
 import { present } from '../../../src/base/assert.ts';
@@ -13,7 +21,11 @@ import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
 import type { LogFields } from '../../../src/member/log.ts';
+import type { StorageNode } from '../../../src/member/storage-node.ts';
+import { ChunkStore } from '../../../src/s3/chunks/chunk-store.ts';
+import { SiteFiles } from '../../../src/s3/content/site-files.ts';
 import { NodeHttpBackend } from '../../../src/server/http-backend.ts';
+import type { AdminOutcome } from '../../../src/server/http-server.ts';
 import { NodeMetrics } from '../../../src/server/metrics.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';
 import { hold } from '../../support/core-checker.ts';
@@ -43,6 +55,27 @@ const WAIT_MS_MAX = 60_000;
 const metrics = new NodeMetrics();
 const viaJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
+const contents = new WeakMap<StorageNode, { readonly store: () => Promise<ChunkStore>; readonly files: SiteFiles }>();
+
+/** The chunks of a process. The rest of the S3 interface needs real sockets. */
+export function contentOf(node: StorageNode) {
+  let opened: Promise<ChunkStore> | null = null;
+  const store = (): Promise<ChunkStore> => {
+    const { memberId, membership } = node.dataFolder.identity;
+    return (opened ??= ChunkStore.open({ disk: node.ports.disk, clusterId: membership!.clusterId, memberId, reserveBytes: 0 }));
+  };
+  if (!contents.has(node)) contents.set(node, { store, files: new SiteFiles(node, store) });
+  return contents.get(node)!;
+}
+
+function post(backend: NodeHttpBackend, path: string, body: object): Promise<AdminOutcome> {
+  const { pathname, searchParams } = new URL(path, 'http://member');
+  if (pathname === ADMIN_PATHS.siteChunk)
+    return backend.siteChunk(siteChunkRequest.parse(Object.fromEntries(searchParams)), body as Buffer);
+  if (pathname === ADMIN_PATHS.siteChunks) return backend.siteChunks(siteChunksRequest.parse(viaJson(body)));
+  return backend.site(siteRequest.parse(viaJson(body)));
+}
+
 export class Site {
   readonly name: string;
   readonly clock: Clock;
@@ -69,9 +102,21 @@ export class Site {
     return this.#running?.link.report(null) ?? { state: 'Starting' };
   }
 
+  get shards(): readonly number[] {
+    return [...new Set(this.machines.map(({ shard }) => shard))];
+  }
+
   get leader(): Machine | null {
+    return this.leaderOf(0);
+  }
+
+  membersOf(shard: number): readonly Machine[] {
+    return this.machines.filter((machine) => machine.shard === shard);
+  }
+
+  leaderOf(shard: number): Machine | null {
     const termOf = ({ node }: Machine): number => node?.serving?.replica.status.term ?? 0;
-    const leaders = this.machines.filter(({ node }) => node?.serving?.replica.status.role === 'leader');
+    const leaders = this.membersOf(shard).filter(({ node }) => node?.serving?.replica.status.role === 'leader');
     return leaders.sort((left, right) => termOf(right) - termOf(left))[0] ?? null;
   }
 
@@ -81,16 +126,34 @@ export class Site {
 
   /** With empty volumes and a new cluster ID. */
   async create(): Promise<void> {
+    this.#clusters += 1;
+    this.machines = await this.#startShard(0);
+    this.restartLink();
+  }
+
+  async addShard(shard: number): Promise<void> {
+    const machines = await this.#startShard(shard);
+    const hasLevel = ({ node }: Machine): boolean => node?.serving?.replica.state.featureLevel === 2;
+    await this.#world.until('the shard has its feature level', () => machines.every(hasLevel));
+    this.machines = [...this.machines, ...machines];
+  }
+
+  removeShard(shard: number): void {
+    for (const machine of this.membersOf(shard)) machine.die('killed');
+    this.machines = this.machines.filter((machine) => machine.shard !== shard);
+  }
+
+  /** The clusters of the two sites have different names. */
+  async #startShard(shard: number): Promise<readonly Machine[]> {
     const world = this.#world;
-    const prefix = `${this.name}${(this.#clusters += 1)}`;
-    const machines = [0, 1, 2].map((at) => new Machine(`${prefix}-${at}`, world, build, world.random.split()));
+    const prefix = `${this.name}${this.#clusters}-shard-${shard}`;
+    const machines = [0, 1, 2].map((at) => new Machine(`${prefix}-${at}`, world, build, world.random.split(), shard));
     for (const machine of machines) machine.start();
     await world.until('the new members have ids', () => machines.every(({ memberId }) => memberId !== null));
     const members = machines.map(({ memberId, name }) => ({ id: memberId!, name }));
     const request = { clusterId: parseClusterId(prefix)!, generation: FIRST_GENERATION, epoch: 1, members };
     await Promise.all(machines.map(({ node }) => node!.bootstrap(request)));
-    this.machines = machines;
-    this.restartLink();
+    return machines;
   }
 
   lose(): void {
@@ -112,34 +175,60 @@ export class Site {
   restartLink(): void {
     this.stopLink();
     const [world, aborter, { clock, name }] = [this.#world, new AbortController(), this];
-    const own = new OwnSite(
-      this.machines.map((machine) => this.#member(machine, aborter.signal)),
-      clock,
-    );
+    const member = (address: string): SiteMember =>
+      this.#member(
+        this.machines.find((each) => each.name === address)!,
+        aborter.signal,
+      );
+    const addressesOf = (shard: number): readonly string[] => this.membersOf(shard).map((each) => each.name);
+    const own = new OwnSite(addressesOf(0).map(member), clock, member);
     const say = (fields: { readonly event: string }, message: string): void => world.note(name, fields, message);
     const log = { debug: say, info: say, warn: say, error: say };
     const link = new Link({ site: name, own, peer: this.#peer(aborter.signal), clock, random: world.random.split(), log });
     this.#running = { link, own, aborter };
     world.spawn(link.run(aborter.signal));
     const order = (): void => {
-      link.report(this.orders);
+      link.report(
+        this.orders,
+        this.shards.slice(1).map((shard) => ({ shard, addresses: addressesOf(shard) })),
+      );
       if (!aborter.signal.aborted) world.scheduler.after(ORDERS_MS, order);
     };
     world.scheduler.after(world.random.below(ORDERS_MS), order);
   }
 
+  /** Runs something in the process of a member. @throws if that is down, or doesn't answer */
+  async call<Value>(
+    machine: Machine | null,
+    act: (backend: NodeHttpBackend, node: StorageNode) => Promise<Value>,
+  ): Promise<Value> {
+    await this.#world.scheduler.sleep(0.2);
+    const { node, process } = machine ?? {};
+    if (!node || !process) throw new Error('connection refused');
+    const siteFiles = (): SiteFiles => contentOf(node).files;
+    const backend = new NodeHttpBackend({
+      node,
+      metrics,
+      adminToken: () => null,
+      interfaces: [],
+      siteFiles,
+      stop: () => undefined,
+    });
+    return this.#within(new Promise((resolve) => process.deliver(() => resolve(act(backend, node)))));
+  }
+
   #member(machine: Machine, signal: AbortSignal): SiteMember {
     const call = async <Value>(act: (backend: NodeHttpBackend) => Promise<Value>): Promise<Value> => {
       signal.throwIfAborted();
-      await this.#world.scheduler.sleep(0.2);
-      const { node, process } = machine;
-      if (!node || !process) throw new Error('connection refused');
-      const backend = new NodeHttpBackend({ node, metrics, adminToken: () => null, interfaces: [], stop: () => undefined });
-      return this.#within(new Promise((resolve) => process.deliver(() => resolve(act(backend)))));
+      return this.call(machine, act);
     };
     return {
-      post: async (_path, body) => {
-        const outcome = await call((backend) => backend.site(siteRequest.parse(viaJson(body))));
+      chunk: async (clusterId, chunk) => {
+        const outcome = await call((backend) => backend.chunk({ clusterId: parseClusterId(clusterId)!, ...chunk }));
+        return outcome.ok ? (outcome.body as Buffer) : null;
+      },
+      post: async (path, body) => {
+        const outcome = await call((backend) => post(backend, path, body));
         if (!outcome.ok) throw new Error(outcome.message, { cause: Object.assign(new Error(), { code: outcome.code }) });
         return viaJson(outcome.body);
       },
@@ -177,7 +266,9 @@ export class Site {
         const sent = linkRequest.parse(viaJson(request));
         return linkAnswer.parse(await this.#within(call(LINK_PATHS.read, ({ link }) => viaJson(link.answer(sent)))));
       },
-      copy: async () => copyFrom(await this.#within(call(LINK_PATHS.snapshot, ({ own }) => own.snapshot()))),
+      copy: async (shard) => copyFrom(await this.#within(call(LINK_PATHS.snapshot, ({ own }) => own.snapshot(shard)))),
+      chunk: (shard, chunk) => this.#within(call(LINK_PATHS.chunk, ({ own }) => own.chunk(shard, chunk))),
+      positions: () => this.#within(call(LINK_PATHS.positions, ({ own }) => own.positions())),
     };
   }
 
@@ -204,6 +295,8 @@ export class TwoSites implements MachineWorld {
   readonly west: Site;
   /** Of the events that members and links have logged. */
   readonly counts: Record<string, number> = {};
+  /** Called after every event. */
+  check: () => void = () => undefined;
   #failure: { readonly error: unknown } | null = null;
 
   constructor(protocol: ProtocolName, seed: number) {
@@ -223,6 +316,7 @@ export class TwoSites implements MachineWorld {
     this.spawn(script().then(() => void (state.isDone = true)));
     const check = (): void => {
       if (this.#failure) throw this.#failure.error;
+      this.check();
     };
     while (!state.isDone) await this.scheduler.run(this.scheduler.nowMs + 10, check);
     check();

@@ -229,6 +229,8 @@ describe('docs/reference/configuration.md, admin calls', () => {
         cancelMove: took,
         assignSlots: took,
         site: took,
+        siteChunks: took,
+        siteChunk: took,
       },
       status: () => Promise.reject(new Error('nobody asks for it')),
       readiness: () => ({ ready: true, reason: 'leads' }),

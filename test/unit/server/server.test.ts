@@ -42,6 +42,8 @@ async function listen(requestMs?: number): Promise<void> {
       cancelMove: took,
       assignSlots: took,
       site: took,
+      siteChunks: took,
+      siteChunk: took,
     },
     ...{ chunk: took, keepGarbage: took, freeze: took, restoreChunk: took },
     ...{ recover: took, log: took, restoreState: took, restoreReplay: took, emptyShard: took, restore: took, folder: took },

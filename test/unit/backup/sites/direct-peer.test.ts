@@ -30,7 +30,7 @@ function peerOf(server: Server, key: () => string): DirectPeer {
 async function east(key: () => string, heard: LinkRequest[] = []): Promise<Server> {
   const answer = (request: LinkRequest) => (heard.push(request), { greeting: greetingOf('east'), page: null });
   const snapshot = () => Promise.reject(new Error('no leader found'));
-  return serveOtherSite({ answer }, { snapshot }, key, { host: '127.0.0.1', port: 0 });
+  return serveOtherSite({ answer }, { snapshot, chunk: snapshot, positions: snapshot }, key, { host: '127.0.0.1', port: 0 });
 }
 
 test('links with the same key exchange greetings and errors', async () => {

@@ -28,7 +28,7 @@ test('a standby that has lost entries in a recovery no longer claims to have the
   const peer: Peer = { isDirect: true, pollMs: 10, read: async () => (isConnected ? answer : lost()), copy: lost };
   const [say, aborter] = [(): void => undefined, new AbortController()];
   const link = new Link({
-    ...{ site: 'west', own: new OwnSite([{ post, snapshot: lost }], systemClock), peer, clock: systemClock },
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: lost, chunk: lost }], systemClock), peer, clock: systemClock },
     ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
   });
   const running = link.run(aborter.signal);
@@ -43,6 +43,7 @@ test('a standby that has lost entries in a recovery no longer claims to have the
   }
 });
 
+const unused = (): Promise<never> => Promise.reject(new Error('unused'));
 const SPEED = 20;
 const clock: Clock = {
   wallMs: () => systemClock.wallMs(),
@@ -70,7 +71,7 @@ test('a standby that cannot store a copy says why, and copies once it can', asyn
   };
   const [say, aborter] = [(): void => undefined, new AbortController()];
   const link = new Link({
-    ...{ site: 'west', own: new OwnSite([{ post, snapshot: () => Promise.reject(new Error('unused')) }], clock), peer, clock },
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: unused, chunk: unused }], clock), peer, clock },
     ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
   });
   const running = link.run(aborter.signal);
@@ -99,7 +100,7 @@ async function whenFailing(own: SiteState, peer: Peer, check: (link: Link) => Pr
   };
   const [say, aborter] = [(): void => undefined, new AbortController()];
   const link = new Link({
-    ...{ site: 'west', own: new OwnSite([{ post, snapshot: () => Promise.reject(new Error('unused')) }], clock), peer, clock },
+    ...{ site: 'west', own: new OwnSite([{ post, snapshot: unused, chunk: unused }], clock), peer, clock },
     ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
   });
   const running = link.run(aborter.signal);

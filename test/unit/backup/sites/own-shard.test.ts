@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { SiteAnswer } from '../../../../src/api/site-calls.ts';
-import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
+import { OwnShard } from '../../../../src/backup/sites/own-shard.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 
 const EAST = { id: 'east', generation: '1-0' };
@@ -21,7 +21,7 @@ test('a link that is behind its own leader serves what it has, and sends no stan
   const lost = (): Promise<never> => Promise.reject(new Error('no more answers'));
   let calls = 0;
   const post = async (): Promise<SiteAnswer> => (calls < 3 ? answerAfter(calls++) : lost());
-  const own = new OwnSite([{ post, snapshot: lost }], systemClock);
+  const own = new OwnShard([{ post, snapshot: lost, chunk: lost }], systemClock);
   await expect(own.update(true)).rejects.toThrow('no more answers');
   expect(own.pageAfter({ stateHash: 'hash-1' })).toMatchObject({ end: { index: 3 }, throughMs: 1001 });
   expect(() => own.pageAfter({ stateHash: 'hash-6' })).toThrow('still reading');

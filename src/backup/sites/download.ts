@@ -1,0 +1,69 @@
+/** Reads all that a shard needs to replace its data. Only then does the standby give up the old data, so losing the primary leaves one of the two. */
+import type { SiteAnswer } from '../../api/site-calls.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { ShardPosition } from '../../base/primary-site.ts';
+import type { Chunk } from '../../s3/chunks/blocks.ts';
+import { blobPages } from '../../s3/objects/contents.ts';
+import { chunkBatches } from './content-transfer.ts';
+import type { ContentTransfer } from './content-transfer.ts';
+import type { Peer, SiteCopy } from './peer.ts';
+
+/** In between, the other shards follow. */
+const SLICE_MS = 1000;
+
+export interface ShardCopy extends SiteCopy {
+  readonly shard: number;
+  /** See `PrimarySite.awaits`. */
+  readonly awaits: readonly ShardPosition[] | undefined;
+}
+
+interface Attempt {
+  readonly copy: ShardCopy;
+  readonly batches: Iterator<readonly Chunk[], void, undefined>;
+  /** The batch that has to be repeated after a failure. */
+  batch: readonly Chunk[] | null;
+  readonly gone: Set<string>;
+}
+
+export class Download {
+  readonly shard: number;
+  readonly #peer: Peer;
+  readonly #content: ContentTransfer;
+  readonly #clock: Clock;
+  #attempt: Attempt | null = null;
+  /** The blobs that the previous attempt could not get. */
+  #gone: ReadonlySet<string> = new Set();
+
+  constructor(shard: number, peer: Peer, content: ContentTransfer, clock: Clock) {
+    [this.shard, this.#peer, this.#content, this.#clock] = [shard, peer, content, clock];
+  }
+
+  /** Resolves with null until the members have the content of the copy. */
+  async advance(own: SiteAnswer): Promise<ShardCopy | null> {
+    const attempt = (this.#attempt ??= await this.#begin(own));
+    const [target, endMs] = [
+      { shard: this.shard, voters: own.voters ?? [], isForCopy: true },
+      this.#clock.monotonicMs() + SLICE_MS,
+    ];
+    while ((attempt.batch ??= attempt.batches.next().value ?? null)) {
+      for (const blob of await this.#content.bring(target, attempt.batch)) attempt.gone.add(blob);
+      attempt.batch = null;
+      if (this.#clock.monotonicMs() >= endMs) return null;
+    }
+    // A blob that is gone was deleted since the snapshot. If the next snapshot still has it, it is lost in the other site, too.
+    const isComplete = [...attempt.gone].every((blob) => this.#gone.has(blob));
+    [this.#attempt, this.#gone] = [null, attempt.gone];
+    return isComplete ? attempt.copy : null;
+  }
+
+  async #begin({ state: own }: SiteAnswer): Promise<Attempt> {
+    const { shard } = this;
+    const copy = await this.#peer.copy(shard);
+    const { listed = [], slots, hasObjects } = copy.described.layout ?? {};
+    // Only the entries about slots and objects depend on other shards.
+    const isIndependent = listed.length <= 1 || (slots === own.layout?.slots && !hasObjects && !own.layout?.hasObjects);
+    const awaits = isIndependent ? undefined : (await this.#peer.positions?.())?.filter((at) => at.shard !== shard);
+    const batches = chunkBatches(blobPages(copy.state.spaces.view('objects')));
+    return { copy: { ...copy, shard, awaits }, batches, batch: null, gone: new Set() };
+  }
+}
