@@ -16,7 +16,7 @@ import { expectingHost } from '../../net/tls/connect.ts';
 /** How long a member may be silent. After a failover, the others keep the entries only for a while. */
 const LOG_CALL_MS = 3000;
 const CHUNK_CALL_MS = 15_000;
-const TRANSFER_CALL_MS = 120_000;
+export const TRANSFER_CALL_MS = 120_000;
 
 /** The functions are called for each request, so that the token and the CA can be rotated. */
 export interface MemberAccess {

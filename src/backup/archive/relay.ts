@@ -12,7 +12,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { manifestName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import { ByteSender } from './byte-sender.ts';
-import { refusalCodeOf } from './member-client.ts';
+import { refusalCodeOf, TRANSFER_CALL_MS } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { Playback, reportingDamage, stateChunksOf } from './playback.ts';
 import type { LoadBackup, StateBuilder } from './source.ts';
@@ -20,6 +20,9 @@ import { checkFeatureLevel } from './state-checks.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { folderOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
+
+/** At the end of a replay, the member may have to copy all keys that it keeps. */
+const COPIED_BYTES_PER_MS_MIN = 2000;
 
 /** The member is too old for a replay, or has no room for it. The archiver then has to build the state. */
 export class CannotReplayError extends Error {
@@ -35,6 +38,10 @@ export class RelayError extends Error {
 export class Relay {
   /** Identifies the keys that the member has kept so far; null before the first replay has ended. */
   checksum: number | null = null;
+  /** Of the replays that have ended. */
+  endedBytes = 0;
+  /** The most bytes that one attempt has sent. */
+  furthestBytes = 0;
   readonly member: MemberClient;
   readonly memberId: MemberId;
   /** Only shard 0 has the keys of etcd. */
@@ -46,26 +53,28 @@ export class Relay {
     this.isShard0 = shard === 0;
   }
 
+  /** The next replay is the first one. */
+  startOver(): void {
+    this.checksum = null;
+    this.endedBytes = 0;
+  }
+
   readonly load: LoadBackup = (archive, backup) => new MemberReplay(this, archive, backup).sendBackup(archive);
 }
 
 class MemberReplay extends Playback implements StateBuilder {
   readonly #relay: Relay;
   readonly #sender: ByteSender;
+  #sentBytes = 0;
   #type: ReplayBytesRequest['type'] = 'backup';
   /** What is damaged if the member says so. It only names the entry, because a request spans several segments. */
   #subject: string;
 
   constructor(relay: Relay, archive: Archive, backup: Manifest) {
     super(archive, backup);
-    const { member, memberId, checksum } = relay;
     this.#relay = relay;
     this.#subject = manifestName(backup);
-    this.#sender = new ByteSender(
-      REPLAY_BYTES_MAX,
-      (bytes, offset, onWritten) => this.#explained(member.replayBytes({ memberId, type: this.#type, offset }, bytes, onWritten)),
-      checksum ?? 0,
-    );
+    this.#sender = new ByteSender(REPLAY_BYTES_MAX, (...request) => this.#send(...request), relay.checksum ?? 0);
   }
 
   async sendBackup(archive: Archive): Promise<this> {
@@ -95,8 +104,11 @@ class MemberReplay extends Playback implements StateBuilder {
     const { member, memberId } = relay;
     await this.#sender.flush();
     const { crc32 } = this.#sender;
-    await this.#ask({ type: 'end', memberId, crc32, slots, keepsEtcd: relay.isShard0 && relay.checksum === null });
+    const keepsEtcd = relay.isShard0 && relay.checksum === null;
+    const timeoutMs = TRANSFER_CALL_MS + Math.ceil(this.#sentBytes / COPIED_BYTES_PER_MS_MIN);
+    await this.#ask({ type: 'end', memberId, crc32, slots, keepsEtcd }, timeoutMs);
     relay.checksum = crc32;
+    relay.endedBytes += this.#sentBytes;
     const head = new StateMachineRestorer(CATALOG);
     const next = (): Promise<Buffer> => this.#explained(member.replayHead(memberId));
     for (let bytes = await next(); bytes.length > 0; bytes = await next()) head.push(bytes);
@@ -110,8 +122,15 @@ class MemberReplay extends Playback implements StateBuilder {
     await this.#sender.add(encoded(entries));
   }
 
-  #ask(request: ReplayRequest): Promise<unknown> {
-    return this.#explained(this.#relay.member.post(ADMIN_PATHS.restoreReplay, request));
+  #send(bytes: Buffer, offset: number, onWritten: () => void): Promise<void> {
+    const relay = this.#relay;
+    this.#sentBytes = offset + bytes.length;
+    relay.furthestBytes = Math.max(relay.furthestBytes, relay.endedBytes + this.#sentBytes);
+    return this.#explained(relay.member.replayBytes({ memberId: relay.memberId, type: this.#type, offset }, bytes, onWritten));
+  }
+
+  #ask(request: ReplayRequest, timeoutMs?: number): Promise<unknown> {
+    return this.#explained(this.#relay.member.post(ADMIN_PATHS.restoreReplay, request, timeoutMs));
   }
 
   async #explained<Value>(call: Promise<Value>): Promise<Value> {

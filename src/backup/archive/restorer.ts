@@ -49,7 +49,7 @@ interface Failure {
   readonly sinceMs: number;
   readonly reason: string;
   readonly code: string | undefined;
-  readonly sentChunks: number;
+  readonly sent: number;
 }
 
 export class Restorer {
@@ -74,7 +74,7 @@ export class Restorer {
     // The name of a new member may not resolve yet.
     const graceMs = this.#mayPass ? 4 * FAILING_AFTER_MS : 0;
     // A retry can take hours, so stop reporting the failure once it makes progress.
-    if (this.#failure && this.#sent.size > this.#failure.sentChunks) this.#failure = null;
+    if (this.#failure && this.#sentSoFar > this.#failure.sent) this.#failure = null;
     const failure = this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure : null;
     return { task: 'restore', problem: failure?.reason ?? null, problemCode: failure?.code, restoredTime: this.#restoredTime };
   }
@@ -89,9 +89,14 @@ export class Restorer {
     }
   }
 
+  /** Grows whenever an attempt gets further than all before it. */
+  get #sentSoFar(): number {
+    return this.#sent.size + (this.#relay?.furthestBytes ?? 0);
+  }
+
   async #read(): Promise<ShardData> {
     const { archive, target, lost, shard = ONLY_SHARD } = this.#parts;
-    if (this.#relay) this.#relay.checksum = null;
+    this.#relay?.startOver();
     const load = this.#relay?.load ?? replayHere;
     return lost ? lostShardData(archive, lost, load) : shardDataOf(await findCut(archive, target), shard, load, this.#progress);
   }
@@ -123,7 +128,7 @@ export class Restorer {
           { event: 'replaying-in-archiver', reason: error.message },
           'the member cannot replay the archive; replaying it here',
         );
-        this.#relay = this.#restored = null;
+        this.#relay = this.#restored = this.#failure = null;
         return this.#attempt();
       }
       const isRejected = refusalCodeOf(error) !== undefined;
@@ -134,7 +139,7 @@ export class Restorer {
         sinceMs: this.#failure?.sinceMs ?? clock.monotonicMs(),
         reason: errorMessage(error),
         code: error instanceof EmptyArchiveError ? error.code : undefined,
-        sentChunks: this.#sent.size,
+        sent: this.#sentSoFar,
       };
       log.error({ event: 'restore-failed', reason: this.#failure.reason }, 'failed to restore; retrying');
       return false;

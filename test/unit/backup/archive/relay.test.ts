@@ -120,12 +120,17 @@ test('a member that restarts after the replay never becomes a cluster without th
   expect(member.state?.keys).toBe(cluster.shard(0).state.keys);
 });
 
-test('a member that is not reachable yet is only reported after a minute', async () => {
+test('a member that is not reachable yet is reported after a minute, and until its replay has begun', async () => {
   const [cluster, member] = [await archived(), new EmptyMember()];
+  const post = member.client.post.bind(member.client);
   member.client.post = () => Promise.reject(new Error('ENOTFOUND'));
   const restorer = restorerOf(cluster, member);
   await restorer.run(AbortSignal.abort());
   expect(restorer.report().problem).toBeNull();
   cluster.nowMs += 60_000;
   expect(restorer.report().problem).toBe('ENOTFOUND');
+  const problems: unknown[] = [];
+  member.client.post = (...call) => (problems.push(restorer.report().problem), post(...call));
+  await restorer.run(AbortSignal.abort());
+  expect(problems.slice(0, 2)).toEqual(['ENOTFOUND', null]);
 });
