@@ -106,6 +106,18 @@ test('each write is applied once if connections break in the middle of a batch',
   expect([new Set(await valuesIn(target, keys)), await target.run('DBSIZE')]).toEqual([new Set(['3']), '3001']);
 }, 120_000);
 
+test('each write is applied once if the other shard is killed during the copy', async () => {
+  const source = await startRedis();
+  await source.run('EVAL for\tn=1,30000\tdo\tredis.call("RPUSH","list-"..n,n)end 0');
+  const running = runQuorate(['import', source.address, '--to', target.address, '--once', '--verify', '2000'], { env });
+  await eventually('the copy has begun', async () => Number(await target.run('DBSIZE')) > 100, 30_000);
+  await cluster.kill(cluster.members[1]!);
+  await cluster.start(cluster.members[1]!);
+  expect(await running).toMatchObject({ code: 0, err: expect.stringContaining('retrying') });
+  const lengths = await Promise.all(Array.from({ length: 30_000 }, (_, at) => target.run(`LLEN list-${at + 1}`)));
+  expect([new Set(lengths), await target.run('DBSIZE')]).toEqual([new Set(['1']), '30000']);
+}, 240_000);
+
 test.each(['the next write', 'the end'])('a transaction that arrives a second time fails the import at %s', async (when) => {
   const [source, proxy] = [await startRedis(), await startProxy(target)];
   await source.run('SET ready 1');
