@@ -123,6 +123,7 @@ function linkOf(address: string, flags: Flags, around: Surroundings): Program {
   const own = new OwnSite(
     flags.all('address').map((member) => around.memberAt(member)),
     around.clock,
+    (member) => around.memberAt(member),
   );
   const peer: Peer = {
     isDirect: true,
@@ -131,13 +132,17 @@ function linkOf(address: string, flags: Flags, around: Surroundings): Program {
       linkAnswer.parse(
         await around.callSite(address, (there) => viaJson(there.link.answer(linkRequest.parse(viaJson(request))))),
       ),
-    copy: async () => copyFrom(await around.callSite(address, (there) => there.own.snapshot())),
+    copy: async (shard) => copyFrom(await around.callSite(address, (there) => there.own.snapshot(shard))),
+    positions: () => around.callSite(address, (there) => there.own.positions()),
   };
   const link = new Link({ ...around, site: flags.text('site'), own, peer });
   return {
     run: (signal) => link.run(signal),
     isReady: () => true,
-    answer: (request) => link.report(ordersRequest.parse(request).orders),
+    answer: (request) => {
+      const { orders, shards } = ordersRequest.parse(request);
+      return link.report(orders, shards);
+    },
     site: { link, own },
   };
 }

@@ -44,7 +44,7 @@ import { scaleInWithoutQuorum } from './scale-in-without-quorum.ts';
 import { scaleInBesideAPartition } from './scale-in-beside-a-partition.ts';
 import { leaderCutOff } from './leader-cut-off.ts';
 import { archiveOutage, restoreInPlace, restoreOfShards } from './restores.ts';
-import { promotion, switchover } from './sites.ts';
+import { promotion, shardsOfSites, switchover } from './sites.ts';
 import { rollOfShards, shardsAndBack } from './shards.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
@@ -98,4 +98,5 @@ export const SCENARIOS: readonly Scenario[] = [
   switchover,
   restoreOfShards,
   promotion,
+  shardsOfSites,
 ];

@@ -2,6 +2,7 @@ import { CLUSTER, PATHS, SPARE } from '../paths.ts';
 import type { Scenario } from '../scenario.ts';
 import { clusterOf, textOf } from '../scene.ts';
 import type { OperatorSimulation } from '../simulation.ts';
+import { BACKUP } from './restores.ts';
 
 const SITES = [CLUSTER, SPARE] as const;
 
@@ -24,12 +25,12 @@ function untilConnected(world: OperatorSimulation, primary: string): Promise<voi
   );
 }
 
-async function twoSites(world: OperatorSimulation): Promise<void> {
-  await world.bootstrapped({}, 3, async () => {
+async function twoSites(world: OperatorSimulation, spec = {}): Promise<void> {
+  await world.bootstrapped(spec, 3, async () => {
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'site-key' }, stringData: { key: 'k'.repeat(44) } };
     world.person.call('POST', '/api/v1/namespaces/shop/secrets', secret);
     world.change({ sites: sitesOf(CLUSTER, SPARE) });
-    world.create({ replicas: 1, sites: sitesOf(SPARE, CLUSTER) }, SPARE);
+    world.create({ ...spec, replicas: 1, sites: sitesOf(SPARE, CLUSTER) }, SPARE);
     world.copies.shardsOfSites = 1;
     await untilConnected(world, CLUSTER);
   });
@@ -61,6 +62,35 @@ export const switchover: Scenario = {
     await twoSites(world);
     await switchTo(world, SPARE);
     await world.pass(5_000);
+    await switchTo(world, CLUSTER);
+  },
+};
+
+export const shardsOfSites: Scenario = {
+  name: 'shards in two sites',
+  about: 'both sites archive, get a second shard, switch over, and remove that shard again',
+  callsMost: 6_000,
+  async run(world) {
+    await twoSites(world, { backup: BACKUP, storage: { retention: { whenScaled: 'Delete' } } });
+    const at = (site: string, path: string): unknown => world.at(`${PATHS.clusters}/${site}`, path);
+    const reshard = async (shards: number, primary: string): Promise<void> => {
+      for (const site of world.random.below(2) === 0 ? SITES : SITES.toReversed()) {
+        world.change({ shards }, site);
+        await world.pass(world.random.below(10_000));
+      }
+      const hasShards = (site: string): boolean =>
+        at(site, 'status.observedGeneration') === at(site, 'metadata.generation') &&
+        world.person.names(PATHS.shards).filter((name) => clusterOf(name) === site).length === shards - 1;
+      await world.untilExpectedState(`both sites have ${shards} shards`, () => SITES.every(hasShards));
+      await untilConnected(world, primary);
+      const nowMs = world.wallMs;
+      const isArchived = (site: string): boolean => Date.parse(textOf(at(site, 'status.backup.latestRecoverableTime'))) > nowMs;
+      await world.untilExpectedState('both archives have all shards', () => SITES.every(isArchived));
+    };
+    world.copies.shardsOfSites = 2;
+    await reshard(2, CLUSTER);
+    await switchTo(world, SPARE);
+    await reshard(1, SPARE);
     await switchTo(world, CLUSTER);
   },
 };
