@@ -72,7 +72,8 @@ test('two shards with objects are copied, followed, switched over and back, and 
   expect(west.cluster.members.map((member) => chunkFiles(member).length)).toEqual(
     east.cluster.members.map((member) => chunkFiles(member).length),
   );
-  expect((await west.s3.ask('PUT /files/refused', randomBytes(20_000))).bytes.toString()).toContain('not the primary');
+  const refused = await west.s3.ask('PUT /files/refused', randomBytes(20_000));
+  expect([refused.outcome, refused.bytes.toString()]).toEqual(['ServiceUnavailable', expect.stringContaining('not the primary')]);
 
   for (const [primary, standby] of [
     [west, east],
