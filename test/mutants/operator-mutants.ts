@@ -246,7 +246,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one(
     'O28',
     sites,
-    'if (isHandedOver(own.state) && record.site === site && isWanted)',
+    'if (isWanted && usedShards(states).every((number) => isHandedHere(states.get(number))))',
     "if (isWanted && wants === 'switchover')",
   ),
   one('O29', sites, '|| orders?.mayDiscard === true;', '|| orders !== null;'),
