@@ -31,6 +31,8 @@ const outOfOrder = (expected: string): Answer =>
 export class RestoreReplay {
   /** The keys and the etcd tables of the replays that have ended. */
   #kept: { readonly keyspace: Keyspace; readonly crc32: number } | null = null;
+  /** Of the S3 objects of shard 0, which the archiver sends back with the head. */
+  #objectBytes = 0;
   #open: OpenReplay | null = null;
   #head: Iterator<Buffer, void> | null = null;
 
@@ -61,6 +63,7 @@ export class RestoreReplay {
   take(checksum?: number): Keyspace | null {
     const kept = this.#kept;
     this.#kept = this.#open = this.#head = null;
+    this.#objectBytes = 0;
     return kept !== null && kept.crc32 === checksum ? kept.keyspace : null;
   }
 
@@ -75,12 +78,16 @@ export class RestoreReplay {
     const open = this.#open;
     if (!open || offset !== open.offset || (type === 'backup' && open.hasLog))
       return outOfOrder(open ? `the data at offset ${open.offset} (got ${offset})` : 'a new backup');
-    open.add(type, body);
+    open.add(type, body, dataBytesMax - this.#keptBytes);
     return this.#refusalOf(open.dataBytes, dataBytesMax) ?? succeed({});
   }
 
+  get #keptBytes(): number {
+    return (this.#kept?.keyspace.dataBytes ?? 0) + this.#objectBytes;
+  }
+
   #refusalOf(openBytes: number, dataBytesMax: number): Answer | null {
-    const bytes = openBytes + (this.#kept?.keyspace.dataBytes ?? 0);
+    const bytes = openBytes + this.#keptBytes;
     if (bytes <= dataBytesMax) return null;
     this.take();
     return refuse({
@@ -105,6 +112,7 @@ export class RestoreReplay {
     if (this.#open !== open) return outOfOrder('a new backup');
     this.#open = null;
     this.#kept = { keyspace: kept, crc32: checksum };
+    if (keepsEtcd) this.#objectBytes = keyspace.spaces.bytes;
     this.#head = keyspaceChunks(keyspace, false);
     return succeed({});
   }
@@ -168,14 +176,17 @@ class OpenReplay {
     return content.dataBytes + content.partsBytes + this.#waitingBytes;
   }
 
-  /** Any log, even an empty one, ends the backup. @throws MalformedBytesError, FeatureLevelError */
-  add(type: ReplayBytesRequest['type'], body: readonly Buffer[]): void {
+  /**
+   * Any log, even an empty one, ends the backup. A short entry can add much data, so none is applied beyond `dataBytesMax`.
+   * @throws MalformedBytesError, FeatureLevelError
+   */
+  add(type: ReplayBytesRequest['type'], body: readonly Buffer[], dataBytesMax: number): void {
     const content = type === 'log' ? this.#state() : this.#content;
     for (const bytes of body.filter(({ length }) => length > 0)) {
       this.offset += bytes.length;
       this.crc32 = crc32(bytes, this.crc32);
       if (content instanceof KeyspaceReader) content.push(bytes);
-      else this.#addLog(content, bytes);
+      else this.#addLog(content, bytes, dataBytesMax);
     }
   }
 
@@ -197,14 +208,14 @@ class OpenReplay {
     return this.#content;
   }
 
-  #addLog(state: StateMachine, bytes: Buffer): void {
+  #addLog(state: StateMachine, bytes: Buffer, dataBytesMax: number): void {
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     if (this.#waitingBytes < this.#neededBytes) return;
     let unread = Buffer.concat(this.#waiting);
     for (;;) {
       this.#neededBytes = LENGTH_BYTES + (unread.length < LENGTH_BYTES ? 0 : unread.readUInt32LE(0));
-      if (unread.length < this.#neededBytes) break;
+      if (unread.length < this.#neededBytes || state.dataBytes > dataBytesMax) break;
       const entry = new ByteReader(unread.subarray(LENGTH_BYTES, this.#neededBytes));
       const stateHash = entry.text();
       this.#index += 1;

@@ -134,3 +134,40 @@ test('a member that is not reachable yet is reported after a minute, and until i
   await restorer.run(AbortSignal.abort());
   expect(problems.slice(0, 2)).toEqual(['ENOTFOUND', null]);
 });
+
+/** The sizes that the member names when it has no room for a replay. */
+function refusedSizesOf({ client }: EmptyMember): readonly number[] {
+  const sizes: number[] = [];
+  const note = (error: unknown): never => {
+    sizes.push(Number(/needs (\d+) bytes/.exec(String(error))?.[1]));
+    throw error;
+  };
+  const [post, replayBytes] = [client.post.bind(client), client.replayBytes.bind(client)];
+  client.post = (...call) => post(...call).catch(note);
+  client.replayBytes = (...call) => replayBytes(...call).catch(note);
+  return sizes;
+}
+
+test('a member stops at the first entry that exceeds its limit, also if a short log adds much data', async () => {
+  const [cluster, member] = [new ShardedArchive(), new EmptyMember(3 * LONG.length)];
+  await cluster.add(0);
+  for (const name of 'abcdefghijkl') cluster.shard(0).apply(commandOf('SETRANGE', name, String(LONG.length), 'x'));
+  await cluster.archive();
+  const sizes = refusedSizesOf(member);
+  await cluster.restore({}, member);
+  expect(sizes.map((bytes) => Math.floor(bytes / LONG.length))).toEqual([3]);
+});
+
+test('the S3 objects of shard 0 count towards the limit while the member replays further shards', async () => {
+  const cluster = new ShardedArchive();
+  for (const number of [0, 1]) await cluster.add(number);
+  Array.from(cluster.move(0, 1, [{ first: 8000, last: 16_383 }]));
+  for (let count = 0; count < 50; count += 1) cluster.upload(0);
+  cluster.shard(1).apply(commandOf('SET', 'a', 'x'.repeat(cluster.shard(0).state.dataBytes)));
+  cluster.nowMs += 10_000;
+  await cluster.archive();
+  const member = new EmptyMember(Math.floor(0.9 * (await cluster.restore({})).state.dataBytes));
+  const sizes = refusedSizesOf(member);
+  await cluster.restore({}, member);
+  expect(sizes).toHaveLength(1);
+});
