@@ -8,12 +8,14 @@ import { SLOTS } from '../base/slots.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import type { Words } from '../redis/rdb/restore.ts';
 import { slotOf } from '../store/key.ts';
-import type { SteadyConnection } from './steady-connection.ts';
 
 /** If the import is killed, its markers expire after this time. */
 export const MARKER_MS = 24 * 60 * 60 * 1000;
 export const WRONG_MARKER =
   'a delayed write was applied twice, or keys were evicted or deleted, so the copy may be wrong; empty the target and import again';
+
+/** Runs commands in the database of the markers. */
+export type AskAll = (commands: readonly Words[]) => Promise<readonly ReceivedReply[]>;
 
 let tags: readonly string[] | null = null;
 
@@ -70,13 +72,12 @@ export class SlotMarkers {
     this.#sums.set(slot, this.sumOf(slot) + batch);
   }
 
-  /** @param ask on a connection that has selected the database */
-  async areIntact(ask: SteadyConnection['ask']): Promise<boolean> {
-    const checks = [...this.#sums].map(async ([slot, sum]) => sumIn(await ask(['GET', this.keyOf(slot)])) === sum);
-    return (await Promise.all(checks)).every(Boolean);
+  async areIntact(askAll: AskAll): Promise<boolean> {
+    const replies = await askAll([...this.#sums.keys()].map((slot) => ['GET', this.keyOf(slot)]));
+    return [...this.#sums.values()].every((sum, at) => sumIn(replies[at]) === sum);
   }
 
-  async delete(ask: SteadyConnection['ask']): Promise<void> {
-    await Promise.all([...this.#sums.keys()].map((slot) => ask(['DEL', this.keyOf(slot)])));
+  async delete(askAll: AskAll): Promise<void> {
+    await askAll([...this.#sums.keys()].map((slot) => ['DEL', this.keyOf(slot)]));
   }
 }

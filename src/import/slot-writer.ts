@@ -1,8 +1,8 @@
 /** Writes to a target with several shards: one transaction for each slot, all in one pipeline (slot-markers.ts). */
 import type { RespConnection } from '../redis/client/connection.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
-import type { Words } from '../redis/rdb/restore.ts';
 import { MARKER_MS, SlotMarkers, sumIn, WRONG_MARKER } from './slot-markers.ts';
+import type { AskAll } from './slot-markers.ts';
 import { NeedsOneShardError, slotStepsOf } from './slot-steps.ts';
 import type { SlotStep } from './slot-steps.ts';
 import { TRANSIENT } from './steady-connection.ts';
@@ -30,15 +30,18 @@ export class SlotWriter extends TargetWriter {
   }
 
   protected override async removeMarkers(connection: SteadyConnection): Promise<void> {
-    const ask = (words: Words): Promise<ReceivedReply> => connection.ask(words);
     for (const [database, markers] of this.#markers) {
-      await ask(['SELECT', String(database)]);
-      const mayHaveExpired = this.parts.clock.monotonicMs() - markers.sinceMs >= MARKER_MS;
-      if (this.#hasRetried && !mayHaveExpired && !(await markers.areIntact(ask)))
-        this.parts.problems.add({ database, key: null, reason: WRONG_MARKER });
-      await markers.delete(ask);
-      this.#markers.delete(database);
+      await connection.ask(['SELECT', String(database)]);
+      await this.#checkAndDelete(database, markers, (commands) => Promise.all(commands.map((words) => connection.ask(words))));
     }
+  }
+
+  async #checkAndDelete(database: number, markers: SlotMarkers, askAll: AskAll): Promise<void> {
+    const mayHaveExpired = this.parts.clock.monotonicMs() - markers.sinceMs >= MARKER_MS;
+    if (this.#hasRetried && !mayHaveExpired && !(await markers.areIntact(askAll)))
+      this.parts.problems.add({ database, key: null, reason: WRONG_MARKER });
+    await markers.delete(askAll);
+    this.#markers.delete(database);
   }
 
   #stepsOf(commands: readonly TargetCommand[]): readonly SlotStep[] {
@@ -58,7 +61,7 @@ export class SlotWriter extends TargetWriter {
     const nowMs = this.parts.clock.monotonicMs();
     const before = this.#markers.get(this.database);
     if (before && nowMs - before.sinceMs < MARKER_MS / 2) return before;
-    await before?.delete((words) => this.ask(words));
+    if (before) await this.#checkAndDelete(this.database, before, (commands) => this.askAll(commands));
     const markers = new SlotMarkers(this.parts.id, nowMs);
     this.#markers.set(this.database, markers);
     return markers;
