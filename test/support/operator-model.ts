@@ -28,7 +28,7 @@ import { VirtualTime } from './virtual-time.ts';
 const stepMs = 500;
 const roundMs = 1_000;
 
-/** The highest feature level that each version of the node supports, by image tag. Other images don't exist. */
+/** The highest feature level that each version of the node supports, by image tag. Other images don't exist, nor any in `empty.example`. */
 const builds: ReadonlyMap<string, number> = new Map([
   ['0.1.0', 1],
   ['0.1.1', 1],
@@ -77,7 +77,7 @@ export class OperatorModel extends ModelFixture {
     const nodes = { current: null as FakeNodes | null };
     const runtime = new SimulatedRuntime({
       clock,
-      hasImage: (image) => builds.has(tagOf(image)),
+      hasImage: (image) => builds.has(tagOf(image)) && !image.startsWith('empty.example/'),
       program: (request) => member(nodes.current ?? new FakeNodes(), disks, request),
     });
     const cluster = new ModelCluster({ clock, random: new SeededRandom(7), runtime, ...options });

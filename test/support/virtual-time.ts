@@ -59,6 +59,16 @@ export class VirtualTime implements Clock {
     this.#nowMs = endMs;
   }
 
+  /** The same for code that uses only timers, and no promises. */
+  advanceTimers(durationMs: number): void {
+    const endMs = this.#nowMs + durationMs;
+    for (let timer = this.#takeNext(endMs); timer !== null; timer = this.#takeNext(endMs)) {
+      this.#nowMs = Math.max(this.#nowMs, timer.dueMs);
+      timer.callback();
+    }
+    this.#nowMs = endMs;
+  }
+
   /** Advances the time without firing timers, as if the process was suspended. */
   suspend(durationMs: number): void {
     this.#nowMs += durationMs;

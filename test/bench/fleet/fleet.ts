@@ -1,6 +1,6 @@
 /**
  * Runs many StorageClusters under one production operator, on the Kubernetes model. Members answer the admin API as in
- * test/support/operator-world.ts. Calls take virtual time, and their contents are copied as over a network, so the operator's
+ * test/support/operator-model.ts. Calls take virtual time, and their contents are copied as over a network, so the operator's
  * queue, memory use and calls are as in production.
  */
 import { Registry } from 'prom-client';

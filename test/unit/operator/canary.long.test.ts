@@ -1,4 +1,4 @@
-/** Updates that break the first updated member, run to convergence in the simulated world of operator-world.ts. */
+/** Updates that break the first updated member, run to convergence on the model of Kubernetes (operator-world.ts). */
 import { describe, expect, test } from '@jest/globals';
 import { CONTROLLER_REVISIONS, PODS, STATEFUL_SETS } from '../../../src/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';

@@ -1,4 +1,4 @@
-/** Operations on a running cluster, run to convergence in the simulated world of operator-world.ts, which checks every pass. */
+/** Operations on a running cluster, run to convergence on the model of Kubernetes (operator-world.ts), which checks every pass. */
 import { describe, expect, test } from '@jest/globals';
 import { CLAIMS, PODS, STATEFUL_SETS, VOLUMES } from '../../../src/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
@@ -55,13 +55,13 @@ describe('S9: a dead member is replaced', () => {
       const world = await bootstrapped();
       const id = world.node(1).disk.memberId;
       const volume = volumeOf(world, 1);
-      const before = world.objects.writes.length;
       happen(world);
       await untilReplaced(world, 1, id);
       expect(world.disruptions[0]).toBe('remove by orders-shard-0-0');
       expect(world.disruptions.filter((action) => action.startsWith('remove'))).toHaveLength(1);
       expect(volumeOf(world, 1)).not.toBe(volume);
-      const writes = world.objects.writes.slice(before);
+      // The first patch may be the one that protects the volume of every member.
+      const { writes } = world.objects;
       const kept = isKept ? [new RegExp(`^patch PersistentVolume ${volume}$`)] : [];
       expectInOrder(
         writes,
@@ -138,7 +138,7 @@ describe('volumes grow', () => {
   test('claims and template get the new size without restarts, and status shows the progress', async () => {
     const world = await bootstrapped();
     const pods = podUids(world);
-    world.resizes = false;
+    world.setResizing(false);
     world.change({ storage: { size: '20Gi' } });
     await world.until('the gate says that the driver is resizing the volume', () =>
       [0, 1, 2].every((ordinal) =>
@@ -146,7 +146,7 @@ describe('volumes grow', () => {
       ),
     );
     expect(world.status.members?.map(({ volumeSize }) => volumeSize)).toEqual(['10Gi', '10Gi', '10Gi']);
-    world.resizes = true;
+    world.setResizing(true);
     await world.until('grown', () => world.status.members?.every(({ volumeSize }) => volumeSize === '20Gi') === true);
     await world.untilReady(3);
     expect(podUids(world)).toEqual(pods);
@@ -163,8 +163,8 @@ describe('volumes grow', () => {
     const world = new OperatorWorld();
     for (const ordinal of [0, 1, 2]) {
       const metadata = { name: `data-orders-shard-0-${ordinal}`, namespace: 'shop' };
-      const spec = { storageClassName: 'fast', resources: { requests: { storage: '10Gi' } } };
-      world.objects.put(CLAIMS, { metadata, ...{ spec, status: { phase: 'Pending' } } });
+      const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '10Gi' } } };
+      world.objects.put(CLAIMS, { metadata, ...{ spec } });
     }
     world.create(base);
     await world.untilReady(3);
@@ -264,10 +264,13 @@ describe('pauses and maintenance', () => {
     world.change({ hibernate: true });
     await world.until('hibernated', () => world.pods().length === 0 && world.status.phase === 'Hibernated');
     world.change({ storage: { size: '20Gi' } });
-    await world.until('grown', () => [0, 1, 2].every((ordinal) => claimOf(world, ordinal)?.status?.capacity?.storage === '20Gi'));
+    const claims = () => world.objects.all(CLAIMS);
+    await world.until('requested', () => claims().every(({ spec }) => spec?.resources?.requests?.storage === '20Gi'));
     expect(world.pods()).toEqual([]);
     world.change({ hibernate: false });
     await world.untilReady(3);
+    // A file system only grows while it is mounted.
+    expect(claims().map(({ status }) => status?.capacity?.storage)).toEqual(['20Gi', '20Gi', '20Gi']);
   });
 
   test('a cluster that hibernated with 3 members resumes with these 3, and then adds 2', async () => {

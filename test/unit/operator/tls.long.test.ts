@@ -9,7 +9,8 @@ import { assert } from '../../../src/base/assert.ts';
 import { isIssuedBy, isValidFor } from '../../../src/net/tls/files.ts';
 import type { TlsFiles, TlsSettings } from '../../../src/net/tls/files.ts';
 import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
-import { NAMESPACE, OperatorWorld } from '../../support/operator-world.ts';
+import { NAMESPACE } from '../../support/model-objects.ts';
+import { OperatorWorld } from '../../support/operator-world.ts';
 import { newTlsFiles, secretData } from '../../support/tls.ts';
 
 const DAY_MS = 86_400_000;
@@ -20,10 +21,27 @@ class TlsWorld extends OperatorWorld {
 
   static async ready(tls: StorageClusterSpecInput['tls'] = {}): Promise<TlsWorld> {
     const world = new TlsWorld();
+    world.installCertManager();
     world.create({ version: '0.1.0', tls: { caOverlapSeconds: 0, ...tls } });
     await world.untilReady(3);
     for (const ordinal of [0, 1, 2]) world.load(ordinal);
     return world;
+  }
+
+  /** Only its resource: the tests write the Secrets that it would issue. */
+  installCertManager(): void {
+    const { group, version, plural, kind } = CERTIFICATES;
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const spec = {
+      group,
+      scope: 'Namespaced',
+      names: { plural, kind },
+      versions: [{ name: version, served: true, storage: true, schema }],
+    };
+    this.model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name: `${plural}.${group}` },
+      spec,
+    });
   }
 
   get deployed(): TlsSettings {

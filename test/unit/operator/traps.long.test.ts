@@ -1,11 +1,11 @@
 /**
  * Known mistakes of operators for stateful storage (docs/maintainers/operator-traps.md) that no other test covers. Each scenario runs to
- * convergence in the simulated world of operator-world.ts, which checks every pass.
+ * convergence on the model of Kubernetes (operator-world.ts), which checks every pass.
  */
 import { describe, expect, jest, test } from '@jest/globals';
 import { CLAIMS, PODS, SECRETS, SERVICES, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
 import { CHILDREN_CHECK_INTERVAL_MS } from '../../../src/operator/observe/children.ts';
-import { failure } from '../../support/operator-store.ts';
+import { failure } from '../../support/model-objects.ts';
 import { NAME, OperatorWorld } from '../../support/operator-world.ts';
 
 const base = { version: '0.1.0', storage: { size: '10Gi' }, update: { canary: { steadySeconds: 1 } } } as const;

@@ -111,7 +111,7 @@ test('a Secret of another owner is neither overwritten nor deleted', async () =>
 });
 
 test('a generated password is kept or deleted together with the volumes', async () => {
-  const owners = () => world.objects.find(SECRETS, 'orders-password-cart')?.metadata.ownerReferences;
+  const owners = () => world.objects.find(SECRETS, 'orders-password-cart')?.metadata.ownerReferences ?? [];
   expect(owners()).toEqual([]);
   world.change({ storage: { retention: { whenDeleted: 'Delete' } } });
   await settle();

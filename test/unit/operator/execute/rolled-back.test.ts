@@ -10,7 +10,7 @@ import {
   templateOfRevision,
 } from '../../../../src/operator/execute/rolled-back.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
-import { ObjectWorld } from '../../../support/operator-store.ts';
+import { ModelObjects } from '../../../support/model-objects.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 
 const rolledBack = { generation: 2, member: 'orders-shard-0-2', reason: 'crashing: exit 1' };
@@ -60,7 +60,7 @@ describe('the annotation', () => {
 describe('the template of a revision', () => {
   const key = { namespace: 'shop', name: 'orders-shard-0-1' };
   const read = async (data: unknown) => {
-    const objects = new ObjectWorld();
+    const objects = new ModelObjects();
     objects.put(CONTROLLER_REVISIONS, { metadata: key, ...{ data } });
     return templateOfRevision(objects.api(), key, new AbortController().signal);
   };
@@ -71,7 +71,7 @@ describe('the template of a revision', () => {
     expect(await read({ spec: { template } })).toEqual({ metadata: { labels: { a: 'b' } }, spec: { containers: [] } });
   });
 
-  test.each([[{}], [{ spec: {} }], ['text'], [undefined]])(
+  test.each([[{}], [{ spec: {} }], [{ spec: { template: 'text' } }]])(
     'a revision with %j has no template, so nothing is applied',
     async (data) => {
       await expect(read(data)).rejects.toMatchObject({ code: 'KUBERNETES_OTHER', message: expect.stringContaining(key.name) });
@@ -79,7 +79,7 @@ describe('the template of a revision', () => {
   );
 
   test('fails with not-found if the revision was deleted', async () => {
-    const none = templateOfRevision(new ObjectWorld().api(), key, new AbortController().signal);
+    const none = templateOfRevision(new ModelObjects().api(), key, new AbortController().signal);
     await expect(none).rejects.toMatchObject({ kind: 'not-found' });
   });
 });

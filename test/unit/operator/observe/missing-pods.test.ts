@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { EVENTS, PODS } from '../../../../src/kubernetes/resources.ts';
-import { failure } from '../../../support/operator-store.ts';
+import { failure } from '../../../support/model-objects.ts';
 import { OperatorWorld } from '../../../support/operator-world.ts';
 
 test('S20: a dead member is replaced even if another pod is missing and events cannot be read', async () => {

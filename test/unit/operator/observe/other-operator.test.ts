@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { microTime } from '../../../../src/kubernetes/time.ts';
 import { LEASES } from '../../../../src/kubernetes/resources.ts';
 import { LEASE_ABANDONED_AFTER_MS, OPERATOR_GONE_AFTER_MS } from '../../../../src/operator/observe/other-operator.ts';
-import { failure } from '../../../support/operator-store.ts';
+import { failure } from '../../../support/model-objects.ts';
 import { OperatorWorld } from '../../../support/operator-world.ts';
 
 /** A cluster managed by one operator installation and then watched by another. */
@@ -13,9 +13,10 @@ async function watchedByAnother(): Promise<OperatorWorld> {
   world.create({ version: '0.1.0' });
   await world.untilReady(3);
   expect(world.status.operator).toBe('a/quorate');
+  world.model.namespace('a');
   world.objects.put(LEASES, {
     metadata: { name: 'quorate', namespace: 'a' },
-    ...{ spec: { holderIdentity: 'quorate-1', renewTime: microTime(world.objects.nowMs) } },
+    ...{ spec: { holderIdentity: 'quorate-1', renewTime: microTime(world.nowMs) } },
   });
   world.operatorName = 'b/quorate';
   world.restartOperator();

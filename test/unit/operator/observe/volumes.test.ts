@@ -6,7 +6,7 @@ import type { PersistentVolumeClaim } from '../../../../src/kubernetes/objects.t
 import { NODES, STORAGE_CLASSES, VOLUMES } from '../../../../src/kubernetes/resources.ts';
 import { observeVolumes, VolumesCache, VOLUMES_CHECK_INTERVAL_MS } from '../../../../src/operator/observe/volumes.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
-import { failure, ObjectWorld } from '../../../support/operator-store.ts';
+import { failure, ModelObjects } from '../../../support/model-objects.ts';
 
 const claim = (changes: object = {}): PersistentVolumeClaim => ({
   metadata: { name: 'data-orders-shard-0-0', namespace: 'shop', uid: 'claim-uid', resourceVersion: '1' },
@@ -19,15 +19,16 @@ const onHost = (...values: readonly string[]) => ({
 });
 
 class Cluster {
-  readonly objects = new ObjectWorld();
+  readonly objects = new ModelObjects();
   nowMs = 0;
   readonly memory = new VolumesCache();
   readonly clock: Clock = { monotonicMs: () => this.nowMs, wallMs: () => this.nowMs, schedule: () => () => undefined };
 
   volume(spec: object): void {
+    const required = { capacity: { storage: '10Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/data' } };
     this.objects.put(VOLUMES, {
       metadata: { name: 'volume' },
-      ...{ spec: { persistentVolumeReclaimPolicy: 'Delete', ...spec } },
+      ...{ spec: { persistentVolumeReclaimPolicy: 'Delete', ...required, ...spec } },
     });
   }
 
@@ -135,7 +136,10 @@ describe('S20: idle clusters cause few reads', () => {
   test('a class is read only while a volume has to grow', async () => {
     const cluster = new Cluster();
     cluster.volume({});
-    cluster.objects.put(STORAGE_CLASSES, { metadata: { name: 'fast' }, ...{ allowVolumeExpansion: true } });
+    cluster.objects.put(STORAGE_CLASSES, {
+      metadata: { name: 'fast' },
+      ...{ provisioner: 'example.com/disk', allowVolumeExpansion: true },
+    });
     expect(await cluster.look(false)).toMatchObject({ growable: null });
     expect(await cluster.look(false, claim(), cluster.objects.api(), '20Gi')).toMatchObject({ growable: true });
   });

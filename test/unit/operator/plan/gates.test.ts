@@ -33,7 +33,7 @@ import {
   voters,
   shardOf,
 } from '../../../support/operator-observation.ts';
-import { failure } from '../../../support/operator-store.ts';
+import { failure } from '../../../support/model-objects.ts';
 import type { ShardReport } from '../../../../src/api/shards.ts';
 import { Registry } from 'prom-client';
 import { ReconcileCounters } from '../../../../src/operator/reconcile-counters.ts';

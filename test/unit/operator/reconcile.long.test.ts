@@ -1,4 +1,4 @@
-/** Runs reconcile() to convergence through the life of a cluster, in the simulated world of operator-world.ts, which checks every pass. */
+/** Runs reconcile() to convergence through the life of a cluster, on the model of Kubernetes (operator-world.ts), which checks every pass. */
 import { describe, expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
 import { API_OUTAGE_REPORTED_AFTER_MS } from '../../../src/operator/observe/api-outage.ts';
@@ -11,9 +11,12 @@ import {
   STORAGE_CLUSTERS,
   VOLUMES,
 } from '../../../src/kubernetes/resources.ts';
-import { failure } from '../../support/operator-store.ts';
+import { failure } from '../../support/model-objects.ts';
 import { NAME, OperatorWorld } from '../../support/operator-world.ts';
+import type { JsonObject } from '../../../src/base/json.ts';
+import { field } from '../../support/model-api.ts';
 
+const DEFINITION = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/storageclusters.quorate.io';
 const base = { version: '0.1.0', storage: { size: '10Gi' } } as const;
 
 function machineOfClaim(world: OperatorWorld, ordinal: number): string {
@@ -153,7 +156,7 @@ describe('the condition Ready', () => {
   test("is False while another owner has a Service with the cluster's name", async () => {
     const world = new OperatorWorld();
     const metadata = { name: NAME, namespace: 'shop' };
-    world.objects.put(SERVICES, { metadata, ...{ spec: { selector: { app: 'legacy' } } } });
+    world.objects.put(SERVICES, { metadata, ...{ spec: { selector: { app: 'legacy' }, ports: [{ port: 80 }] } } });
     world.create(base);
     await world.until('all members are ready', () => world.status.ready === '3/3');
     expect(world.condition('Ready')).toBe('False NameTaken');
@@ -395,6 +398,12 @@ describe('manual changes and lost disks', () => {
 
   test('an invalid spec is reported, and nothing is changed', async () => {
     const world = await bootstrapped();
+    // As with the CRD of another release, which has other rules.
+    const versions = (field(world.model.get(DEFINITION), 'spec.versions') as readonly JsonObject[]).map((version) => ({
+      ...version,
+      schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+    }));
+    world.model.merge(DEFINITION, { spec: { versions } });
     world.change({ replicas: 4 });
     const writes = await world.writesOf(5);
     expect(writes).toEqual([`status StorageCluster ${NAME}`]);
