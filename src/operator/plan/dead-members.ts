@@ -29,6 +29,7 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
   if (leader === null) return planWithoutLeader(facts, nowMs);
   const steps: Step[] = [];
   const blockedBy: Gate[] = [];
+  let wantsTurn: Proposal['wantsTurn'];
   for (const listed of leader.replication.committedConfiguration.members) {
     const member = memberNamed(facts.observation, listed.name);
     const evidence = evidenceOfLoss(facts, leader, listed, member);
@@ -45,12 +46,14 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
     const removal = isHealthy ? inTurn(facts, planned) : planned;
     steps.push(...removal.steps);
     blockedBy.push(...removal.blockedBy);
+    wantsTurn ??= removal.wantsTurn;
   }
   const [first] = steps;
-  if (first === undefined) return proposal({ blockedBy });
+  if (first === undefined) return proposal({ blockedBy, wantsTurn });
   return proposal({
     steps: [first],
     blockedBy,
+    wantsTurn,
     activity: { reason: 'Replacing', message: first.because },
     events:
       first.type === 'remove-member'

@@ -481,3 +481,11 @@ describe('S12: an old copy of a disk is recognized by its volume', () => {
       expect(remembered(reborn(outdated))).toBeUndefined();
   });
 });
+
+test('a shard asks for its turn before it replaces a healthy member', () => {
+  const shard = firstShard(clusterOf({}, formedStatus(voters(3)), { annotations: { 'quorate.io/replace': idOf(2) } }));
+  const planWith = (hasTurn: boolean) =>
+    planOf({ ...healthy(3), shard, otherShards: { hasTurn, rolledBack: null, featureLevelMax: 1, members: [] } });
+  expect(planWith(false)).toMatchObject({ wantsTurn: true, steps: [] });
+  expect(planWith(true)).toMatchObject({ wantsTurn: undefined, steps: [{ type: 'remove-member' }] });
+});
