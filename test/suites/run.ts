@@ -38,6 +38,10 @@ await runNamed('suite', {
     about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
     load: () => import('./features/run.ts'),
   },
+  sites: {
+    about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',
+    load: () => import('./sites/run.ts'),
+  },
   release: {
     about: 'the files of `make release` on kind: installation, and the upgrade from 0.2.0: RELEASE=FOLDER CLUSTER=NAME',
     load: () => import('./release/run.ts'),
