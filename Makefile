@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 MAKEFLAGS += --no-print-directory
 # Every target is a command, except the file that `install` creates.
-.PHONY: $(shell sed -nE 's/^([a-z0-9][a-z0-9 -]*):.*/\1/p' Makefile)
+.PHONY: $(shell sed -nE 's/^([a-z0-9][a-z0-9 -]*):.*/\1/p' Makefile scripts/make/*.mk)
 
 # Some systems set NAME to the name of the host.
 ifeq ($(origin NAME),environment)
@@ -22,6 +22,8 @@ JEST := NODE_COMPILE_CACHE=$(CURDIR)/node_modules/.cache/v8 NODE_OPTIONS='--expe
   --reporters=./scripts/jest-progress.mjs --reporters=summary
 # REPORTS=FOLDER collects Jest's reports as JSON.
 report = $(if $(REPORTS),--json --outputFile=$(REPORTS)/$(1).json)
+# SHARD=2/4 runs the second quarter of the long files.
+shard = $(if $(SHARD),--shard=$(SHARD))
 LONG := '\.long\.test\.ts$$'
 # The pages of the docs need kubectl, and some need helm. Skip what this machine can't run.
 found = $(shell PATH='$(E2E_PATH)' command -v $(1))
@@ -29,7 +31,7 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests and tools use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only generate sim mutants bench suite long processes scenarios pages coverage e2e-run: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only generate evidence sim mutants bench suite long processes scenarios pages coverage e2e-run: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 # Commands
 
@@ -70,6 +72,9 @@ generate: install node ## update the CRDs, the manifests, the reference pages an
 	node scripts/generate.ts
 	node scripts/chart-manifests.mjs
 	node scripts/record-transcripts.ts
+
+evidence: install node ## rerun the simulations, planted bugs, suites and benchmarks; resumes if interrupted: PART=list
+	@exec node test/evidence/main.ts
 
 sim: install node $(if $(filter porcupine,$(NAME)),go) ## simulate faults: NAME=store|shards|pairs|corpus|operator|porcupine SEEDS=20 FIRST=1 TRACE=yes
 	@exec node test/simulation/runner/main.ts $(or $(NAME),store)
@@ -126,14 +131,14 @@ style: lint
 # The long tests that only need CPU time: simulations, crash points and random histories.
 long: install node
 	$(JEST) --selectProjects unit -w 2 $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG)) \
-	  $(if $(TEST_MS_MAX),--testTimeout $(TEST_MS_MAX)) $(call report,long)
+	  $(if $(TEST_MS_MAX),--testTimeout $(TEST_MS_MAX)) $(shard) $(call report,long)
 
 # The long tests that start processes. They often wait, so three run at once on two cores.
 processes: install node redis newer-servers go python s3-servers $(if $(PATHS),,chromium release-tools)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
 	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \
-	  $(if $(EXCEPT),--testPathIgnorePatterns '$(EXCEPT)') $(call report,processes)
+	  $(if $(EXCEPT),--testPathIgnorePatterns '$(EXCEPT)') $(shard) $(call report,processes)
 
 # The scenarios of `make e2e` on the development cluster, without Docker.
 scenarios: install node redis go python s3-servers
@@ -181,59 +186,4 @@ e2e-record:
 e2e-down:
 	test/e2e/kind/down.sh $(CLUSTER)
 
-# Tools, which are installed when they are first needed
-
-install: node_modules/.package-lock.json
-
-node_modules/.package-lock.json: package.json package-lock.json
-	@echo 'installing the npm packages, which takes up to a minute'
-	npm ci --no-audit --no-fund --ignore-scripts
-	@touch $@
-
-node:
-	@scripts/node.sh $(NODE_VERSION) >/dev/null
-
-# $(call debian,PROGRAMS,PACKAGES) installs the packages unless all programs are in the PATH.
-debian = @type $(1) >/dev/null 2>&1 || { \
-  [ "$$(id -u)" = 0 ] || { echo 'install $(1) first, or run this as root' >&2; exit 1; }; \
-  echo 'installing $(2)'; \
-  apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(2) >/dev/null; }
-
-redis:
-	$(call debian,redis-server redis-cli redis-benchmark,redis-server redis-tools)
-
-newer-servers:
-	@for name in valkey redis etcd; do test/support/conda-programs.sh $$name >/dev/null; done
-
-go:
-	$(call debian,go,golang-go)
-
-# CHROMIUM may name another Chrome.
-chromium:
-	$(call debian,$(or $(CHROMIUM),chromium),chromium fonts-inter fonts-dejavu-core)
-
-sidekiq:
-	$(call debian,sidekiq,ruby-sidekiq)
-
-python: install
-	@test/support/python-redis.sh >/dev/null
-
-s3-servers: python
-	@test/support/s3-servers.sh >/dev/null
-
-release-tools: go
-	@scripts/release-tools.sh >/dev/null
-
-# The names of these commands in releases 0.1.0 and 0.2.0
-
-crd manifests transcripts: generate
-sim-shards sim-pairs corpus porcupine: ; @$(MAKE) sim NAME=$(@:sim-%=%)
-operator-crashes: ; @$(MAKE) sim NAME=operator
-operator-mutants: ; @$(MAKE) mutants NAME=operator
-bench-protocols bench-shards bench-scale bench-memory bench-keyspace bench-operator bench-growth failover: ; @$(MAKE) bench NAME=$(@:bench-%=%)
-redis-suite bullmq-suite etcd-suite apps clients shard-clients juicefs s3 endurance: ; @$(MAKE) suite NAME=$(@:%-suite=%)
-e2e-features: ; @$(MAKE) suite NAME=features
-unit integration: ; @$(MAKE) only FILES=test/$@/
-bench-run: ; time $(MAKE) run ARGS=--once
-bench-stages: ; @$(MAKE) bench NAME=keyspace
-lua client-programs: build
+include scripts/make/tools.mk scripts/make/old-names.mk

@@ -16,5 +16,11 @@ export default class LongestFirst {
     return ranked.sort((one, other) => one.rank - other.rank || other.size - one.size).map(({ test }) => test);
   }
 
+  /** Deals the files out in that order, so that each shard gets some of the longest. */
+  shard(tests, { shardIndex, shardCount }) {
+    const byPath = tests.toSorted((one, other) => (one.path < other.path ? -1 : 1));
+    return this.sort(byPath).filter((_, at) => at % shardCount === shardIndex - 1);
+  }
+
   cacheResults() {}
 }

@@ -45,6 +45,10 @@ export function commit(): string {
   }
 }
 
+export function machine(): string {
+  return `${availableParallelism()} × ${cpus()[0]?.model.trim()}, Node.js ${process.versions.node}`;
+}
+
 export class Run {
   readonly problems: string[] = [];
   readonly path: string;
@@ -124,10 +128,9 @@ export async function runNamed(target: string, jobs: Readonly<Record<string, Job
     for (const [each, { about }] of Object.entries(jobs)) console.log(`  make ${target} NAME=${each.padEnd(14)} ${about}`);
     process.exit(name === 'list' ? 0 : 2);
   }
-  const machine = `${availableParallelism()} × ${cpus()[0]?.model.trim()}, Node.js ${process.versions.node}`;
   // MAKEFLAGS ends with the variables of the command line.
   const variables = /(?:^| )-- (.*)/.exec(process.env['MAKEFLAGS'] ?? '')?.[1] ?? `NAME=${name}`;
-  const heading = `# make ${target} ${variables}\n\nCommit ${commit()}, ${new Date().toISOString().slice(0, 10)}, ${machine}.`;
+  const heading = `# make ${target} ${variables}\n\nCommit ${commit()}, ${new Date().toISOString().slice(0, 10)}, ${machine()}.`;
   const run = new Run(process.env['REPORT'] || `.cache/reports/${target}-${name}.md`, heading);
   const interruption = new Promise<number>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)

@@ -1,0 +1,42 @@
+# Tools, which are installed when they are first needed
+
+install: node_modules/.package-lock.json
+
+node_modules/.package-lock.json: package.json package-lock.json
+	@echo 'installing the npm packages, which takes up to a minute'
+	npm ci --no-audit --no-fund --ignore-scripts
+	@touch $@
+
+node:
+	@scripts/node.sh $(NODE_VERSION) >/dev/null
+
+# $(call debian,PROGRAMS,PACKAGES) installs the packages unless all programs are in the PATH.
+debian = @type $(1) >/dev/null 2>&1 || { \
+  [ "$$(id -u)" = 0 ] || [ -n '$(SUDO)' ] || { echo 'install $(1) first, or add SUDO=sudo' >&2; exit 1; }; \
+  echo 'installing $(2)'; \
+  $(SUDO) apt-get update -qq && $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(2) >/dev/null; }
+
+redis:
+	$(call debian,redis-server redis-cli redis-benchmark,redis-server redis-tools)
+
+newer-servers:
+	@for name in valkey redis etcd; do test/support/conda-programs.sh $$name >/dev/null; done
+
+go:
+	$(call debian,go,golang-go)
+
+# CHROMIUM may name another Chrome.
+chromium:
+	$(call debian,$(or $(CHROMIUM),chromium),chromium fonts-inter fonts-dejavu-core)
+
+sidekiq:
+	$(call debian,sidekiq,ruby-sidekiq)
+
+python: install
+	@test/support/python-redis.sh >/dev/null
+
+s3-servers: python
+	@test/support/s3-servers.sh >/dev/null
+
+release-tools: go
+	@scripts/release-tools.sh >/dev/null

@@ -1,0 +1,65 @@
+/** `make evidence`. PART=NAME,… runs only these parts, even if they have passed, and PART=list shows all with their results. */
+import { execFileSync, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { commit, machine } from '../support/runner.ts';
+import { PARTS } from './parts.ts';
+import type { Part } from './parts.ts';
+import { Results } from './results.ts';
+import { runParts } from './run-parts.ts';
+import type { Surroundings } from './run-parts.ts';
+
+const LOG_LINES_SHOWN = 20;
+const results = new Results('.cache/evidence');
+
+function digestOfCode(): string {
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', '.', ':!docs', ':!*.md'];
+  const paths = execFileSync('git', words, { encoding: 'utf8' }).split('\0').filter(existsSync).sort();
+  return paths.reduce((hash, path) => hash.update(`${path}\0`).update(readFileSync(path)), createHash('sha256')).digest('hex');
+}
+
+async function make({ name, command }: Part): ReturnType<Surroundings['make']> {
+  const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/${name}.part.md`];
+  rmSync(report, { force: true });
+  const output = openSync(log, 'w');
+  const env = { ...process.env, REPORT: report, MAKEFLAGS: '' };
+  // In a group of its own, so that a signal reaches the job, which cleans up.
+  const child = spawn('make', command.split(' '), { stdio: ['ignore', output, output], env, detached: true });
+  const state = { isInterrupted: false };
+  const interrupt = (): void => {
+    state.isInterrupted = true;
+    if (child.pid !== undefined) process.kill(-child.pid, 'SIGTERM');
+  };
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, interrupt);
+  const [code] = (await once(child, 'close')) as [number | null];
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.off(signal, interrupt);
+  closeSync(output);
+  // The first two paragraphs name the command and the machine.
+  const paragraphs = existsSync(report) ? readFileSync(report, 'utf8').trim().split('\n\n').slice(2) : [];
+  rmSync(report, { force: true });
+  if (state.isInterrupted) return null;
+  if (code === 0) return { outcome: 'passed', report: paragraphs.join('\n\n') };
+  const lastLines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-LOG_LINES_SHOWN);
+  return { outcome: 'failed', report: [...paragraphs, ['```text', ...lastLines, '```'].join('\n')].join('\n\n') };
+}
+
+async function main(wanted: readonly string[] | null): Promise<number> {
+  const unknown = wanted?.find((name) => !PARTS.some((part) => part.name === name));
+  if (unknown !== undefined) {
+    if (unknown !== 'list') console.error(`PART must name some of these (got ${unknown}):`);
+    console.log(results.overview(PARTS));
+    return unknown === 'list' ? 0 : 2;
+  }
+  const parts = PARTS.filter(({ name }) => wanted?.includes(name) ?? true);
+  const circumstances = { commit: commit(), code: digestOfCode(), machine: machine() };
+  const around = { ...circumstances, env: process.env, isRoot: process.getuid?.() === 0, make, say: console.log };
+  console.log(`the output of each part goes to ${results.folder}/NAME.log`);
+  const isComplete = await runParts(parts, results, around, wanted !== null);
+  results.writePage(PARTS);
+  console.log(`\n${results.overview(parts)}\n\nthe reports are in ${results.folder}/README.md`);
+  if (!isComplete) console.log('interrupted; `make evidence` continues with this part');
+  return isComplete && parts.every((part) => results.of(part)?.outcome !== 'failed') ? 0 : 1;
+}
+
+process.exitCode = await main(process.env['PART']?.match(/[^,]+/g) ?? null);

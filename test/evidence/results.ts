@@ -1,0 +1,68 @@
+/** The stored result of each part, and the page that sums them up. */
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { table } from '../support/report.ts';
+import type { Part } from './parts.ts';
+
+/** What a result is valid for. */
+export interface Circumstances {
+  readonly commit: string;
+  /** A digest of all files but the documentation. */
+  readonly code: string;
+  readonly machine: string;
+}
+
+export interface Result extends Circumstances {
+  readonly command: string;
+  readonly outcome: 'passed' | 'failed' | 'not run';
+  readonly date: string;
+  readonly seconds: number;
+  /** In Markdown. For a part that didn't run, the reason. */
+  readonly report: string;
+}
+
+export class Results {
+  readonly folder: string;
+
+  constructor(folder: string) {
+    this.folder = folder;
+    mkdirSync(folder, { recursive: true });
+  }
+
+  /** Null if the part has none with its present command. */
+  of({ name, command }: Part): Result | null {
+    const path = `${this.folder}/${name}.json`;
+    const result = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : null;
+    return result?.command === command ? result : null;
+  }
+
+  hasPassed(part: Part, { code, machine }: Circumstances): boolean {
+    const result = this.of(part);
+    return result?.outcome === 'passed' && result.code === code && result.machine === machine;
+  }
+
+  /** An interruption leaves the previous result. */
+  store({ name }: Part, result: Result): void {
+    const path = `${this.folder}/${name}.json`;
+    writeFileSync(`${path}.part`, `${JSON.stringify(result, null, 2)}\n`);
+    renameSync(`${path}.part`, path);
+  }
+
+  overview(parts: readonly Part[]): string {
+    const rows = parts.map((part) => {
+      const result = this.of(part);
+      const outcome = result?.outcome === 'not run' ? `not run: ${result.report}` : (result?.outcome ?? 'not run');
+      const ran = result?.outcome === 'not run' ? null : result;
+      return [part.name, `\`make ${part.command}\``, outcome, ran ? (ran.seconds / 60).toFixed(1) : '', ran?.commit ?? ''];
+    });
+    return table(['part', 'command', 'outcome', 'minutes', 'commit'], rows);
+  }
+
+  writePage(parts: readonly Part[]): void {
+    const reports = parts.flatMap((part) => {
+      const result = this.of(part);
+      if (result === null || result.outcome === 'not run') return [];
+      return [`## ${part.name}`, `Commit ${result.commit}, ${result.date}, ${result.machine}.`, result.report];
+    });
+    writeFileSync(`${this.folder}/README.md`, `${['# Evidence', this.overview(parts), ...reports].join('\n\n')}\n`);
+  }
+}

@@ -1,0 +1,66 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { PARTS } from '../evidence/parts.ts';
+import type { Part } from '../evidence/parts.ts';
+import { Results } from '../evidence/results.ts';
+import { runParts } from '../evidence/run-parts.ts';
+import type { Surroundings } from '../evidence/run-parts.ts';
+
+const parts: readonly Part[] = ['a', 'b', 'c'].map((name) => ({ name, command: `sim NAME=${name}` }));
+let results: Results;
+
+beforeEach(() => {
+  results = new Results(mkdtempSync(join(tmpdir(), 'quorate-evidence-')));
+});
+afterEach(() => rmSync(results.folder, { recursive: true }));
+
+/** Returns the parts that were started. */
+async function run(outcomes: Record<string, 'failed' | 'interrupted'>, more: Partial<Surroundings> = {}, all = parts) {
+  const started: string[] = [];
+  const make: Surroundings['make'] = async ({ name }) => {
+    started.push(name);
+    const outcome = outcomes[name] ?? 'passed';
+    return outcome === 'interrupted' ? null : { outcome, report: `report of ${name}` };
+  };
+  const around = { commit: 'c1', code: 'one', machine: 'here', env: {}, isRoot: false, make, say: () => undefined, ...more };
+  await runParts(all, results, around, false);
+  return started.join('');
+}
+
+test('a run continues where it was interrupted, and repeats what has failed', async () => {
+  expect(await run({ b: 'interrupted' })).toBe('ab');
+  expect(await run({ c: 'failed' })).toBe('bc');
+  expect(await run({})).toBe('c');
+  expect(await run({})).toBe('');
+});
+
+test('a result counts only for its code, its machine and its command', async () => {
+  await run({});
+  expect(await run({}, { commit: 'only the docs have changed' })).toBe('');
+  expect(await run({}, {}, [{ name: 'a', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
+  expect(await run({}, { code: 'two' })).toBe('abc');
+  expect(await run({}, { code: 'two', machine: 'there' })).toBe('abc');
+});
+
+test('the page says which parts did not run, and why', async () => {
+  const all = [{ ...parts[0]!, folders: ['SOURCE'] }, { ...parts[1]!, needsRoot: true }, parts[2]!];
+  expect(await run({}, {}, all)).toBe('c');
+  results.writePage(all);
+  const page = readFileSync(`${results.folder}/README.md`, 'utf8');
+  for (const text of ['not run: needs SOURCE=FOLDER', 'not run: needs root', 'Commit c1', 'report of c'])
+    expect(page).toContain(text);
+  expect(await run({}, { env: { SOURCE: '/folder' }, isRoot: true }, all)).toBe('ab');
+});
+
+test.each(PARTS)('the part $name names an existing job', ({ command }) => {
+  const [, target = '', job = ''] = /^(\w+) NAME=(\S+)/.exec(command) ?? [];
+  const lists: Record<string, string> = {
+    bench: 'test/bench/run.ts',
+    suite: 'test/suites/run.ts',
+    sim: 'test/simulation/runner/main.ts',
+    mutants: 'test/mutants/runner/main.ts',
+  };
+  expect(readFileSync(lists[target]!, 'utf8')).toMatch(new RegExp(`^  '?${job}'?: \\{`, 'm'));
+});
