@@ -8,6 +8,7 @@ import type { Clock } from '../base/clock.ts';
 import { watchAllocations } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import { releaseGaps } from './gaps.ts';
+import { residentBytes } from './resident.ts';
 
 const CHECK_MS = 50;
 const CROWDED_CHECK_MS = 5;
@@ -41,7 +42,7 @@ export function processMemory(expectWork: (ms: number) => void = () => undefined
   setFlagsFromString('--no-concurrent-array-buffer-sweeping');
   let releaseMs = 0;
   return {
-    residentBytes: () => process.memoryUsage.rss(),
+    residentBytes,
     usedBytes: () => {
       const { used_heap_size: objectBytes, external_memory: bufferBytes } = getHeapStatistics();
       return objectBytes + bufferBytes;
@@ -147,14 +148,14 @@ export class MemoryGuard {
   #untouchedBytes(): number {
     const [memory, clock] = [this.#memory, this.#clock];
     const usableBytes = this.#limitBytes - 2 * this.#garbageBytes;
-    const [residentBytes, startMs] = [memory.residentBytes(), clock.monotonicMs()];
-    const slackBytes = residentBytes - memory.usedBytes();
+    const [takenBytes, startMs] = [memory.residentBytes(), clock.monotonicMs()];
+    const slackBytes = takenBytes - memory.usedBytes();
     this.#slackBytes = Math.min(this.#slackBytes, slackBytes);
     const hasNewGaps = slackBytes - this.#slackBytes >= RELEASED_SHARE * this.#garbageBytes;
-    const isUrgent = residentBytes > this.#limitBytes - this.#garbageBytes / 2;
+    const isUrgent = takenBytes > this.#limitBytes - this.#garbageBytes / 2;
     const isDue =
       startMs - this.#released.endMs >= Math.max(CHECK_MS, this.#released.tookMs * (isUrgent ? 1 : PAUSE_PER_RELEASE));
-    if (residentBytes <= usableBytes || !hasNewGaps || !isDue) return usableBytes - residentBytes;
+    if (takenBytes <= usableBytes || !hasNewGaps || !isDue) return usableBytes - takenBytes;
     memory.releaseGaps();
     const [leftBytes, endMs] = [memory.residentBytes(), clock.monotonicMs()];
     this.#released = { endMs, tookMs: endMs - startMs };

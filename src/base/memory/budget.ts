@@ -102,6 +102,11 @@ export class MemoryBudget implements MemoryShares {
     return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
   }
 
+  /** 1, unless the process is about to reach its limit. Then it falls to a quarter, and so does what clients and the log may always keep. */
+  get keptShare(): number {
+    return Math.min(1, (2 * this.usableBytes) / this.poolBytes);
+  }
+
   /** What may still be taken; negative if the budget is overdrawn. */
   get freeBytes(): number {
     const borrowed = this.untouchedBytes - this.#parts.requests - this.#parts.reserved;

@@ -27,7 +27,10 @@ const HOLDER_BYTES_MIN = 64 * 1024;
 /** The share of the pool that may be written in a second while a transfer overdraws it, and when that has not helped. */
 const SLOWED_SHARE = 1 / 16;
 const STALLED_SHARE = 1 / 128;
-/** A short write can copy a whole page. So with this share in copies, writes wait for the transfer, unless it seems to hang. */
+/**
+ * A short write can copy a whole page. So with this share in copies, writes wait for the transfer. If that seems to hang, they only wait
+ * while the process is about to reach its limit.
+ */
 const HELD_COPIES_SHARE = 1 / 2;
 const HELD_TRANSFER_MS_MAX = 60_000;
 
@@ -75,7 +78,8 @@ export class Holders {
     const mustHold =
       this.#budget.excessBytes > 2 * marginBytes &&
       this.#budget.bytesOf('copies') > Math.min(HELD_COPIES_SHARE * poolBytes, usableBytes);
-    if (mustHold && this.#clock.monotonicMs() - sinceMs < HELD_TRANSFER_MS_MAX) return 0;
+    const seemsToHang = this.#clock.monotonicMs() - sinceMs >= HELD_TRANSFER_MS_MAX;
+    if (mustHold && (!seemsToHang || this.#budget.keptShare < 1)) return 0;
     return poolBytes * (excess <= marginBytes ? SLOWED_SHARE : STALLED_SHARE);
   }
 
@@ -93,7 +97,7 @@ export class Holders {
     const budget = this.#budget;
     const heldBytes = budget.bytesOf('requests') + budget.bytesOf('replies') + budget.bytesOf('connections');
     const excessBytes = budget.excessBytes - budget.bytesOf('copies') - passingBytes;
-    return Math.min(excessBytes, heldBytes - CLIENTS_SHARE * budget.poolBytes) - budget.runningBytes;
+    return Math.min(excessBytes, heldBytes - CLIENTS_SHARE * budget.keptShare * budget.poolBytes) - budget.runningBytes;
   }
 
   /** Call this regularly, and not while a command runs. */
@@ -124,14 +128,14 @@ export class Holders {
     if (ended.length > 0) budget.set('copies', toleratedBytes - 1);
   }
 
-  /** The largest first. */
+  /** The largest first, and of equal ones the newest. */
   #endClients(): void {
     const holders = [...this.#sources].flatMap((source) => [...source()]).map((holder) => ({ holder, bytes: holder.bytes }));
     // Small ones don't pay for the log, which shrinks by itself.
     const logBytes = this.#budget.bytesOf('log');
     const excess = { large: this.#clientsExcessBytes(), small: this.#clientsExcessBytes(logBytes) };
     let freedBytes = 0;
-    for (const { holder, bytes } of holders.sort((left, right) => right.bytes - left.bytes)) {
+    for (const { holder, bytes } of holders.reverse().sort((left, right) => right.bytes - left.bytes)) {
       const isSmall = bytes < HOLDER_BYTES_MIN;
       // The budget learns of some memory only later, but also of some that its holder didn't know, such as tracked keys.
       const leftBytes = Math.min(

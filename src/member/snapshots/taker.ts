@@ -95,11 +95,11 @@ export class SnapshotTaker implements ReplicaComponent {
   applied({ index, payload }: Entry): void {
     this.#laterBytes += payload.length + ENTRY_MEMORY_BYTES;
     this.#trailing.add(index, payload.length);
-    const { replica, limits } = this.#parts;
+    const { replica, limits, memory } = this.#parts;
     // A member that lacks more than this catches up faster with a snapshot. Near the limit, the data needs the memory (rule S17).
     const { dataBytes } = replica.state;
     const windowBytes = Math.max(
-      limits.trailingBytesMax,
+      limits.trailingBytesMax * memory.keptShare,
       Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, limits.dataBytesMax - dataBytes),
     );
     const through = this.#window.add(index, payload.length + ENTRY_MEMORY_BYTES, windowBytes);

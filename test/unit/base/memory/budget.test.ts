@@ -151,11 +151,13 @@ describe('S17: an overdrawn budget', () => {
     expect(await leftAfter(2000)).toEqual([10, 15]);
   });
 
-  test('ends a crowd of small clients beyond their share, however large the log is', async () => {
+  test('ends a crowd of small clients as the pool shrinks, however large the log is', async () => {
     const { budget, leftAfter } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
     budget.add('log', 100 * MIB);
-    budget.untouchedBytes = -200 * MIB;
-    expect((await leftAfter(0)).length / 32).toBe(budget.poolBytes / 4 / MIB);
+    budget.untouchedBytes = -budget.poolBytes / 2;
+    expect((await leftAfter(0)).length / 32).toBe(40);
+    budget.untouchedBytes = -budget.poolBytes;
+    expect((await leftAfter(0)).length / 32).toBe(10);
   });
 
   test('does not look at all clients again for each piece of input if it could end none', async () => {
@@ -166,6 +168,16 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.isUrgent).toBe(false);
     budget.add('requests', budget.marginBytes + 1);
     expect(budget.holders.isUrgent).toBe(true);
+  });
+
+  test('holds writes for a slow transfer beyond a minute only just before the limit', async () => {
+    const { budget, leftAfter } = withClients();
+    budget.holders.addCopy({ kind: 'transfer' });
+    budget.set('copies', 130 * MIB);
+    await leftAfter(60_000);
+    expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
+    budget.untouchedBytes = -budget.poolBytes;
+    expect(budget.holders.writeBytesPerSecondMax()).toBe(0);
   });
 
   test('slows writes for a transfer, and ends readers that keep old data', async () => {
