@@ -13,7 +13,6 @@ import { RespClient } from '../../support/resp-client.ts';
 import type { Run } from '../../support/runner.ts';
 import { VERSION } from '../../support/versions.ts';
 import { BUCKET, contentOf, Load, missingIn } from './load.ts';
-import type { Write } from './load.ts';
 import { Site } from './site.ts';
 import type { Endpoints } from './site.ts';
 
@@ -133,19 +132,15 @@ export async function main(run: Run): Promise<void> {
   run.defer(() => load.stop());
 
   const rows: (string | number)[][] = [];
-  /** @param act returns which writes it may lose */
-  const step = async (
-    name: string,
-    primary: Endpoints,
-    act: () => Promise<((write: Write) => boolean) | void>,
-  ): Promise<void> => {
+  let lostAfterMs = Infinity;
+  const step = async (name: string, primary: Endpoints, act: () => Promise<void>): Promise<void> => {
     const [startMs, before] = [Date.now(), load.writes.length];
-    const mayBeLost = (await act()) ?? (() => false);
+    await act();
     const [seconds, endMs] = [Math.round((Date.now() - startMs) / 1000), Date.now()];
     await sleep(SETTLE_MS);
     const writes = [...load.writes];
     const lost = await missingIn(primary, writes);
-    const wrongly = lost.filter((write) => !mayBeLost(write));
+    const wrongly = lost.filter(({ site, acknowledgedAtMs }) => site !== 'east' || acknowledgedAtMs <= lostAfterMs);
     if (wrongly.length > 0) run.fail(`${name}: lost ${JSON.stringify(wrongly.slice(0, 3))}`);
     const writers = new Set(writes.filter(({ acknowledgedAtMs }) => acknowledgedAtMs > endMs).map(({ site }) => site));
     if ([...writers].join() !== primary.site) run.fail(`${name}: writes were acknowledged by [${[...writers].join()}]`);
@@ -166,9 +161,8 @@ export async function main(run: Run): Promise<void> {
   await step('Switch back', endpoints.east, () => switchOver(east, west));
   await step('Lose the primary during a slot move, and promote', endpoints.west, async () => {
     await loseDuringMove(east, west);
-    const lostAfterMs = await promote(west);
+    lostAfterMs = await promote(west);
     await untilReady(west, 2, 'Primary');
-    return ({ site, acknowledgedAtMs }) => site === 'east' && acknowledgedAtMs > lostAfterMs;
   });
   await load.stop();
   run.report(table(['step', 'seconds', 'keys written', 'objects written', 'lost', 'lost without notice'], rows));

@@ -20,7 +20,7 @@ export interface Endpoints {
 export class Site {
   readonly name: string;
   readonly orders: TestCluster;
-  /** The address of its worker, which the pods of the other site can reach. */
+  /** The address of its only node, which the pods of the other site can reach. */
   host = '';
   #env = process.env;
 
@@ -39,19 +39,23 @@ export class Site {
 
   async start(run: Run): Promise<void> {
     if (!process.env['KEEP']) run.defer(() => execute('test/e2e/kind/down.sh', [this.#kindName]));
-    const exports = (await run.prepare('env', ['FRESH=yes', 'test/e2e/kind/up.sh', this.#kindName, '1'])).at(-1) ?? '';
+    const exports = (await run.prepare('env', ['FRESH=yes', 'test/e2e/kind/up.sh', this.#kindName, '0'])).at(-1) ?? '';
     const [, kubeconfig, bin] = present(/KUBECONFIG=(\S+) PATH=(\S+):/.exec(exports), 'up.sh prints its variables');
     this.#env = { ...process.env, KUBECONFIG: kubeconfig, PATH: `${bin}:${process.env['PATH']}` };
-    await run.prepare('env', [`CLUSTER=${this.#kindName}`, 'test/e2e/kind/images.sh', 'first']);
+    await run.prepare('env', [
+      `E2E_IMAGE_LOAD=kind load docker-image --name ${this.#kindName}`,
+      'test/e2e/kind/images.sh',
+      'first',
+    ]);
     const chart = ['quorate', 'charts/quorate', '--namespace', OPERATOR_NAMESPACE, '--create-namespace'];
     await this.#run('helm', ['upgrade', '--install', ...chart, '--wait']);
     const path = '{.status.addresses[?(@.type=="InternalIP")].address}';
-    this.host = await this.orders.kubectl('get', 'node', `${this.#kindName}-worker`, `--output=jsonpath=${path}`);
+    this.host = await this.orders.kubectl('get', 'node', `${this.#kindName}-control-plane`, `--output=jsonpath=${path}`);
   }
 
-  /** Cuts the power of all its machines. */
+  /** Cuts the power of its machine. */
   async lose(): Promise<void> {
-    await this.#run('docker', ['kill', `${this.#kindName}-worker`, `${this.#kindName}-control-plane`]);
+    await this.#run('docker', ['kill', `${this.#kindName}-control-plane`]);
   }
 
   async endpoints(): Promise<Endpoints> {
