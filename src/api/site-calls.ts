@@ -134,7 +134,7 @@ export const LINK_PATHS = {
 } as const;
 
 export const snapshotRequest = z.object({ shard: shardNumber.default(0) });
-export const linkChunkRequest = z.object({ shard: shardNumber, chunk });
+export const linkChunkRequest = z.object({ shard: shardNumber, chunk, needsAll: z.boolean() });
 
 /** `after` is for shard 0, and `shards` for the others. */
 export const linkRequest = z.object({

@@ -23,6 +23,8 @@ export interface ContentTarget {
   readonly shard: number;
   readonly voters: readonly string[];
   readonly isForCopy: boolean;
+  /** These blobs only count as gone if every member of the other site says so. */
+  readonly doubted?: ReadonlySet<string>;
 }
 
 type Receiver = SiteChunksAnswer & { readonly member: SiteMember };
@@ -51,7 +53,8 @@ export class ContentTransfer {
   }
 
   /** Resolves with the blobs that the other site doesn't have any more. @throws unless a majority has all the others */
-  async bring({ shard, voters, isForCopy }: ContentTarget, chunks: readonly Chunk[]): Promise<readonly string[]> {
+  async bring(target: ContentTarget, chunks: readonly Chunk[]): Promise<readonly string[]> {
+    const { shard, voters, isForCopy } = target;
     const { members } = this.#own.shard(shard);
     const requireMajority = (holders: readonly string[]): void => {
       if (hasMajority(holders, voters)) return;
@@ -70,7 +73,7 @@ export class ContentTransfer {
     const gone = await mapConcurrently([...chunks.entries()], CHUNKS_IN_TRANSIT_MAX, async ([at, chunk]) => {
       const lacking = receivers.filter(({ isLacking }) => isLacking[at] !== false);
       const holders = receivers.filter((each) => !lacking.includes(each)).map(({ memberId }) => memberId);
-      const stored = hasMajority(holders, voters) ? [] : await this.#inTransit.run(() => this.#send(shard, chunk, lacking));
+      const stored = hasMajority(holders, voters) ? [] : await this.#inTransit.run(() => this.#send(target, chunk, lacking));
       if (stored === null) return [chunk.blob];
       requireMajority([...holders, ...stored]);
       return [];
@@ -79,9 +82,13 @@ export class ContentTransfer {
   }
 
   /** Resolves with the IDs of the members that have synced the chunk; null if it is gone. */
-  async #send(shard: number, chunk: Chunk, receivers: readonly Receiver[]): Promise<readonly string[] | null> {
+  async #send(
+    { shard, doubted }: ContentTarget,
+    chunk: Chunk,
+    receivers: readonly Receiver[],
+  ): Promise<readonly string[] | null> {
     if (!this.#peer.chunk) throw new Error('the other site has objects, which need spec.sites.peer.address');
-    const bytes = await this.#peer.chunk(shard, chunk);
+    const bytes = await this.#peer.chunk(shard, chunk, doubted?.has(chunk.blob) === true);
     if (bytes === null) return null;
     const path = `${ADMIN_PATHS.siteChunk}?blob=${chunk.blob}&index=${chunk.index}&size=${chunk.size}`;
     const store = ({ member, memberId }: Receiver): Promise<string | null> =>

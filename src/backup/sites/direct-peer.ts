@@ -88,8 +88,8 @@ export class DirectPeer implements Peer {
     return copyFrom(await this.#call(LINK_PATHS.snapshot, JSON.stringify({ shard }), SNAPSHOT_CALL_MS));
   }
 
-  async chunk(shard: number, chunk: Chunk): Promise<Buffer | null> {
-    const bytes = await buffer(await this.#call(LINK_PATHS.chunk, JSON.stringify({ shard, chunk }), CHUNK_CALL_MS));
+  async chunk(shard: number, chunk: Chunk, needsAll: boolean): Promise<Buffer | null> {
+    const bytes = await buffer(await this.#call(LINK_PATHS.chunk, JSON.stringify({ shard, chunk, needsAll }), CHUNK_CALL_MS));
     if (bytes.length === 0) return null;
     await verifyChunk(chunk, bytes);
     return bytes;
@@ -137,9 +137,9 @@ export async function serveOtherSite(
     pipeline(await own.snapshot(snapshotRequest.parse(body).shard), response),
   );
   app.post(LINK_PATHS.chunk, async ({ body }, response) => {
-    const { shard, chunk } = linkChunkRequest.parse(body);
+    const { shard, chunk, needsAll } = linkChunkRequest.parse(body);
     // No chunk is empty, so an empty answer means that it is gone.
-    response.end((await own.chunk(shard, chunk)) ?? '');
+    response.end((await own.chunk(shard, chunk, needsAll)) ?? '');
   });
   app.post(LINK_PATHS.positions, async (_request, response) => void response.json(await own.positions()));
   app.use((error: unknown, _request: express.Request, response: express.Response, _next: express.NextFunction) => {

@@ -10,6 +10,8 @@ import type { Peer, SiteCopy } from './peer.ts';
 
 /** In between, the other shards follow. */
 const SLICE_MS = 1000;
+/** Members keep the chunks of a copy only while the link keeps asking for chunks. This is well below their `PRUNE_PAUSE_MS`. */
+const PAUSE_MS_MAX = 180_000;
 
 export interface ShardCopy extends SiteCopy {
   readonly shard: number;
@@ -23,6 +25,10 @@ interface Attempt {
   /** The batch that has to be repeated after a failure. */
   batch: readonly Chunk[] | null;
   readonly gone: Set<string>;
+  /** When the last successful batch began. */
+  askedAtMs: number;
+  /** The members may have deleted earlier batches. */
+  hasPaused: boolean;
 }
 
 export class Download {
@@ -42,16 +48,18 @@ export class Download {
   async advance(own: SiteAnswer): Promise<ShardCopy | null> {
     const attempt = (this.#attempt ??= await this.#begin(own));
     const [target, endMs] = [
-      { shard: this.shard, voters: own.voters ?? [], isForCopy: true },
+      { shard: this.shard, voters: own.voters ?? [], isForCopy: true, doubted: this.#gone },
       this.#clock.monotonicMs() + SLICE_MS,
     ];
+    const hasPaused = (): boolean => attempt.hasPaused || this.#clock.monotonicMs() - attempt.askedAtMs > PAUSE_MS_MAX;
     while ((attempt.batch ??= attempt.batches.next().value ?? null)) {
+      const startMs = this.#clock.monotonicMs();
       for (const blob of await this.#content.bring(target, attempt.batch)) attempt.gone.add(blob);
-      attempt.batch = null;
+      [attempt.batch, attempt.hasPaused, attempt.askedAtMs] = [null, hasPaused(), startMs];
       if (this.#clock.monotonicMs() >= endMs) return null;
     }
     // A blob that is gone was deleted since the snapshot. If the next snapshot still has it, it is lost in the other site, too.
-    const isComplete = [...attempt.gone].every((blob) => this.#gone.has(blob));
+    const isComplete = !hasPaused() && [...attempt.gone].every((blob) => this.#gone.has(blob));
     [this.#attempt, this.#gone] = [null, attempt.gone];
     return isComplete ? attempt.copy : null;
   }
@@ -60,10 +68,13 @@ export class Download {
     const { shard } = this;
     const copy = await this.#peer.copy(shard);
     const { listed = [], slots, hasObjects } = copy.described.layout ?? {};
+    // Another shard that lists only one has given its keys to shard 0.
+    const isAlone = shard === 0 && listed.length <= 1;
     // Only the entries about slots and objects depend on other shards.
-    const isIndependent = listed.length <= 1 || (slots === own.layout?.slots && !hasObjects && !own.layout?.hasObjects);
+    const isIndependent = isAlone || (slots === own.layout?.slots && !hasObjects && !own.layout?.hasObjects);
     const awaits = isIndependent ? undefined : (await this.#peer.positions?.())?.filter((at) => at.shard !== shard);
     const batches = chunkBatches(blobPages(copy.state.spaces.view('objects')));
-    return { copy: { ...copy, shard, awaits }, batches, batch: null, gone: new Set() };
+    const askedAtMs = this.#clock.monotonicMs();
+    return { copy: { ...copy, shard, awaits }, batches, batch: null, gone: new Set(), askedAtMs, hasPaused: false };
   }
 }

@@ -125,8 +125,12 @@ export class OwnSite {
     return states.map(([shard, { timeMs, link }]) => ({ shard, timeMs, count: link.count }));
   }
 
-  /** Null if a majority of the members lacks it: it has been deleted, or is lost. */
-  async chunk(number: number, chunk: Chunk): Promise<Buffer | null> {
+  /**
+   * Null if a majority of the members lacks it: it has probably been deleted.
+   *
+   * @param needsAll null only if all of them lack it. After a restore or a scale-out, one that is down may have the only copy.
+   */
+  async chunk(number: number, chunk: Chunk, needsAll: boolean): Promise<Buffer | null> {
     const shard = this.shard(number);
     if (!shard.state) throw new Error(`shard ${number} has no leader`);
     const [{ id }, last] = [shard.state.cluster, this.#chunkSources.get(shard)];
@@ -137,7 +141,7 @@ export class OwnSite {
       this.#chunkSources.set(shard, member);
       return bytes;
     }
-    if (2 * failures.length < shard.members.length) return null;
+    if (needsAll ? failures.length === 0 : 2 * failures.length < shard.members.length) return null;
     throw new Error(`failed to read the content of an object: ${failures.join('; ')}`);
   }
 }

@@ -25,8 +25,8 @@ export interface Peer {
   read(request: LinkRequest): Promise<PeerAnswer>;
   /** All data of a shard, in memory. That of an archive changes with the next `read`. */
   copy(shard: number): Promise<SiteCopy>;
-  /** Only if it is direct. Null if it has deleted or lost the chunk. */
-  chunk?(shard: number, chunk: Chunk): Promise<Buffer | null>;
+  /** Only if it is direct. Null if it has deleted or lost the chunk. See `OwnSite.chunk`. */
+  chunk?(shard: number, chunk: Chunk, needsAll: boolean): Promise<Buffer | null>;
   /** Only if it is direct: where its shards are now. */
   positions?(): Promise<readonly ShardPosition[]>;
 }

@@ -8,6 +8,7 @@ import { blobsIn, objectOf } from '../../../src/s3/objects/records.ts';
 import type { Blob } from '../../../src/s3/objects/records.ts';
 import { hold } from '../../support/core-checker.ts';
 import { contentsOf } from '../../support/state-contents.ts';
+import type { Machine } from '../machine.ts';
 import { CutChecker } from './cut-checker.ts';
 import { ask, textOf } from './load.ts';
 import { BUCKET, change, copiesOf, drop, reconcile, upload } from './sharded-site.ts';
@@ -177,6 +178,10 @@ function isMoving(site: Site): boolean {
   return site.shards.some((shard) => site.leaderOf(shard)?.node?.serving?.shards.committed?.outgoing);
 }
 
+async function removeFiles(site: Site, machines: readonly Machine[], blob: Blob): Promise<void> {
+  for (const machine of machines) await site.call(machine, async (_, node) => (await contentOf(node).store()).remove(blob));
+}
+
 test('a shard is added, the sites switch over and back, and the shard is removed, with one copy for each shard', () =>
   simulate(async (pair, { east, west, scheduler, counts }) => {
     await pair.grow();
@@ -243,11 +248,66 @@ test('a standby copies a shard if the primary has deleted content that an entry 
     west.stopLink();
     const [gone, kept] = [blobNumbered(1e6), blobNumbered(1e6 + 1)];
     for (const blob of [gone, kept]) await upload(east, 0, 'a', blob);
-    for (const machine of east.membersOf(0))
-      await east.call(machine, async (_, node) => (await contentOf(node).store()).remove(gone));
+    await removeFiles(east, east.membersOf(0), gone);
     west.restartLink();
     await world.until('west has copied the shard', () => world.counts['site-copied'] === 3);
     expect([west.state?.stateHash, await copiesOf(west, 0, kept)]).toEqual([east.state?.stateHash, 3]);
+  }));
+
+test('a copy of a shard that the primary has emptied waits for the shard that got its keys', () =>
+  simulate(async (pair, world) => {
+    const { east, west } = world;
+    world.partition(true);
+    await world.scheduler.sleep(15_000);
+    await pair.stop();
+    while ((await reconcile(world, east, 1))?.removable.length !== 1) await world.scheduler.sleep(200);
+    world.partition(false);
+    await world.until('one shard is copied', () => world.counts['site-copied'] === 3);
+    world.partition(true);
+    west.restartLink();
+    await world.until('west reports it', () => west.report.state === 'Disconnected');
+    expect(west.report.confirmation).toBeUndefined();
+    expect(west.report.message).toContain('shard 0 has not caught up with the copy of shard 1');
+  }, 'PrimaryReplica'));
+
+test('a copy waits for content whose only holder in the primary is down', () =>
+  simulate(async (pair, world) => {
+    const { east, west } = world;
+    await pair.stop();
+    west.stopLink();
+    const [blob, holder] = [blobNumbered(1e6), east.membersOf(0).find((each) => each !== east.leader)!];
+    await upload(east, 0, 'a', blob);
+    const others = east.membersOf(0).filter((each) => each !== holder);
+    await removeFiles(east, others, blob);
+    holder.die('killed');
+    west.restartLink();
+    await world.until('west has tried it', () => west.report.state === 'Failing' || world.counts['site-copied'] === 3);
+    east.revive();
+    await world.until('west has the object', () => west.state?.stateHash === east.state?.stateHash);
+    expect(await copiesOf(west, 0, blob)).toBe(3);
+  }));
+
+test('a copy that has paused for minutes brings the content again that the members have deleted', () =>
+  simulate(async (pair, world) => {
+    const { east, west, scheduler } = world;
+    await pair.stop();
+    west.stopLink();
+    const [gone, first] = [blobNumbered(1e6), blobNumbered(1e6 + 1)];
+    for (const blob of [gone, first]) await upload(east, 1, 'a', blob);
+    await drop(east);
+    await removeFiles(east, east.membersOf(1), gone);
+    await Promise.all(Array.from({ length: 200 }, (_, at) => upload(east, 1, `more-${at}`, blobNumbered(2e6 + at))));
+    west.restartLink();
+    await world.until('west begins to copy', () => west.report.message === 'reading all data of the other site');
+    for (const machine of west.membersOf(0)) machine.die('killed');
+    await world.until('the link fails', () => west.report.state === 'Failing');
+    west.time.drift(PRUNE_PAUSE_MS);
+    await scheduler.sleep(1);
+    west.time.drift(1);
+    await removeFiles(west, west.membersOf(1), first);
+    west.revive();
+    await world.until('west has copied the shard', () => world.counts['site-copied'] === 3);
+    expect(await copiesOf(west, 1, first)).toBe(3);
   }));
 
 test('a member of a standby deletes only the chunks that neither its state nor its link has named for a while', () =>

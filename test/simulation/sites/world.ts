@@ -78,6 +78,8 @@ function post(backend: NodeHttpBackend, path: string, body: object): Promise<Adm
 
 export class Site {
   readonly name: string;
+  /** That of the link. */
+  readonly time: LocalTime;
   readonly clock: Clock;
   machines: readonly Machine[] = [];
   /** What the operator would read from the resource. */
@@ -91,7 +93,8 @@ export class Site {
   constructor(world: TwoSites, name: string) {
     this.name = name;
     this.#world = world;
-    this.clock = new MachineClock(world.scheduler, new LocalTime(world.scheduler), (act) => act());
+    this.time = new LocalTime(world.scheduler);
+    this.clock = new MachineClock(world.scheduler, this.time, (act) => act());
   }
 
   get other(): Site {
@@ -267,7 +270,7 @@ export class Site {
         return linkAnswer.parse(await this.#within(call(LINK_PATHS.read, ({ link }) => viaJson(link.answer(sent)))));
       },
       copy: async (shard) => copyFrom(await this.#within(call(LINK_PATHS.snapshot, ({ own }) => own.snapshot(shard)))),
-      chunk: (shard, chunk) => this.#within(call(LINK_PATHS.chunk, ({ own }) => own.chunk(shard, chunk))),
+      chunk: (...request) => this.#within(call(LINK_PATHS.chunk, ({ own }) => own.chunk(...request))),
       positions: () => this.#within(call(LINK_PATHS.positions, ({ own }) => own.positions())),
     };
   }
