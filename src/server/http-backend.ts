@@ -309,7 +309,8 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async keepGarbage({ sinceMs }: KeepGarbageRequest): Promise<AdminOutcome> {
-    // A standby can log nothing of its own, and keeps garbage for longer than its primary.
+    this.#parts.siteFiles?.()?.keepGarbage(sinceMs);
+    // A standby can log nothing of its own.
     if (this.#parts.node.serving?.replica.state.isStandby) return { ok: true, body: {} };
     try {
       await new ObjectSpace(this.#parts.node).write({ type: 'keep-garbage', sinceMs });

@@ -12,13 +12,14 @@ import { ChunkError } from '../chunks/blocks.ts';
 import type { Chunk } from '../chunks/blocks.ts';
 import type { ChunkStore } from '../chunks/chunk-store.ts';
 import { splitBlocks } from '../chunks/whole-chunk.ts';
+import { KEEP_GARBAGE_MS } from '../objects/blobs.ts';
 import { CHUNK_BYTES, firstOf, rowOf, rowsOf } from '../objects/records.ts';
 import { ObjectSpace } from './object-space.ts';
 
 /** A blob is deleted if two passes that are this far apart find no row for it, and the link hasn't mentioned it in between. */
 export const PRUNE_PAUSE_MS = 300_000;
 /** Blobs that wait for the second pass. A later pass finds the others. */
-const UNNAMED_MAX = 65_536;
+const UNNAMED_MAX = 131_072;
 const GARBAGE_ROWS_AT_ONCE_MAX = 1024;
 const PREFIXES = Array.from({ length: 256 }, (_, number) => number.toString(16).padStart(2, '0'));
 
@@ -28,8 +29,9 @@ export class SiteFiles {
   readonly #openStore: () => Promise<ChunkStore | null>;
   /** The link must not be told about a file that is being deleted. */
   readonly #turns = new Semaphore(1);
-  /** What the last pass has found. */
-  #unnamed = new Set<string>();
+  /** What the last pass has found, with a log time by which the state had stopped naming it. */
+  #unnamed = new Map<string, number>();
+  #kept = { sinceMs: Infinity, untilMs: -Infinity };
   #pruneAtMs = 0;
   /** After a promotion, the passes continue until nothing is left. */
   #mayHaveUnnamed = false;
@@ -69,21 +71,30 @@ export class SiteFiles {
     }
   }
 
+  /** The archiver needs content that was deleted at this log time or later. A standby can't log that, so only this member knows it. */
+  keepGarbage(sinceMs: number): void {
+    this.#kept = { sinceMs, untilMs: this.#node.ports.clock.monotonicMs() + KEEP_GARBAGE_MS };
+  }
+
   /** Makes a pass if one is due. Resolves with the number of deleted chunks. @throws ObjectsError, DiskError */
   async prune(store: ChunkStore): Promise<number> {
     const { clock } = this.#node.ports;
     this.#mayHaveUnnamed ||= this.#space.isStandby;
     if (!this.#mayHaveUnnamed || clock.monotonicMs() < this.#pruneAtMs) return 0;
     const found = await this.#findUnnamed(store);
+    const timeMs = this.#node.serving?.replica.state.timeMs ?? clock.wallMs();
+    // On a full disk, new objects take precedence over backups (rule S17).
+    const isKept = clock.monotonicMs() < this.#kept.untilMs && (await store.hasRoom(CHUNK_BYTES));
+    const keptSinceMs = isKept ? this.#kept.sinceMs : Infinity;
     let deleted = 0;
     for (const [id, chunks] of found)
       await this.#turns.run(async () => {
-        if (!this.#unnamed.has(id)) return;
+        if ((this.#unnamed.get(id) ?? Infinity) >= keptSinceMs) return;
         await store.remove({ id, size: chunks * CHUNK_BYTES });
         found.delete(id);
         deleted += chunks;
       });
-    this.#unnamed = new Set(found.keys());
+    this.#unnamed = new Map([...found.keys()].map((id) => [id, this.#unnamed.get(id) ?? timeMs]));
     this.#mayHaveUnnamed = found.size > 0;
     this.#pruneAtMs = clock.monotonicMs() + PRUNE_PAUSE_MS;
     return deleted;
@@ -98,7 +109,7 @@ export class SiteFiles {
       const unnamed =
         files.length === 0 ? [] : await this.#space.read((view) => files.filter(({ blob }) => isUnnamed(view, blob)));
       for (const { blob, index } of unnamed)
-        if (found.has(blob) || this.#unnamed.has(blob) || found.size < UNNAMED_MAX)
+        if (found.has(blob) || this.#unnamed.has(blob) || found.size + this.#unnamed.size < UNNAMED_MAX)
           found.set(blob, Math.max(index + 1, found.get(blob) ?? 0));
     }
     for (let from = ''; found.size > 0;) {

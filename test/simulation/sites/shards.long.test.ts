@@ -335,6 +335,33 @@ test('a member of a standby deletes only the chunks that neither its state nor i
     expect(await Promise.all([swept, garbage, stored, announced].map((blob) => copiesOf(west, 0, blob)))).toEqual([2, 3, 3, 3]);
   }));
 
+test('the leader of a standby keeps deleted content until its archiver has passed that time', () =>
+  simulate(async (pair, world) => {
+    const { east, west, scheduler } = world;
+    await pair.stop();
+    const [blob, member] = [blobNumbered(1e6), east.leader!.memberId!];
+    const caughtUp = () => world.until('west has it', () => west.state?.stateHash === east.state?.stateHash);
+    await upload(east, 0, 'a', blob);
+    await caughtUp();
+    const machine = west.leader!;
+    const keep = (sinceMs: number) => west.call(machine, (backend) => backend.keepGarbage({ sinceMs }));
+    await keep(west.state!.timeMs);
+    await upload(east, 0, 'a', blobNumbered(1e6 + 1));
+    await change(east, 0, { type: 'swept', member, through: 1e6, members: [member] });
+    await caughtUp();
+    const copiesAfterPass = async (): Promise<number> => {
+      machine.time.drift(PRUNE_PAUSE_MS);
+      await scheduler.sleep(1);
+      machine.time.drift(1);
+      await scheduler.sleep(3000);
+      await west.call(machine, async (_, node) => contentOf(node).files.prune(await contentOf(node).store()));
+      return copiesOf(west, 0, blob);
+    };
+    expect([await copiesAfterPass(), await copiesAfterPass()]).toEqual([3, 3]);
+    await keep(west.state!.timeMs + 1);
+    expect(await copiesAfterPass()).toBe(2);
+  }));
+
 describe.each(SEEDS)('seed %i', (seed) => {
   const protocol = PROTOCOL_NAMES[seed % PROTOCOL_NAMES.length]!;
 
