@@ -49,7 +49,8 @@ async function explainPlan(
     return recordedView(status, true, [], [`the resource is invalid, so the operator ignores it: ${parsed.reason}`]);
   const { signal } = new AbortController();
   const operator = parsed.value.status?.operator;
-  const operatorRunning = operator === undefined || (await isOperatorRunning(access.api, operator, nowMs, signal));
+  const operatorRunning =
+    operator === undefined || (await isOperatorRunning(access.api, operator, nowMs, signal).catch(assumeRunning));
   if (hasNoMembers(parsed.value)) return recordedView(status, operatorRunning, [], []);
   if (hasShards(parsed.value))
     return recordedView(
@@ -79,6 +80,12 @@ async function explainPlan(
     if (!(error instanceof MissingPermissionError)) throw error;
     return recordedView(status, operatorRunning, [error.message], ['no plan available; this is what the operator recorded']);
   }
+}
+
+/** The Lease is in the operator's namespace, to which the users of a cluster usually have no access. */
+function assumeRunning(error: unknown): true {
+  if (!(error instanceof MissingPermissionError)) throw error;
+  return true;
 }
 
 /** What to show without a plan: the condition Progressing and the blockers from the status. */

@@ -138,6 +138,49 @@ test('explain shows what the removal of a shard will delete, and the operator de
   expect(deleted).toEqual(later.map((step) => step.split(',')[0]));
 });
 
+test('explain works with the Role that release 0.3.0 documented, and names what else it needs', async () => {
+  const rules = [
+    { apiGroups: ['quorate.io'], resources: ['storageclusters', 'storageshards'], verbs: ['get', 'list'] },
+    { apiGroups: [''], resources: ['pods', 'persistentvolumeclaims'], verbs: ['list'] },
+    { apiGroups: [''], resources: ['services', 'pods/proxy'], verbs: ['get'] },
+    { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
+    { apiGroups: ['networking.k8s.io'], resources: ['networkpolicies'], verbs: ['get'] },
+    { apiGroups: ['policy'], resources: ['poddisruptionbudgets'], verbs: ['get'] },
+  ];
+  const [apiGroup, name, orders] = ['rbac.authorization.k8s.io', 'quorate-user', `${clusters}/orders`];
+  const create = (plural: string, fields: object) =>
+    model.call('POST', `/apis/${apiGroup}/v1/namespaces/shop/${plural}`, {
+      apiVersion: `${apiGroup}/v1`,
+      metadata: { name },
+      ...fields,
+    });
+  create('roles', { kind: 'Role', rules });
+  create('rolebindings', {
+    kind: 'RoleBinding',
+    roleRef: { apiGroup, kind: 'Role', name },
+    subjects: [{ apiGroup, kind: 'User', name }],
+  });
+  await server.close();
+  kubeconfig.remove();
+  server = new ApiHttpServer({ api: model.api, clock: model.clock, authorizes: true, userOf: () => ({ name, groups: [] }) });
+  kubeconfig = new KubeconfigFile(`http://127.0.0.1:${await server.listen(0)}`);
+  const expectExplained = async (source: string, missing: string): Promise<void> => {
+    const { code, out, err } = await run('explain', 'orders', '-o', 'json');
+    expect({ code, err }).toEqual({ code: 0, err: '' });
+    expect(JSON.parse(out)).toMatchObject({ source, unseen: expect.arrayContaining([expect.stringContaining(missing)]) });
+  };
+  const backup = { storage: { volume: { claimName: 'archive' } } };
+  model.merge(orders, { spec: { backup } });
+  await expectExplained('planned', '`list` on `deployments.apps`');
+  model.merge(orders, { spec: { backup: null, shards: 2 } });
+  await model.untilReady(6);
+  await operator.stop();
+  model.merge(orders, { spec: { shards: 1 } });
+  await expectExplained('recorded', '`get` on `deployments.apps`');
+  model.merge(orders, { spec: { backup, restoreInPlace: { confirm: `${model.get(orders).metadata.uid}/1` } } });
+  await expectExplained('recorded', '`list` on `statefulsets.apps`');
+});
+
 test('explain shows that archiving has failed, although no step of the plan is blocked', async () => {
   model.merge(`${clusters}/orders`, { spec: { backup: { storage: { volume: { claimName: 'missing' } } } } });
   await model.until('archiving has failed', () => JSON.stringify(model.get(`${clusters}/orders`)).includes('ArchivingFailed'));
