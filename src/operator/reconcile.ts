@@ -4,10 +4,11 @@
  * based on answers that the members gave after the previous one took effect.
  */
 import { setMaxListeners } from 'node:events';
-import { API_VERSION, KIND, parseStorageCluster } from '../api/storage-cluster.ts';
+import { API_VERSION, KIND, LABELS, parseStorageCluster } from '../api/storage-cluster.ts';
 import type { StorageCluster } from '../api/storage-cluster.ts';
 import { isKubernetesApiError } from '../kubernetes/errors.ts';
 import type { StoredStorageCluster } from '../kubernetes/objects.ts';
+import { PODS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { isUnderWay } from '../api/restore-fields.ts';
 import { someOf } from './concurrently.ts';
@@ -172,7 +173,10 @@ function reuseOf({ observation, shards, plan }: Planned, acting: ReadonlySet<num
 }
 
 async function retainVolumes(world: ReconcileContext, key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome> {
-  const objects = await objectsLive(world.api, key, signal);
+  const [objects, livePods] = await Promise.all([
+    objectsLive(world.api, key, signal),
+    world.api.list(PODS, key.namespace, { labelSelector: `${LABELS.cluster}=${key.name}`, signal }),
+  ]);
   const parsed = objects === null ? null : parseStorageCluster(objects.cluster);
   if (objects === null || parsed?.ok !== true) return { requeueAfterMs: null };
   // Kubernetes deletes the claims with the cluster, and their volumes, too.
@@ -180,8 +184,9 @@ async function retainVolumes(world: ReconcileContext, key: ClusterKey, signal: A
   const cluster = parsed.value;
   const stored = isSharded(cluster, objects.claims) ? await objects.storageShards() : [];
   const claims = objects.claims.filter(({ metadata }) => metadata.deletionTimestamp !== undefined);
-  // Another call could take too long. A pod that is already gone only leads to a volume being kept.
-  const pods = world.caches.pods.ofCluster(key.namespace, key.name);
+  // The cache may lack a new pod, and the list one that was deleted with its claim. An extra pod only leads to a volume being kept.
+  const seen = [...world.caches.pods.ofCluster(key.namespace, key.name), ...livePods.items];
+  const pods = [...new Map(seen.map((pod) => [pod.metadata.name, pod])).values()];
   let isRepeated = false;
   for (const shard of listShards(cluster, stored, []).shards) {
     if (!claims.some(({ metadata }) => ordinalOfClaim(shard, metadata.name) !== null)) continue;

@@ -1,6 +1,9 @@
 /** Checks whether the objects of the archivers and the link match their desired state. */
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { errorMessage } from '../../base/error-message.ts';
+import { refuse, succeed } from '../../base/result.ts';
+import type { Result } from '../../base/result.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type {
@@ -38,7 +41,7 @@ interface Surroundings {
   readonly deployments: readonly Deployment[];
 }
 
-/** A failure to read them is part of the result, so that it never delays a repair of the members. */
+/** A failure to read or render them is part of the result, so that it never delays a repair of the members. */
 export async function observeCompanions(
   world: CompanionsWorld,
   cluster: StorageCluster,
@@ -52,8 +55,9 @@ export async function observeCompanions(
   const deployments = new Map(surroundings.deployments.map((deployment) => [deployment.metadata.name, deployment]));
   try {
     const template = await provenTemplate(world.api, cluster, members, signal);
-    const rendered = renderedCompanions(cluster, template, { ...archivedShards(cluster, surroundings), deployments });
-    const companions = await mapShards(rendered, async (companion) => ({
+    const rendered = render(cluster, template, { ...archivedShards(cluster, surroundings), deployments });
+    if (!rendered.ok) return { companions: [], failure: rendered.reason };
+    const companions = await mapShards(rendered.value, async (companion) => ({
       noun: companion.noun,
       objects: await observeObjects(world, cluster, companion, deployments.get(companion.name) ?? null, signal),
     }));
@@ -61,6 +65,15 @@ export async function observeCompanions(
   } catch (error) {
     if (!isKubernetesApiError(error) || signal.aborted) throw error;
     return { companions: [], failure: error.message };
+  }
+}
+
+/** Somebody may have broken the template of the members. The same reconcile has to repair that. */
+function render(...parameters: Parameters<typeof renderedCompanions>): Result<readonly RenderedCompanion[], string> {
+  try {
+    return succeed(renderedCompanions(...parameters));
+  } catch (error) {
+    return refuse(errorMessage(error));
   }
 }
 

@@ -23,6 +23,7 @@ import { parentIdOf } from '../shard.ts';
 import type { Shard } from '../shard.ts';
 import { ownershipOf } from './children.ts';
 import type { ShardObjects } from './objects.ts';
+import { unlessForbidden } from './volumes.ts';
 
 export async function remainsOfShard(
   api: Pick<KubernetesApi, 'find'>,
@@ -35,7 +36,8 @@ export async function remainsOfShard(
     ownRemnants(cluster, resource, [await api.find(resource, { namespace: cluster.metadata.namespace, name }, { signal })]);
   const archiver = archiverName(cluster.metadata.name, number);
   const [archivers, policies, budgets] = await Promise.all([
-    find(DEPLOYMENTS, archiver),
+    // An operator without this permission has created no archiver, and still has to manage the members.
+    unlessForbidden([], () => find(DEPLOYMENTS, archiver)),
     find(NETWORK_POLICIES, archiver),
     find(DISRUPTION_BUDGETS, disruptionBudgetName(shard)),
   ]);
