@@ -27,12 +27,9 @@ const HOLDER_BYTES_MIN = 64 * 1024;
 /** The share of the pool that may be written in a second while a transfer overdraws it, and when that has not helped. */
 const SLOWED_SHARE = 1 / 16;
 const STALLED_SHARE = 1 / 128;
-/**
- * A short write can copy a whole page. So with this share in copies, writes wait for the transfer. If that seems to hang, they only wait
- * while the process is about to reach its limit.
- */
+/** A short write can copy a whole page. So with this share in copies, writes wait for the transfer, unless it seems to hang. */
 const HELD_COPIES_SHARE = 1 / 2;
-const HELD_TRANSFER_MS_MAX = 60_000;
+const HELD_TRANSFER_MS_MAX = { usual: 60_000, nearLimit: 300_000 } as const;
 
 export class Holders {
   /** Since the start of the process. */
@@ -78,8 +75,8 @@ export class Holders {
     const mustHold =
       this.#budget.excessBytes > 2 * marginBytes &&
       this.#budget.bytesOf('copies') > Math.min(HELD_COPIES_SHARE * poolBytes, usableBytes);
-    const seemsToHang = this.#clock.monotonicMs() - sinceMs >= HELD_TRANSFER_MS_MAX;
-    if (mustHold && (!seemsToHang || this.#budget.keptShare < 1)) return 0;
+    const heldMsMax = HELD_TRANSFER_MS_MAX[this.#budget.keptShare < 1 ? 'nearLimit' : 'usual'];
+    if (mustHold && this.#clock.monotonicMs() - sinceMs < heldMsMax) return 0;
     return poolBytes * (excess <= marginBytes ? SLOWED_SHARE : STALLED_SHARE);
   }
 

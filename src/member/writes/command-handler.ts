@@ -41,6 +41,8 @@ export type Fullness = 'no' | 'memory' | 'disk';
 
 /** The share of the leader's memory pool that the commands of all followers may take. */
 const FORWARDED_SHARE = 1 / 4;
+/** Such as the end of a blocked command's wait, which later writes rely on. */
+const ALWAYS_ACCEPTED_BYTES_MAX = 4096;
 
 export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
@@ -157,13 +159,8 @@ export class CommandHandler implements ReplicaComponent {
         continue;
       }
       const bytes = operationBytes(operation);
-      if (bytes > LONG_ARGUMENT_BYTES_MIN && !this.#hasRoomFor(bytes)) {
+      if (!this.#hasRoomFor(from.id, bytes, status)) {
         answer({ type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
-        continue;
-      }
-      // A follower keeps to its share, but forgets the commands that a slow leader doesn't answer in time.
-      if (this.#memory.isShort && (this.#forwardedBytes.get(from.id) ?? 0) >= this.#shareBytes(status)) {
-        answer({ type: 'refused', code: 'LOADING', message: 'the leader is short of memory' });
         continue;
       }
       this.#admission.enter(bytes);
@@ -188,9 +185,14 @@ export class CommandHandler implements ReplicaComponent {
     return allBytes / Math.max(1, configuration.members.length);
   }
 
-  /** The follower has checked that it would fit here, but not whether other long commands arrive at the same time. */
-  #hasRoomFor(bytes: number): boolean {
-    return (1 + COPIES_PER_REQUEST) * bytes <= this.#memory.spareBytes - this.#admission.bytes;
+  #hasRoomFor(from: MemberId, bytes: number, status: CoreStatus): boolean {
+    if (bytes <= ALWAYS_ACCEPTED_BYTES_MAX) return true;
+    // A follower keeps to its share, but forgets the commands that a slow leader doesn't answer in time.
+    if (this.#memory.isShort && (this.#forwardedBytes.get(from) ?? 0) >= this.#shareBytes(status)) return false;
+    // It has checked that the command would fit here, but not whether other long ones arrive at the same time.
+    return (
+      bytes <= LONG_ARGUMENT_BYTES_MIN || (1 + COPIES_PER_REQUEST) * bytes <= this.#memory.spareBytes - this.#admission.bytes
+    );
   }
 
   /** @throws MalformedBytesError */

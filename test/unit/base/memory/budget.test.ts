@@ -170,7 +170,7 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.isUrgent).toBe(true);
   });
 
-  test('holds writes for a slow transfer beyond a minute only just before the limit', async () => {
+  test('holds writes for a slow transfer for a minute, and just before the limit for five', async () => {
     const { budget, leftAfter } = withClients();
     budget.holders.addCopy({ kind: 'transfer' });
     budget.set('copies', 130 * MIB);
@@ -178,6 +178,8 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
     budget.untouchedBytes = -budget.poolBytes;
     expect(budget.holders.writeBytesPerSecondMax()).toBe(0);
+    await leftAfter(240_000);
+    expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
   });
 
   test('slows writes for a transfer, and ends readers that keep old data', async () => {

@@ -47,7 +47,7 @@ describe('S14: a forwarded write', () => {
     expect(await group.run(heir, 'GET', 'counter')).toBe('0');
   });
 
-  test('is refused beyond the share of its follower if the leader is short of memory (S17)', async () => {
+  test('fails beyond the share of its follower if the leader is short of memory, unless it is short (S17)', async () => {
     const group = await NodeGroup.create(3, { requestBytesMax: 90_000 });
     const [leader, from] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
     let held: PeerFrame | null = null;
@@ -65,6 +65,7 @@ describe('S14: a forwarded write', () => {
     await group.until('all are answered', () => admission.calls === 0);
     memory.add('copies', memory.capacityBytes);
     expect(sendMany()).toBe(3);
+    expect(await group.run(from, 'SET', 'key', 'short')).toBe('OK');
   });
 
   test('is not forwarded again by a member that does not lead', async () => {
