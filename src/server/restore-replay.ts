@@ -14,8 +14,11 @@ import { Keyspace } from '../store/keyspace.ts';
 import { keyspaceChunks, KeyspaceReader } from '../store/snapshot.ts';
 import { Spaces } from '../store/spaces/spaces.ts';
 import { StateMachine } from '../store/state-machine.ts';
+import { systemClock } from '../system/clock.ts';
 
 const LENGTH_BYTES = 4;
+/** Entries of feature level 1 hold commands, so a few bytes can take long. Probes are answered after each slice. */
+const SLICE_MS = 50;
 
 export interface ReplayRefusal {
   readonly code: 'not-restorable' | typeof REPLAY_DAMAGED | typeof REPLAY_TOO_LARGE;
@@ -43,7 +46,7 @@ export class RestoreReplay {
           return this.#begin(request, dataBytesMax);
         case 'backup':
         case 'log':
-          return this.#add(request, body, dataBytesMax);
+          return await this.#add(request, body, dataBytesMax);
         case 'end':
           return await this.#end(request);
         case 'head':
@@ -74,11 +77,20 @@ export class RestoreReplay {
     return this.#refusalOf(request.bytes, dataBytesMax) ?? succeed({ isReplaying: true });
   }
 
-  #add({ type, offset }: ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Answer {
+  async #add({ type, offset }: ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Promise<Answer> {
     const open = this.#open;
+    if (open?.isAdding) return outOfOrder('no request before the previous one is answered');
     if (!open || offset !== open.offset || (type === 'backup' && open.hasLog))
       return outOfOrder(open ? `the data at offset ${open.offset} (got ${offset})` : 'a new backup');
-    open.add(type, body, dataBytesMax - this.#keptBytes);
+    open.isAdding = true;
+    const steps = open.add(type, body, dataBytesMax - this.#keptBytes);
+    for (let startMs = systemClock.monotonicMs(); !steps.next().done;) {
+      if (systemClock.monotonicMs() - startMs < SLICE_MS) continue;
+      await nextTurn();
+      if (this.#open !== open) return outOfOrder('a new backup');
+      startMs = systemClock.monotonicMs();
+    }
+    open.isAdding = false;
     return this.#refusalOf(open.dataBytes, dataBytesMax) ?? succeed({});
   }
 
@@ -98,7 +110,7 @@ export class RestoreReplay {
 
   async #end({ crc32: checksum, slots, keepsEtcd }: Request<'end'>): Promise<Answer> {
     const open = this.#open;
-    if (open?.crc32 !== checksum) return outOfOrder('another checksum');
+    if (open?.crc32 !== checksum || open.isAdding) return outOfOrder('another checksum');
     const keyspace = open.finish();
     const kept = this.#kept?.keyspace ?? new Keyspace(CATALOG);
     this.#kept = null;
@@ -150,6 +162,7 @@ async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange
 /** One backup and its log. */
 class OpenReplay {
   offset = 0;
+  isAdding = false;
   crc32: number;
   readonly #backupHash: string;
   #index: number;
@@ -178,15 +191,16 @@ class OpenReplay {
 
   /**
    * Any log, even an empty one, ends the backup. A short entry can add much data, so none is applied beyond `dataBytesMax`.
+   * Yields after each entry.
    * @throws MalformedBytesError, FeatureLevelError
    */
-  add(type: ReplayBytesRequest['type'], body: readonly Buffer[], dataBytesMax: number): void {
+  *add(type: ReplayBytesRequest['type'], body: readonly Buffer[], dataBytesMax: number): Generator<void, void, undefined> {
     const content = type === 'log' ? this.#state() : this.#content;
     for (const bytes of body.filter(({ length }) => length > 0)) {
       this.offset += bytes.length;
       this.crc32 = crc32(bytes, this.crc32);
       if (content instanceof KeyspaceReader) content.push(bytes);
-      else this.#addLog(content, bytes, dataBytesMax);
+      else yield* this.#addLog(content, bytes, dataBytesMax);
     }
   }
 
@@ -208,7 +222,7 @@ class OpenReplay {
     return this.#content;
   }
 
-  #addLog(state: StateMachine, bytes: Buffer, dataBytesMax: number): void {
+  *#addLog(state: StateMachine, bytes: Buffer, dataBytesMax: number): Generator<void, void, undefined> {
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     if (this.#waitingBytes < this.#neededBytes) return;
@@ -222,6 +236,7 @@ class OpenReplay {
       if (entry.remaining > 0) state.apply(this.#index, entry.raw(entry.remaining));
       checkState(state, this.#index, stateHash);
       unread = unread.subarray(this.#neededBytes);
+      yield;
     }
     this.#waiting = [unread];
     this.#waitingBytes = unread.length;
