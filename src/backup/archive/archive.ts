@@ -88,6 +88,8 @@ export class Archive {
   readonly #manifests = new Map<string, Manifest>();
   /** By folder: the backups that it had when its unused chunks were last deleted. */
   readonly #sweptBackups = new Map<string, readonly string[]>();
+  /** The IDs of the backups whose holds list a snapshot or a segment that the last listing lacked. */
+  readonly #incomplete = new Set<string>();
   #timelines: readonly Timeline[] | null = null;
 
   constructor(store: ObjectStore, parent?: { readonly holds: Holds; readonly clusterId: string }) {
@@ -134,6 +136,26 @@ export class Archive {
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     this.#timelines = null;
+    if (this.#parentId === null && clusterId !== undefined) await this.#checkHolds(clusterId, all);
+  }
+
+  /** As of the last `refresh` of its cluster. */
+  lacksHeldFiles({ id }: Manifest): boolean {
+    return this.#incomplete.has(id);
+  }
+
+  async #checkHolds(clusterId: string, all: readonly string[]): Promise<void> {
+    const ids = new Set(this.holds.backups.filter((each) => each.clusterId === clusterId).map(({ id }) => id));
+    if (ids.size === 0) return;
+    const listed = new Set(all);
+    const isListed = (name: string): boolean => listed.has(name) || listed.has(`${clusterId}/shards/${name}`);
+    for (const id of ids) {
+      // `prune` reports a hold that is unreadable.
+      const hold = await this.holds.read({ clusterId, id }).catch(() => null);
+      if (!hold) continue;
+      if ([...heldNames([{ ...hold, clusterId, id }])].every(isListed)) this.#incomplete.delete(id);
+      else this.#incomplete.add(id);
+    }
   }
 
   /** The same archive, as a new process would find it. */

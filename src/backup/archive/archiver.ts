@@ -36,14 +36,16 @@ export interface ArchiverParts extends ShipperParts, VerifierParts {
 const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
 
 /** One for each request. @param respectsHolds whether the archivers of all further shards do */
-function resultsOf({ holds }: Archive, backup: Manifest, respectsHolds: boolean): NonNullable<ArchiverReport['backups']> {
+function resultsOf(archive: Archive, backup: Manifest, respectsHolds: boolean): NonNullable<ArchiverReport['backups']> {
+  // The same happens to a backup that lacks a part of its own snapshot.
+  if (archive.lacksHeldFiles(backup)) return [];
   const { requests, id, clusterId, index, stateHash, verifiedAtMs, whole } = backup;
   const { keys, bytes, timeMs } = whole ?? backup;
   const result = { id, clusterId, index, stateHash, keys, bytes, time: timeText(timeMs), verifiedTime: timeText(verifiedAtMs) };
   return requests.map(({ uid, keep }) => ({
     uid,
     ...result,
-    kept: whole && !respectsHolds ? undefined : keep === true && (!whole || holds.has(backup)),
+    kept: whole && !respectsHolds ? undefined : keep === true && (!whole || archive.holds.has(backup)),
   }));
 }
 

@@ -157,3 +157,16 @@ test('no shard deletes the files of a kept backup while its hold is unreadable',
   cluster.files.set(name!, hold);
   expect(await restoreInto(cluster, 1)).toEqual(expected);
 });
+
+test('a kept backup is not reported while the snapshot of another shard is missing', async () => {
+  const { cluster } = await withBackup();
+  await setKept(cluster, true);
+  const names = filesWith(cluster, 'shard-1').filter((name) => name.includes('/snapshots/'));
+  await passDays(cluster);
+  const name = names.find((each) => cluster.files.has(each))!;
+  const bytes = cluster.files.get(name)!;
+  cluster.files.delete(name);
+  expect((await prune(cluster, 0)).backups).toEqual([]);
+  cluster.files.set(name, bytes);
+  expect((await prune(cluster, 0)).backups).toMatchObject([{ uid: 'yearly', kept: true }]);
+});
