@@ -57,7 +57,13 @@ export const siteRequest = z.discriminatedUnion('type', [
   /** Also returns the entries after this index, or from the oldest one that it has. With null, none. */
   z.object({ type: z.literal('read'), after: count.nullable(), complete: completeness.optional() }),
   /** Logs entries of the other site. Rejected unless the cluster is a standby whose state has this hash. */
-  z.object({ type: z.literal('follow'), stateHash: name, payloads: z.array(z.string().min(1)).min(1) }),
+  z.object({
+    type: z.literal('follow'),
+    stateHash: name,
+    payloads: z.array(z.string().min(1)).min(1),
+    /** A majority of these has the chunks of the entries. Rejected if the voters have changed. */
+    voters: z.array(name).optional(),
+  }),
   /** Replaces the record, if it still is the expected one. */
   z.object({ type: z.literal('record'), expected: primarySite.nullable(), record: primarySite }),
 ]);

@@ -33,7 +33,7 @@ export async function answerSiteCall(
   if (replica.termAt(replica.appliedIndex) !== replica.status.term) return refuse('busy');
   return succeed({
     state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
-    voters: replica.status.configuration.members.filter(({ role }) => role === 'voter').map(({ id }) => id),
+    voters: votersOf(member),
     dataBytesMax,
     featureLevelMax: FEATURE_LEVEL_MAX,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
@@ -48,6 +48,10 @@ export async function answerSiteCall(
  */
 export function completeThroughMs({ awaitsCopy, stateHash, timeMs }: StateMachine, told: Completeness | null): number {
   return awaitsCopy ? 0 : Math.max(0, timeMs - 1, told?.stateHash === stateHash ? told.throughMs : 0);
+}
+
+function votersOf({ replica }: RunningMember): readonly string[] {
+  return replica.status.configuration.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
 }
 
 function logAfter({ tail, shards }: RunningMember, wanted: number): SiteAnswer['log'] {
@@ -77,6 +81,7 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
   if (request.type === 'follow') {
     const payloads = request.payloads.map((payload) => Buffer.from(payload, 'base64'));
     if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
+    if (request.voters && !isDeepStrictEqual(request.voters, votersOf(member))) return 'site-changed';
     // These entries can't be told apart or reordered, so all of them wait, including deletes (rule S17).
     if (member.diskWatch.isFull) return 'disk-full';
     return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));

@@ -69,7 +69,8 @@ export class Follower {
     const { state } = answer;
     // A recovery of this shard may have lost entries.
     const isSetBack = state.link.count < (this.#state?.link.count ?? 0);
-    if (isPrimary(state) || state.record?.site === null || isSetBack) this.progress = this.#position = null;
+    if (isPrimary(state) || state.record?.site === null || isSetBack)
+      [this.progress, this.#position, this.#misses] = [null, null, 0];
     this.#state = state;
     return answer;
   }
@@ -88,7 +89,7 @@ export class Follower {
       return false;
     }
     this.#position = null;
-    const state = payloads.length === 0 ? before : await this.#store(before, payloads);
+    const state = payloads.length === 0 ? before : await this.#store(before, payloads, page.blobs && voters);
     if (state.stateHash !== end.stateHash) {
       this.#misses = state.stateHash === before.stateHash ? this.#misses + 1 : 0;
       return false;
@@ -123,9 +124,9 @@ export class Follower {
     this.#misses = 0;
   }
 
-  async #store({ stateHash }: SiteState, payloads: readonly string[]): Promise<SiteState> {
+  async #store({ stateHash }: SiteState, payloads: readonly string[], voters?: readonly string[]): Promise<SiteState> {
     this.#refusals += 1;
-    this.#state = (await this.own.change({ type: 'follow', stateHash, payloads })).state;
+    this.#state = (await this.own.change({ type: 'follow', stateHash, payloads, voters })).state;
     this.#refusals = 0;
     return this.#state;
   }

@@ -21,7 +21,7 @@ import { CONTENT_AGE_MS_MAX, Follower } from './follower.ts';
 import type { OwnSite } from './own-site.ts';
 import type { Peer } from './peer.ts';
 import { isHandedOver, isPrimary, roleOf } from './roles.ts';
-import { followedShards, mismatchIn, roleChanges, roleOfSite, statesIn, usedShards } from './shard-states.ts';
+import { fences, followedShards, mismatchIn, roleChanges, roleOfSite, statesIn, usedShards } from './shard-states.ts';
 import type { RoleChange, ShardStates } from './shard-states.ts';
 
 /** How often the link of a primary reads new entries. */
@@ -72,6 +72,8 @@ export class Link {
   #hasDownloadFailed = false;
   #copy: ReadyCopy | null = null;
   #promotingSinceMs: number | null = null;
+  /** The epoch of the other site, if it has fenced further shards while shard 0 had no leader. */
+  #fencedByEpoch: number | null = null;
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
@@ -103,7 +105,9 @@ export class Link {
     const positions = new Map(shards.map((each) => [each.shard, each.after]));
     const pages = own.pagesAfter(after ? new Map([[0, after], ...positions]) : positions);
     const further = [...pages].flatMap(([shard, page]) => (shard === 0 ? [] : { shard, page }));
-    return { greeting: this.#greeting(states), page: pages.get(0) ?? null, ...(further.length > 0 && { shards: further }) };
+    // Release 0.3.0 fetches no content. Once the buckets are deleted, it skips their entries with a copy.
+    const page = pages.get(0)?.blobs && !greeting.state.layout ? undefined : pages.get(0);
+    return { greeting: this.#greeting(states), page: page ?? null, ...(further.length > 0 && { shards: further }) };
   }
 
   /** Answers the operator. */
@@ -155,6 +159,9 @@ export class Link {
     const { site, peer, clock, random } = this.#parts;
     const reading = await this.#read();
     const { first: own, answers, states, failures, atMs } = reading;
+    // Otherwise, shard 0 would give its outdated role back to the others.
+    if (this.#fencedByEpoch !== null && (await this.#fence(new Map([[0, own.state]]), this.#fencedByEpoch))) return 0;
+    this.#fencedByEpoch = null;
     if (await this.#alignRoles(reading)) return 0;
     const isPromoting = wishOf(site, this.#ordersFor(own.state)) === 'promotion';
     this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? atMs) : null;
@@ -210,10 +217,37 @@ export class Link {
       else further.set(shard, answer);
     };
     await Promise.all([...this.#followers].filter(([shard]) => shard !== 0).map(readFurther));
-    const first = await this.#follower(0).read();
+    const first = await this.#follower(0)
+      .read()
+      .catch(async (error: unknown) => {
+        await this.#fenceFurther(new Map([...further].map(([shard, { state }]) => [shard, state])));
+        throw error;
+      });
     const answers = new Map([[0, first], ...[...further].sort(([left], [right]) => left - right)]);
     const states = new Map([...answers].map(([shard, { state }]) => [shard, state]));
     return { first, answers, states, failures, atMs: clock.monotonicMs() };
+  }
+
+  /** While shard 0 has no leader, the other shards still take writes. They must stop if the other site was promoted. */
+  async #fenceFurther(further: ShardStates): Promise<void> {
+    if (!this.#parts.peer.isDirect || ![...further.values()].some(isPrimary)) return;
+    const known = this.#follower(0).state;
+    // A link can only call the other one with a state of shard 0.
+    const peer = this.#recentGreeting() ?? (known && (await this.#ask({ states: this.#states })).peer);
+    if (peer === null || typeof peer === 'string' || peer.site === this.#parts.site || !isPrimary(peer.state)) return;
+    const epoch = peer.state.record?.epoch ?? 0;
+    if (epoch <= (known?.record?.epoch ?? 0)) return;
+    this.#fencedByEpoch = Math.max(epoch, this.#fencedByEpoch ?? 0);
+    await this.#fence(further, epoch);
+  }
+
+  /** Resolves with true if a shard had to be fenced. @throws if one refuses, after the others have answered */
+  async #fence(states: ShardStates, epoch: number): Promise<boolean> {
+    const changes = fences(states, epoch, this.#parts.random).map((each) =>
+      this.#changeRole(present(states.get(each.shard), 'the shard has answered'), each),
+    );
+    await Promise.allSettled(changes);
+    return (await Promise.all(changes)).length > 0;
   }
 
   /** Resolves with true if a role has changed. A shard that refuses must not keep the site from being fenced, so it only counts as failed. */
@@ -241,7 +275,9 @@ export class Link {
     return this.#confirmation.check(this.#orders, state);
   }
 
-  async #ask({ states }: Reading): Promise<Pick<Situation, 'peer' | 'silentMs'> & { readonly pages: ReadonlyMap<number, Page> }> {
+  async #ask({
+    states,
+  }: Pick<Reading, 'states'>): Promise<Pick<Situation, 'peer' | 'silentMs'> & { readonly pages: ReadonlyMap<number, Page> }> {
     const positions = [...states.keys()].flatMap((shard): { readonly shard: number; readonly after: Position }[] => {
       const after = this.#follower(shard).position;
       return after ? [{ shard, after }] : [];

@@ -37,7 +37,9 @@ export class OwnShard {
 
   /** What the other site is told. Null until a leader has answered. */
   get state(): SiteAnswer['state'] | null {
-    return this.#seen?.state ?? null;
+    const state = this.#seen?.state;
+    // Pages can reach beyond this state, and release 0.3.0 relies on the obstacle to reject them.
+    return state ? { ...state, obstacle: this.#latest?.answer.state.obstacle ?? state.obstacle } : null;
   }
 
   get isBuffering(): boolean {

@@ -1,6 +1,7 @@
 /** What the states of all shards of a site say together (rule S28). No I/O, no clock. */
 import type { Greeting, SiteState } from '../../api/site-calls.ts';
 import type { PrimarySite, ShardPosition } from '../../base/primary-site.ts';
+import type { Random } from '../../base/random.ts';
 import { historyName } from '../../store/site-history.ts';
 import { isHandedOver, isPrimary, roleOf } from './roles.ts';
 import type { Role } from './roles.ts';
@@ -70,6 +71,15 @@ export function mismatchIn(states: ShardStates): string | null {
 
 function isBefore(state: SiteState | undefined, { timeMs, count }: ShardPosition): boolean {
   return !state || state.timeMs < timeMs || (state.timeMs === timeMs && state.link.count < count);
+}
+
+/** Stops the writes of the shards whose role is older than this epoch of the other site. */
+export function fences(states: ShardStates, theirEpoch: number, random: Pick<Random, 'hex'>): readonly RoleChange[] {
+  return [...states].flatMap(([shard, state]) => {
+    if (!state.record || !isPrimary(state) || state.record.epoch >= theirEpoch) return [];
+    const record = { history: random.hex(8), epoch: state.record.epoch, site: null, cluster: null };
+    return { shard, record, because: 'the other site was promoted' };
+  });
 }
 
 /**

@@ -33,7 +33,9 @@ function chunksNeeding({ observation }: Facts, { status, replication }: Confirme
   const missing = others.map((voter) => {
     const member = memberNamed(observation, voter.name);
     const answer = member && answerOf(member);
-    return (answer?.memberId === voter.id ? answer.objects?.missingChunks : undefined) ?? objects.chunks;
+    // A member that hasn't seen the last change of the members still reports the files that it had before.
+    const isCurrent = answer?.replication?.committedConfiguration.index === replication.committedConfiguration.index;
+    return (isCurrent && answer.memberId === voter.id ? answer.objects?.missingChunks : undefined) ?? objects.chunks;
   });
   return missing.sort((left, right) => left - right)[quorumOf(others.length) - 1] ?? 0;
 }

@@ -142,7 +142,11 @@ export class ChunkCopies {
 
   /** Ignores chunks that this member doesn't hold, because their files are expected to be missing. */
   reportDamage({ blob }: Chunk, error: string): void {
-    if (!this.isHolderOf(blob) || this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
+    if (this.isHolderOf(blob)) this.markDamaged(blob, error);
+  }
+
+  markDamaged(blob: string, error: string): void {
+    if (this.damaged.has(blob) || this.damaged.size >= DAMAGED_BLOBS_MAX) return;
     this.damaged.add(blob);
     this.activity.damagedBlobs += 1;
     this.log.error({ event: 'chunk-damaged', blob, error }, 'found a damaged chunk; copying it from another member');

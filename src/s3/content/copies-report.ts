@@ -15,7 +15,7 @@ export function storesContent({ shard, s3Port, chunkPort }: NodeConfig): boolean
 export function describeObjects(node: StorageNode, activity: ObjectActivity | undefined): NodeObjects | undefined {
   const view = node.serving?.replica.state.spaces.view('objects');
   if (!view || (view.bytes === 0 && !storesContent(node.config))) return undefined;
-  const { memberIds, voterIds, isStandby } = new ObjectSpace(node);
+  const { memberIds, voterIds, isStandby, configurationIndex } = new ObjectSpace(node);
   const own = node.dataFolder.identity.memberId;
   const withoutCopies = sumOver(view, 'chunks', ({ holders }) => !memberIds.some((id) => holders.includes(id)));
   const described: NodeObjects = {
@@ -35,9 +35,11 @@ export function describeObjects(node: StorageNode, activity: ObjectActivity | un
   if (!isStandby) return described;
   // The state counts the copies of the primary. Here, each member knows only its own files.
   const missing = activity?.missingOnStandby(own) ?? null;
+  // Blobs that arrived after the pass are on a majority of the voters of that time. That only makes one removal safe.
+  const isCurrent = activity?.standbyPass?.configurationIndex === configurationIndex;
   return {
     ...described,
-    missingChunks: missing ?? described.chunks,
+    missingChunks: (isCurrent ? missing : null) ?? described.chunks,
     chunksLackingCopies: missing ?? 0,
     chunksWithoutCopies: 0,
     needed: [],

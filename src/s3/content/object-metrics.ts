@@ -20,8 +20,8 @@ export class ObjectActivity {
    * that no member is known to hold, so nothing may be reported as lost before that.
    */
   searchedAs: string | null = null;
-  /** On a standby: the chunks that this member could not get in its last pass over all blobs. */
-  standbyPass: { readonly memberId: string; readonly missingChunks: number } | null = null;
+  /** On a standby: the chunks that this member could not get in its last pass over all blobs, and the configuration in which that began. */
+  standbyPass: { readonly memberId: string; readonly configurationIndex: number; readonly missingChunks: number } | null = null;
 
   /** Null before the first pass with this ID. */
   missingOnStandby(memberId: string): number | null {

@@ -41,6 +41,11 @@ export class ObjectSpace {
     return this.service.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
   }
 
+  /** Of the last committed configuration; null while this member has no open data. */
+  get configurationIndex(): number | null {
+    return this.service.node.serving?.replica.status.committedConfiguration.index ?? null;
+  }
+
   /** Linearizable. @throws ObjectsError, or the error of `read` */
   async read<Value>(read: (view: SpaceView) => Value): Promise<Value> {
     const outcome = await this.service.read('objects', read);

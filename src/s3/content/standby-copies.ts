@@ -16,10 +16,18 @@ const PASS_PAUSE = { factor: 10, msMin: 2000, msMaxIfMissing: 60_000 } as const;
 /** Copies the missing and damaged chunks of a blob from other members. Resolves with false if that fails. */
 type CopyBlob = (store: ChunkStore, blob: Blob) => Promise<boolean>;
 
+interface Pass {
+  readonly memberId: string;
+  readonly configurationIndex: number;
+  readonly startMs: number;
+  next: string;
+  missingChunks: number;
+}
+
 export class StandbyCopies {
   readonly #copies: ChunkCopies;
   readonly #copy: CopyBlob;
-  #pass: { readonly memberId: string; readonly startMs: number; next: string; missingChunks: number } | null = null;
+  #pass: Pass | null = null;
   #notBeforeMs = 0;
 
   constructor(copies: ChunkCopies, copy: CopyBlob) {
@@ -33,7 +41,7 @@ export class StandbyCopies {
 
   /** Resolves with true if more work is waiting. */
   async step(store: ChunkStore, view: SpaceView): Promise<boolean> {
-    const { damaged, activity, clock, node } = this.#copies;
+    const { damaged, activity, clock, node, space } = this.#copies;
     const { memberId } = store;
     for (const id of firstOf(damaged, 1)) {
       const blob = storedBlob(view, id);
@@ -45,12 +53,19 @@ export class StandbyCopies {
       }
       return damaged.delete(id);
     }
-    const isDue = clock.monotonicMs() >= this.#notBeforeMs || activity.missingOnStandby(memberId) === null;
-    const current = this.#copies.space.local;
+    const { local: current, configurationIndex } = space;
+    const isCurrent = (pass: Pick<Pass, 'memberId' | 'configurationIndex'> | null): boolean =>
+      pass?.memberId === memberId && pass.configurationIndex === configurationIndex;
+    const isDue = clock.monotonicMs() >= this.#notBeforeMs || !isCurrent(activity.standbyPass);
     // A member that isn't ready may not have applied its log yet.
-    if (!isDue || !current || !node.readiness().ready) return false;
-    if (this.#pass?.memberId !== memberId) this.#pass = { memberId, startMs: clock.monotonicMs(), next: '', missingChunks: 0 };
+    if (!isDue || !current || configurationIndex === null || !node.readiness().ready) return false;
     const pass = this.#pass;
+    if (!pass || !isCurrent(pass)) {
+      // The pass must see every blob that was logged before this configuration.
+      await space.read(() => undefined);
+      this.#pass = { memberId, configurationIndex, startMs: clock.monotonicMs(), next: '', missingChunks: 0 };
+      return true;
+    }
     const blobs = firstOf(rowsOf(current, 'blobs', '', pass.next), CHECKED_AT_ONCE_MAX).map(([id, [size]]) => ({ id, size }));
     const missing = await mapConcurrently(blobs, COPIES_RUNNING_MAX, (blob) => this.#complete(store, blob));
     pass.missingChunks += missing.reduce((sum, chunks) => sum + chunks, 0);
@@ -59,7 +74,7 @@ export class StandbyCopies {
     const { missingChunks, startMs } = pass;
     const pauseMs = Math.max(PASS_PAUSE.msMin, PASS_PAUSE.factor * (clock.monotonicMs() - startMs));
     this.#notBeforeMs = clock.monotonicMs() + Math.min(pauseMs, missingChunks > 0 ? PASS_PAUSE.msMaxIfMissing : Infinity);
-    [this.#pass, activity.standbyPass] = [null, { memberId, missingChunks }];
+    [this.#pass, activity.standbyPass] = [null, { memberId, configurationIndex, missingChunks }];
     return false;
   }
 

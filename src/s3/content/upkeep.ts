@@ -228,9 +228,13 @@ export class Upkeep {
     } else {
       const [id, [size]] = row;
       scrub.next = `${id}\0`;
-      for (const chunk of copies.isHolderOf(id) ? chunksOf({ id, size }) : []) {
+      const isHolder = copies.isHolderOf(id);
+      for (const chunk of isHolder || copies.space.isStandby ? chunksOf({ id, size }) : []) {
+        // A member of a standby that lacks some files still checks the others.
+        if (!isHolder && !(await store.hasFile(chunk))) continue;
         const damage = await store.damageOf(chunk);
-        if (damage !== null) copies.reportDamage(chunk, damage);
+        if (damage !== null && isHolder) copies.reportDamage(chunk, damage);
+        else if (damage !== null && copies.holdersOf(id) !== null) copies.markDamaged(id, damage);
         if (damage !== null || this.#isStopped) break;
         await this.#scrubRate.take(chunk.size + SCRUB_FILE_BYTES);
       }

@@ -1,9 +1,12 @@
 /** What test/simulation/sites doesn't reach. */
 import { expect, test } from '@jest/globals';
 import type { SiteRequest, SiteState } from '../../../../src/api/site-calls.ts';
+import { ContentTransfer } from '../../../../src/backup/sites/content-transfer.ts';
+import { Follower } from '../../../../src/backup/sites/follower.ts';
 import { Link } from '../../../../src/backup/sites/link.ts';
 import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
 import type { Peer } from '../../../../src/backup/sites/peer.ts';
+import { roleOf } from '../../../../src/backup/sites/roles.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
@@ -140,4 +143,81 @@ test.each([
     await eventually('it is the primary', async () => link.report(null).role === 'Primary');
     expect(link.report(null).lostAfterMs).toBe(999);
   });
+});
+
+/** The leader of a shard, which only changes its record. */
+function leaderWith(state: SiteState, rest: object = {}) {
+  const leader = {
+    ...{ state, isDown: false, requests: [] as SiteRequest[], snapshot: unused, chunk: unused },
+    post: async (_path: string, body: unknown): Promise<unknown> => {
+      const request = body as SiteRequest;
+      if (leader.isDown) throw new Error('not the leader');
+      leader.requests.push(request);
+      if (request.type === 'record') leader.state = { ...leader.state, record: request.record };
+      return { state: leader.state, dataBytesMax: 100_000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 }, ...rest };
+    },
+  };
+  return leader;
+}
+
+const WEST = stateAt(1).cluster;
+const PROMOTED: SiteState = { ...stateAt(9), record: { history: 'new', epoch: 5000, site: 'west', cluster: WEST } };
+const NO_LOG = { log: { after: 0, stateHash: 'hash-0', entries: [], lastIndex: 0 } };
+const UNREACHABLE: Peer = { isDirect: true, pollMs: 10, read: unused, copy: unused };
+
+function eastLink(own: OwnSite, peer: Peer): Link {
+  const say = (): void => undefined;
+  return new Link({
+    site: 'east',
+    own,
+    peer,
+    clock,
+    random: new SeededRandom(1),
+    log: { debug: say, info: say, warn: say, error: say },
+  });
+}
+
+test('S28: an old primary fences its other shards while shard 0 has no leader, and then shard 0', async () => {
+  const [first, second] = [leaderWith(SOURCE, NO_LOG), leaderWith(SOURCE, NO_LOG)];
+  const greeting = { ...GREETING, site: 'west', state: PROMOTED };
+  const read: Peer['read'] = async () => (first.isDown ? { greeting, page: null } : unused());
+  const [link, aborter] = [eastLink(new OwnSite([first], clock, () => second), { ...UNREACHABLE, read }), new AbortController()];
+  link.report({ primary: 'east' }, [{ shard: 1, addresses: ['second'] }]);
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it is the primary', async () => link.report(null).role === 'Primary');
+    first.isDown = true;
+    await eventually('shard 1 is fenced', async () => roleOf(second.state) === 'Fenced');
+    first.isDown = false;
+    await eventually('shard 0 is fenced', async () => roleOf(first.state) === 'Fenced');
+    expect(second.requests.filter(({ type }) => type === 'record')).toHaveLength(1);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+});
+
+test('a standby of release 0.3.0 gets no entries with content, even after the buckets were deleted', async () => {
+  const dependencies = { events: [], needs: [], blobs: [{ id: 'a'.repeat(32), size: 5000 }] };
+  const entries = [{ timeMs: 1, stateHash: 'hash-9', payload: 'BQ==', dependencies }];
+  const own = new OwnSite([leaderWith(SOURCE, { log: { ...NO_LOG.log, entries, lastIndex: 1 } })], clock);
+  await own.shard(0).update(true);
+  const pageFor = (state: SiteState) =>
+    eastLink(own, UNREACHABLE).answer({ greeting: { ...GREETING, site: 'west', state }, after: { stateHash: 'hash-0' } }).page;
+  expect(pageFor({ ...stateAt(0), layout: { listed: [], slots: '', hasObjects: false } })?.payloads).toEqual(['BQ==']);
+  expect(pageFor(stateAt(0))).toBeNull();
+});
+
+test('a shard that needed a copy before its promotion follows without one after a switchover', async () => {
+  const leader = leaderWith(stateAt(1));
+  const own = new OwnSite([leader], clock);
+  const follower = new Follower(0, own.shard(0), new ContentTransfer(own, UNREACHABLE, clock), clock);
+  const page = { payloads: ['AA=='], end: { stateHash: 'hash-9' }, throughMs: 9500, behindMs: 0, behindBytes: 0 };
+  for (let miss = 0; miss < 3; miss += 1) await follower.follow(await follower.read(), page, 0);
+  expect(follower.position).toBeNull();
+  for (const record of [PROMOTED.record!, { history: 'new', epoch: 5001, site: 'east', cluster: null }]) {
+    await follower.changeRole(leader.state, record);
+    await follower.read();
+  }
+  expect(follower.position).toEqual({ stateHash: 'hash-1' });
 });

@@ -51,14 +51,19 @@ test('a standby sends no directory, and removes a shard only once its link calls
 });
 
 test.each([
-  [[0, 0, 9], false],
-  [[0, 4, 0], true],
-])('S26: if the members of a standby lack %j chunks, the removal of the last one waits: %s', (missing, isWaiting) => {
+  [[0, 0, 9], 0, false],
+  [[0, 4, 0], 0, true],
+  [[0, 0, 0], 1, true],
+])('S26: a standby lacks %j chunks, as of %i configurations ago; a removal waits: %s', (missing, age, isWaiting) => {
   const objectsOf = (ordinal: number): NodeObjects => ({
     ...{ buckets: 1, objects: 9, uploads: 0, chunks: 9, chunkBytes: 9000, missingChunks: missing[ordinal]! },
     ...{ chunksLackingCopies: 0, chunksWithoutCopies: 0, needed: [], garbageBlobs: 0, isFull: false },
   });
-  const facts = factsOf(healthy(3, {}, (ordinal) => ({ node: answered(nodeStatus(ordinal, { objects: objectsOf(ordinal) })) })));
+  const current = factsOf(healthy(3)).leader!.replication;
+  const committedConfiguration = { ...current.committedConfiguration, index: current.committedConfiguration.index - age };
+  const replication = { ...current, role: 'follower', committedConfiguration } as const;
+  const statusOf = (ordinal: number) => nodeStatus(ordinal, { objects: objectsOf(ordinal), replication });
+  const facts = factsOf(healthy(3, {}, (ordinal) => ({ node: answered(statusOf(ordinal)) })));
   const leader = { ...facts.leader!, status: { ...facts.leader!.status, isStandby: true, objects: objectsOf(0) } };
   const last = leader.replication.committedConfiguration.members[2]!;
   expect(awaitChunkCopies(facts, leader, last) !== null).toBe(isWaiting);
