@@ -3,7 +3,7 @@ import type { Greeting, LinkReport, Page, SiteAnswer, SiteState } from '../../ap
 import type { PrimarySite } from '../../base/primary-site.ts';
 import { continues, historyName } from '../../store/site-history.ts';
 import { isHandedOver, isPrimary, isSource, roleOf } from './roles.ts';
-import { followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
+import { fencingEpoch, followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
 import type { ShardStates } from './shard-states.ts';
 import { obstacleOf } from './site-state.ts';
 
@@ -194,7 +194,8 @@ function asStandby(situation: Situation, record: PrimarySite): Decision {
   const silent = missingShard(situation, [...(situation.failures?.keys() ?? [])]);
   if (silent) return silent;
   const { newHistory, nowMs, throughMs } = situation;
-  const epoch = Math.max(nowMs, record.epoch + 1, typeof peer === 'string' ? 0 : (peer.state.record?.epoch ?? 0) + 1);
+  const theirEpoch = typeof peer === 'string' ? 0 : (peer.state.record?.epoch ?? 0);
+  const epoch = Math.max(nowMs, record.epoch + 1, theirEpoch + 1, fencingEpoch(states) + 1);
   return accept(situation, { history: newHistory, epoch, lostAfterMs: throughMs }, 'a person has confirmed the promotion');
 }
 

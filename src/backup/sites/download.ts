@@ -1,4 +1,5 @@
 /** Reads all that a shard needs to replace its data. Only then does the standby give up the old data, so losing the primary leaves one of the two. */
+import { isDeepStrictEqual } from 'node:util';
 import type { SiteAnswer } from '../../api/site-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ShardPosition } from '../../base/primary-site.ts';
@@ -17,6 +18,17 @@ export interface ShardCopy extends SiteCopy {
   readonly shard: number;
   /** See `PrimarySite.awaits`. */
   readonly awaits: readonly ShardPosition[] | undefined;
+  /** A majority of these has the chunks. Undefined if the shard has no objects. */
+  readonly voters: readonly string[] | undefined;
+}
+
+/** Whether the chunks went to earlier voters. The current ones may lack them. */
+export function hasOtherVoters(copy: ShardCopy, { voters }: SiteAnswer): boolean {
+  return copy.voters !== undefined && !isDeepStrictEqual(copy.voters, voters);
+}
+
+export function batchesOf({ state }: SiteCopy): Generator<readonly Chunk[], void, undefined> {
+  return chunkBatches(blobPages(state.spaces.view('objects')));
 }
 
 interface Attempt {
@@ -46,6 +58,7 @@ export class Download {
 
   /** Resolves with null until the members have the content of the copy. */
   async advance(own: SiteAnswer): Promise<ShardCopy | null> {
+    if (this.#attempt && hasOtherVoters(this.#attempt.copy, own)) this.#attempt = null;
     const attempt = (this.#attempt ??= await this.#begin(own));
     const [target, endMs] = [
       { shard: this.shard, voters: own.voters ?? [], isForCopy: true, doubted: this.#gone },
@@ -64,7 +77,7 @@ export class Download {
     return isComplete ? attempt.copy : null;
   }
 
-  async #begin({ state: own }: SiteAnswer): Promise<Attempt> {
+  async #begin({ state: own, voters }: SiteAnswer): Promise<Attempt> {
     const { shard } = this;
     const copy = await this.#peer.copy(shard);
     const { listed = [], slots, hasObjects } = copy.described.layout ?? {};
@@ -73,8 +86,8 @@ export class Download {
     // Only the entries about slots and objects depend on other shards.
     const isIndependent = isAlone || (slots === own.layout?.slots && !hasObjects && !own.layout?.hasObjects);
     const awaits = isIndependent ? undefined : (await this.#peer.positions?.())?.filter((at) => at.shard !== shard);
-    const batches = chunkBatches(blobPages(copy.state.spaces.view('objects')));
+    const shardCopy = { ...copy, shard, awaits, voters: hasObjects ? voters : undefined };
     const askedAtMs = this.#clock.monotonicMs();
-    return { copy: { ...copy, shard, awaits }, batches, batch: null, gone: new Set(), askedAtMs, hasPaused: false };
+    return { copy: shardCopy, batches: batchesOf(copy), batch: null, gone: new Set(), askedAtMs, hasPaused: false };
   }
 }

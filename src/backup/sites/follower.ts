@@ -4,6 +4,7 @@ import type { Clock } from '../../base/clock.ts';
 import { copyEntries } from '../../store/changes/copy.ts';
 import { chunkBatches } from './content-transfer.ts';
 import type { ContentTransfer } from './content-transfer.ts';
+import { batchesOf, hasOtherVoters } from './download.ts';
 import type { ShardCopy } from './download.ts';
 import type { OwnShard } from './own-shard.ts';
 import { isPrimary } from './roles.ts';
@@ -110,12 +111,22 @@ export class Follower {
     return true;
   }
 
-  /** Replaces the data of the shard. */
-  async load({ state: before, confirmed }: SiteAnswer, copy: ShardCopy, onProgress: () => void): Promise<void> {
+  /** Resolves with false if the current voters may lack content of the copy. Then it has to be downloaded again. */
+  async ensureContent(own: SiteAnswer, copy: ShardCopy): Promise<boolean> {
+    if (!hasOtherVoters(copy, own)) return true;
+    if (!own.state.record?.isCopying) return false;
+    // The old data is gone, so this copy is worth keeping: it needs the other site only for chunks that a majority lacks.
+    const target = { shard: this.#shard, voters: own.voters ?? [], isForCopy: true };
+    for (const batch of batchesOf(copy)) if ((await this.#content.bring(target, batch)).length > 0) return false;
+    return true;
+  }
+
+  /** Replaces the data of the shard. Call `ensureContent` with the same answer first. */
+  async load({ state: before, confirmed, voters }: SiteAnswer, copy: ShardCopy, onProgress: () => void): Promise<void> {
     let state = before;
     const start = { link: state.link, attempt: this.#clock.wallMs(), timeMs: confirmed.timeMs + 1, awaits: copy.awaits };
     for (const payloads of callsOf(copyEntries(copy.state.frozenKeys(), start))) {
-      state = await this.#store(state, payloads);
+      state = await this.#store(state, payloads, copy.voters && voters);
       // What the old data had says nothing about that of another history.
       this.progress = this.#position = null;
       onProgress();

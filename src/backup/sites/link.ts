@@ -21,7 +21,16 @@ import { CONTENT_AGE_MS_MAX, Follower } from './follower.ts';
 import type { OwnSite } from './own-site.ts';
 import type { Peer } from './peer.ts';
 import { isHandedOver, isPrimary, roleOf } from './roles.ts';
-import { fences, followedShards, mismatchIn, roleChanges, roleOfSite, statesIn, usedShards } from './shard-states.ts';
+import {
+  fences,
+  fencingEpoch,
+  followedShards,
+  mismatchIn,
+  roleChanges,
+  roleOfSite,
+  statesIn,
+  usedShards,
+} from './shard-states.ts';
 import type { RoleChange, ShardStates } from './shard-states.ts';
 
 /** How often the link of a primary reads new entries. */
@@ -72,8 +81,8 @@ export class Link {
   #hasDownloadFailed = false;
   #copy: ReadyCopy | null = null;
   #promotingSinceMs: number | null = null;
-  /** The epoch of the other site, if it has fenced further shards while shard 0 had no leader. */
-  #fencedByEpoch: number | null = null;
+  /** The epoch of the other site, if it has fenced further shards while shard 0 had no leader. They log it, but may not answer. */
+  #fencedByEpoch = 0;
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
@@ -160,8 +169,8 @@ export class Link {
     const reading = await this.#read();
     const { first: own, answers, states, failures, atMs } = reading;
     // Otherwise, shard 0 would give its outdated role back to the others.
-    if (this.#fencedByEpoch !== null && (await this.#fence(new Map([[0, own.state]]), this.#fencedByEpoch))) return 0;
-    this.#fencedByEpoch = null;
+    if (await this.#fence(new Map([[0, own.state]]), Math.max(this.#fencedByEpoch, fencingEpoch(states)))) return 0;
+    this.#fencedByEpoch = 0;
     if (await this.#alignRoles(reading)) return 0;
     const isPromoting = wishOf(site, this.#ordersFor(own.state)) === 'promotion';
     this.#promotingSinceMs = isPromoting ? (this.#promotingSinceMs ?? atMs) : null;
@@ -237,7 +246,7 @@ export class Link {
     if (peer === null || typeof peer === 'string' || peer.site === this.#parts.site || !isPrimary(peer.state)) return;
     const epoch = peer.state.record?.epoch ?? 0;
     if (epoch <= (known?.record?.epoch ?? 0)) return;
-    this.#fencedByEpoch = Math.max(epoch, this.#fencedByEpoch ?? 0);
+    this.#fencedByEpoch = Math.max(epoch, this.#fencedByEpoch);
     await this.#fence(further, epoch);
   }
 
@@ -357,7 +366,8 @@ export class Link {
       !own ||
       isOutdated ||
       !mayReplace(states, shard, described, this.#ordersFor(first.state)) ||
-      misfitOf(own, described) !== null
+      misfitOf(own, described) !== null ||
+      !(await this.#follower(shard).ensureContent(own, copy))
     ) {
       this.#copy = null;
       return IDLE_POLL_MS;

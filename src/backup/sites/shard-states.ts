@@ -77,9 +77,17 @@ function isBefore(state: SiteState | undefined, { timeMs, count }: ShardPosition
 export function fences(states: ShardStates, theirEpoch: number, random: Pick<Random, 'hex'>): readonly RoleChange[] {
   return [...states].flatMap(([shard, state]) => {
     if (!state.record || !isPrimary(state) || state.record.epoch >= theirEpoch) return [];
-    const record = { history: random.hex(8), epoch: state.record.epoch, site: null, cluster: null };
+    // The epoch of shard 0 is that of this site. The others keep that of the other site, for `fencingEpoch`.
+    const epoch = shard === 0 ? state.record.epoch : theirEpoch;
+    const record = { history: random.hex(8), epoch, site: null, cluster: null };
     return { shard, record, because: 'the other site was promoted' };
   });
+}
+
+/** If this is above the epoch of shard 0, further shards were fenced while it had no leader. An unused shard may have an outdated record. */
+export function fencingEpoch(states: ShardStates): number {
+  const records = usedShards(states).map((number) => states.get(number)?.record);
+  return Math.max(...records.map((record) => (record?.site === null ? record.epoch : 0)));
 }
 
 /**

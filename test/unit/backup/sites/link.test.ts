@@ -4,6 +4,7 @@ import type { SiteRequest, SiteState } from '../../../../src/api/site-calls.ts';
 import { ContentTransfer } from '../../../../src/backup/sites/content-transfer.ts';
 import { Follower } from '../../../../src/backup/sites/follower.ts';
 import { Link } from '../../../../src/backup/sites/link.ts';
+import type { SiteMember } from '../../../../src/backup/sites/own-shard.ts';
 import { OwnSite } from '../../../../src/backup/sites/own-site.ts';
 import type { Peer } from '../../../../src/backup/sites/peer.ts';
 import { roleOf } from '../../../../src/backup/sites/roles.ts';
@@ -195,6 +196,45 @@ test('S28: an old primary fences its other shards while shard 0 has no leader, a
     aborter.abort();
     await running;
   }
+});
+
+/** Runs a new link of east, which has two shards, until `act` ends. */
+async function withLink(
+  [first, second]: readonly [SiteMember, SiteMember],
+  peer: Peer,
+  act: (link: Link) => Promise<void>,
+): Promise<void> {
+  const [link, aborter] = [eastLink(new OwnSite([first], clock, () => second), peer), new AbortController()];
+  link.report({ primary: 'east' }, [{ shard: 1, addresses: ['second'] }]);
+  const running = link.run(aborter.signal);
+  try {
+    await act(link);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+}
+
+test('S28: a fence outlasts a restart of the link while shard 0 has no leader, but not a promotion', async () => {
+  const source = { ...SOURCE, layout: { listed: [0, 1], slots: '', hasObjects: false } };
+  const [first, second] = [leaderWith(source, NO_LOG), leaderWith(source, NO_LOG)];
+  // The clock of the other site is ahead.
+  const state = { ...PROMOTED, record: { ...PROMOTED.record!, epoch: clock.wallMs() + 3_600_000 } };
+  const read: Peer['read'] = async () =>
+    first.isDown ? { greeting: { ...GREETING, site: 'west', state }, page: null } : unused();
+  const roles = (): string => [first, second].map((each) => roleOf(each.state)).join();
+  await withLink([first, second], { ...UNREACHABLE, read }, async (link) => {
+    await eventually('it is the primary', async () => link.report(null).role === 'Primary');
+    first.isDown = true;
+    await eventually('shard 1 is fenced', async () => roles() === 'Primary,Fenced');
+  });
+  first.isDown = false;
+  await withLink([first, second], UNREACHABLE, async (link) => {
+    await eventually('it has tried the other site', async () => link.report(null).state === 'Disconnected');
+    expect([roles(), link.report(null).epoch]).toEqual(['Fenced,Fenced', 0]);
+    link.report({ primary: 'east', promote: link.report(null).confirmation });
+    await eventually('it is promoted', async () => roles() === 'Primary,Primary');
+  });
 });
 
 test('a standby of release 0.3.0 gets no entries with content, even after the buckets were deleted', async () => {
