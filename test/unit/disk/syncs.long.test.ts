@@ -25,7 +25,7 @@ const SYNCS: readonly (readonly [site: string, sweep: Sweep])[] = [
   ['syncFolder current/wal by publish', 'full life'],
   ['datasync current/wal/N.segment.new by LogWriter.#writeBatch', 'full life'],
   ['syncFolder current/wal by LogWriter.#compact', 'full life'],
-  ['datasync current/snapshots/N.snapshot.new by SnapshotFiles.write', 'full life'],
+  ['datasync current/snapshots/N.snapshot.new by SnapshotFiles.#write', 'full life'],
   ['datasync current/snapshots/N.snapshot.new by ReceivingFile.complete', 'full life'],
   ['syncFolder current/snapshots by publish', 'full life'],
   ['syncFolder current/snapshots by openSnapshotFiles', 'kill, then cut'],
