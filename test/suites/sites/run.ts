@@ -51,6 +51,7 @@ async function untilPaired(primary: Site, standby: Site, shards: number): Promis
 
 async function create(site: Site, other: Site, key: string): Promise<void> {
   const { orders } = site;
+  await site.openRouteTo(other);
   await orders.kubectl('create', 'secret', 'generic', 'site-key', `--from-literal=key=${key}`);
   const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '5Gi' } } };
   await orders.kubernetes.apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'archive' }, spec: claim });

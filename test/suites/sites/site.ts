@@ -53,6 +53,12 @@ export class Site {
     this.host = await this.orders.kubectl('get', 'node', `${this.#kindName}-control-plane`, `--output=jsonpath=${path}`);
   }
 
+  /** The pods of both sites have the same addresses, and the node image that we build translates none. */
+  async openRouteTo({ host }: Site): Promise<void> {
+    const rule = ['-t', 'nat', '-A', 'POSTROUTING', '-d', host, '-j', 'MASQUERADE'];
+    await this.#run('docker', ['exec', `${this.#kindName}-control-plane`, 'iptables', ...rule]);
+  }
+
   /** Cuts the power of its machine. */
   async lose(): Promise<void> {
     await this.#run('docker', ['kill', `${this.#kindName}-control-plane`]);
@@ -73,7 +79,7 @@ export class Site {
     };
     return {
       site: this.name,
-      redis: { host, port: portOf('redis'), password: await orders.password() },
+      redis: { host, port: portOf('client'), password: await orders.password() },
       s3: new S3Client({ s3Port: portOf('s3') }, keys, host),
     };
   }
