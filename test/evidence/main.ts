@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { commit, machine } from '../support/runner.ts';
-import { PARTS } from './parts.ts';
+import { PARTS, wordsOf } from './parts.ts';
 import type { Part } from './parts.ts';
 import { Results } from './results.ts';
 import { runParts } from './run-parts.ts';
@@ -13,19 +13,23 @@ import type { Surroundings } from './run-parts.ts';
 const LOG_LINES_SHOWN = 20;
 const results = new Results('.cache/evidence');
 
-function digestOfCode(): string {
-  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', '.', ':!docs', ':!*.md'];
+/** The files that end up in the image and the chart. */
+const PRODUCT = ['src', 'charts', 'crds', 'Dockerfile', 'package-lock.json', 'scripts/build.mjs', ':!*.md'];
+
+function digestOfProduct(): string {
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...PRODUCT];
   const paths = execFileSync('git', words, { encoding: 'utf8' }).split('\0').filter(existsSync).sort();
   return paths.reduce((hash, path) => hash.update(`${path}\0`).update(readFileSync(path)), createHash('sha256')).digest('hex');
 }
 
-async function make({ name, command }: Part): ReturnType<Surroundings['make']> {
+async function make({ name, command, kind }: Part): ReturnType<Surroundings['make']> {
   const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/${name}.part.md`];
   rmSync(report, { force: true });
   const output = openSync(log, 'w');
   const env = { ...process.env, REPORT: report, MAKEFLAGS: '' };
   // In a group of its own, so that a signal reaches the job, which cleans up.
-  const child = spawn('make', command.split(' '), { stdio: ['ignore', output, output], env, detached: true });
+  const words = ['-n', kind === 'simulation' ? '19' : '0', 'make', ...wordsOf(command)];
+  const child = spawn('nice', words, { stdio: ['ignore', output, output], env, detached: true });
   const state = { isInterrupted: false };
   const interrupt = (): void => {
     state.isInterrupted = true;
@@ -52,7 +56,7 @@ async function main(wanted: readonly string[] | null): Promise<number> {
     return unknown === 'list' ? 0 : 2;
   }
   const parts = PARTS.filter(({ name }) => wanted?.includes(name) ?? true);
-  const circumstances = { commit: commit(), code: digestOfCode(), machine: machine() };
+  const circumstances = { commit: commit(), product: digestOfProduct(), machine: machine() };
   const around = { ...circumstances, env: process.env, isRoot: process.getuid?.() === 0, make, say: console.log };
   console.log(`the output of each part goes to ${results.folder}/NAME.log`);
   const isComplete = await runParts(parts, results, around, wanted !== null);

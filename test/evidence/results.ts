@@ -6,8 +6,8 @@ import type { Part } from './parts.ts';
 /** What a result is valid for. */
 export interface Circumstances {
   readonly commit: string;
-  /** A digest of all files but the documentation. */
-  readonly code: string;
+  /** A digest of the files that the image and the chart are built from. */
+  readonly product: string;
   readonly machine: string;
 }
 
@@ -35,9 +35,9 @@ export class Results {
     return result?.command === command ? result : null;
   }
 
-  hasPassed(part: Part, { code, machine }: Circumstances): boolean {
+  hasPassed(part: Part, { product, machine }: Circumstances): boolean {
     const result = this.of(part);
-    return result?.outcome === 'passed' && result.code === code && result.machine === machine;
+    return result?.outcome === 'passed' && result.product === product && result.machine === machine;
   }
 
   /** An interruption leaves the previous result. */

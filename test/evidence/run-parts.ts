@@ -1,4 +1,4 @@
-/** Runs parts one after the other, and stores each result as soon as it is known. */
+/** Runs parts, and stores each result as soon as it is known. */
 import type { Part } from './parts.ts';
 import type { Circumstances, Result, Results } from './results.ts';
 
@@ -16,27 +16,41 @@ function obstacleOf({ folders = [], needsRoot }: Part, { env, isRoot }: Surround
   return needsRoot && !isRoot ? 'needs root' : null;
 }
 
-/** @param repeats whether parts run again that have passed. Returns false if it was interrupted. */
+/** Returns false if it was interrupted. */
+async function runPart(part: Part, heading: string, results: Results, around: Surroundings): Promise<boolean> {
+  const { commit, product, machine } = around;
+  const obstacle = obstacleOf(part, around);
+  const startMs = Date.now();
+  around.say(`${heading}: ${obstacle ?? `make ${part.command}`}`);
+  const ended = obstacle === null ? await around.make(part) : ({ outcome: 'not run', report: obstacle } as const);
+  if (ended === null) return false;
+  const date = new Date().toISOString().slice(0, 10);
+  const seconds = Math.round((Date.now() - startMs) / 1000);
+  results.store(part, { command: part.command, commit, product, machine, date, seconds, ...ended });
+  if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
+  return true;
+}
+
+/**
+ * The benchmarks run first, and alone. Then the simulations use the CPU time that the suites leave: they run on virtual time, so waiting
+ * doesn't change their results. Returns false if it was interrupted.
+ * @param repeats whether parts run again that have passed
+ */
 export async function runParts(
   parts: readonly Part[],
   results: Results,
   around: Surroundings,
   repeats: boolean,
 ): Promise<boolean> {
-  const { commit, code, machine } = around;
-  for (const [at, part] of parts.entries()) {
-    const heading = `[${at + 1}/${parts.length}] ${part.name}`;
-    if (!repeats && results.hasPassed(part, around)) {
-      around.say(`${heading}: has passed with this code`);
-      continue;
+  let started = 0;
+  const runAll = async (kind: Part['kind']): Promise<boolean> => {
+    for (const part of parts.filter((each) => each.kind === kind)) {
+      started += 1;
+      const heading = `[${started}/${parts.length}] ${part.name}`;
+      if (!repeats && results.hasPassed(part, around)) around.say(`${heading}: has passed with this product`);
+      else if (!(await runPart(part, heading, results, around))) return false;
     }
-    const [obstacle, startMs] = [obstacleOf(part, around), Date.now()];
-    around.say(`${heading}: ${obstacle ?? `make ${part.command}`}`);
-    const ended = obstacle === null ? await around.make(part) : ({ outcome: 'not run', report: obstacle } as const);
-    if (ended === null) return false;
-    const [date, seconds] = [new Date().toISOString().slice(0, 10), Math.round((Date.now() - startMs) / 1000)];
-    results.store(part, { command: part.command, commit, code, machine, date, seconds, ...ended });
-    if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
-  }
-  return true;
+    return true;
+  };
+  return (await runAll('benchmark')) && (await Promise.all([runAll('suite'), runAll('simulation')])).every(Boolean);
 }

@@ -2,13 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { PARTS } from '../evidence/parts.ts';
+import { PARTS, wordsOf } from '../evidence/parts.ts';
 import type { Part } from '../evidence/parts.ts';
 import { Results } from '../evidence/results.ts';
 import { runParts } from '../evidence/run-parts.ts';
 import type { Surroundings } from '../evidence/run-parts.ts';
 
-const parts: readonly Part[] = ['a', 'b', 'c'].map((name) => ({ name, command: `sim NAME=${name}` }));
+const parts: readonly Part[] = ['a', 'b', 'c'].map((name) => ({ name, kind: 'simulation', command: `sim NAME=${name}` }));
 let results: Results;
 
 beforeEach(() => {
@@ -24,7 +24,7 @@ async function run(outcomes: Record<string, 'failed' | 'interrupted'>, more: Par
     const outcome = outcomes[name] ?? 'passed';
     return outcome === 'interrupted' ? null : { outcome, report: `report of ${name}` };
   };
-  const around = { commit: 'c1', code: 'one', machine: 'here', env: {}, isRoot: false, make, say: () => undefined, ...more };
+  const around = { commit: 'c1', product: 'one', machine: 'here', env: {}, isRoot: false, make, say: () => undefined, ...more };
   await runParts(all, results, around, false);
   return started.join('');
 }
@@ -36,12 +36,30 @@ test('a run continues where it was interrupted, and repeats what has failed', as
   expect(await run({})).toBe('');
 });
 
-test('a result counts only for its code, its machine and its command', async () => {
+test('a result counts only for its product, its machine and its command', async () => {
   await run({});
   expect(await run({}, { commit: 'only the docs have changed' })).toBe('');
-  expect(await run({}, {}, [{ name: 'a', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
-  expect(await run({}, { code: 'two' })).toBe('abc');
-  expect(await run({}, { code: 'two', machine: 'there' })).toBe('abc');
+  expect(await run({}, {}, [{ name: 'a', kind: 'simulation', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
+  expect(await run({}, { product: 'two' })).toBe('abc');
+  expect(await run({}, { product: 'two', machine: 'there' })).toBe('abc');
+});
+
+test('benchmarks run first and alone, and simulations beside the suites', async () => {
+  const kinds = { a: 'simulation', b: 'suite', c: 'benchmark', d: 'suite', e: 'benchmark' } as const;
+  const all = Object.entries(kinds).map(([name, kind]) => ({ name, kind, command: name }));
+  const events: string[] = [];
+  const make: Surroundings['make'] = async ({ name }) => {
+    events.push(`+${name}`);
+    await new Promise(setImmediate);
+    events.push(`-${name}`);
+    return { outcome: 'passed', report: '' };
+  };
+  await run({}, { make }, all);
+  expect(events.join(' ')).toBe('+c -c +e -e +b +a -b +d -a -d');
+});
+
+test('a quoted value reaches make as one word', () => {
+  expect(wordsOf("bench ONLY='SET, 1 connection;etcd' ROUNDS=3")).toEqual(['bench', 'ONLY=SET, 1 connection;etcd', 'ROUNDS=3']);
 });
 
 test('the page says which parts did not run, and why', async () => {
