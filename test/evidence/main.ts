@@ -1,26 +1,17 @@
 /** `make evidence`. PART=NAME,… runs only these parts, even if they have passed, and PART=list shows all with their results. */
-import { execFileSync, spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { commit, machine } from '../support/runner.ts';
 import { PARTS, wordsOf } from './parts.ts';
 import type { Part } from './parts.ts';
+import { digestOfProduct } from './product.ts';
 import { Results } from './results.ts';
 import { runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
 
 const LOG_LINES_SHOWN = 20;
 const results = new Results('.cache/evidence');
-
-/** The files that end up in the image and the chart. */
-const PRODUCT = ['src', 'charts', 'crds', 'Dockerfile', 'package-lock.json', 'scripts/build.mjs', ':!*.md'];
-
-function digestOfProduct(): string {
-  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...PRODUCT];
-  const paths = execFileSync('git', words, { encoding: 'utf8' }).split('\0').filter(existsSync).sort();
-  return paths.reduce((hash, path) => hash.update(`${path}\0`).update(readFileSync(path)), createHash('sha256')).digest('hex');
-}
 
 async function make({ name, command, kind }: Part): ReturnType<Surroundings['make']> {
   const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/${name}.part.md`];
