@@ -1,18 +1,35 @@
-/** Tests each mutant alone: first in simulations, then with unit tests. The unchanged code must pass both. */
+/**
+ * Tests each mutant alone: first with what detected it last time, then in simulations, and then with unit tests. A failure only counts if the
+ * unchanged code passes the same simulation or test.
+ */
 import { readFileSync } from 'node:fs';
 import { inParallel } from '../../simulation/runner/parallel.ts';
 import { oneLine, table } from '../../support/report.ts';
 import type { Run } from '../../support/runner.ts';
 import type { Mutant } from '../mutants.ts';
-import { failingTest } from './test-trial.ts';
+import { detectorsById, record } from './detectors.ts';
+import type { Detector } from './detectors.ts';
+import { failingTest, failsAgain } from './test-trial.ts';
 
-interface Detectors {
-  /** Returns the first failure, or null. */
-  readonly simulate: (mutant: Mutant) => Promise<string | null>;
+export interface FailedSimulation<Simulation> {
+  readonly simulation: Simulation;
+  readonly failure: string;
+}
+
+export interface Simulator<Simulation> {
+  /** All that a search tries, in order. */
+  all(): Promise<readonly Simulation[]>;
+  /** The first of these that fails with the mutant. @throws if the unchanged code fails it too */
+  firstFailure(mutant: Mutant, simulations: readonly Simulation[]): Promise<FailedSimulation<Simulation> | null>;
   /** The folders with the tests of what the mutant changes. */
-  readonly testsOf: (mutant: Mutant) => readonly string[];
+  testsOf(mutant: Mutant): readonly string[];
   /** How many of all mutants the simulations must detect without any test. */
   readonly bySimulationMin: number;
+}
+
+interface Detection {
+  readonly detector: Detector;
+  readonly failure: string;
 }
 
 const runsTests = process.env['TESTS'] !== 'no';
@@ -23,20 +40,49 @@ function descriptionOf({ id }: Mutant): readonly string[] {
   return row.exec(readFileSync('test/mutants/README.md', 'utf8'))?.slice(1) ?? ['', ''];
 }
 
-export async function detectAll(run: Run, mutants: readonly Mutant[], detectors: Detectors): Promise<void> {
-  const { simulate, testsOf, bySimulationMin } = detectors;
+async function detect<Simulation>(
+  mutant: Mutant,
+  simulator: Simulator<Simulation>,
+  known: Detector<Simulation> | undefined,
+): Promise<Detection | null> {
+  const simulate = async (simulations: readonly Simulation[]): Promise<Detection | null> => {
+    const failed = await simulator.firstFailure(mutant, simulations);
+    return failed && { detector: { simulation: failed.simulation }, failure: failed.failure };
+  };
+  if (known && 'file' in known && runsTests && (await failsAgain(mutant, known)))
+    return { detector: known, failure: `${known.file}: ${known.test}` };
+  const again = known && 'simulation' in known ? await simulate([known.simulation]) : null;
+  const simulated = again ?? (await simulate(await simulator.all()));
+  if (simulated || !runsTests) return simulated;
+  const test = await failingTest(mutant, simulator.testsOf(mutant));
+  return test && { detector: test, failure: `${test.file}: ${test.test}` };
+}
+
+export async function detectAll<Simulation>(
+  run: Run,
+  mutants: readonly Mutant[],
+  simulator: Simulator<Simulation>,
+): Promise<void> {
+  const known = process.env['SEARCH'] ? undefined : detectorsById<Simulation>();
   const results = await inParallel(mutants, async (mutant) => {
-    const simulation = await simulate(mutant);
-    const failure = simulation ?? (runsTests ? await failingTest(mutant, testsOf(mutant)) : null);
-    const detector = failure === null ? 'NOT DETECTED' : oneLine(failure);
-    console.log(`${mutant.id} ${detector}`);
-    return { mutant, simulation, failure, row: [mutant.id, ...descriptionOf(mutant), detector] };
+    const detection = await detect(mutant, simulator, known?.get(mutant.id));
+    if (detection && process.env['RECORD']) record(mutant.id, detection.detector);
+    const failure = detection ? oneLine(detection.failure) : 'NOT DETECTED';
+    console.log(`${mutant.id} ${failure}`);
+    return { id: mutant.id, detector: detection?.detector, row: [mutant.id, ...descriptionOf(mutant), failure] };
   });
-  const survivors = results.filter(({ failure }) => failure === null).map(({ mutant }) => mutant.id);
-  const bySimulation = results.filter(({ simulation }) => simulation !== null).length;
+  const survivors = results.filter(({ detector }) => !detector).map(({ id }) => id);
+  const detected = mutants.length - survivors.length;
+  const bySimulation = results.filter(({ detector }) => detector && 'simulation' in detector).length;
   const rows = results.map(({ row }) => row);
   run.report(table(['id', 'planted bug', 'breaks', 'detected by'], rows));
-  run.report(`${mutants.length - survivors.length} of ${mutants.length} detected, ${bySimulation} of them by simulations.`);
+  run.report(
+    table(
+      ['Planted', 'Detected', 'By simulations', 'By tests'],
+      [[mutants.length, detected, bySimulation, detected - bySimulation]],
+    ),
+  );
   if (survivors.length > 0) run.fail(`not detected: ${survivors.join(' ')}`);
+  const { bySimulationMin } = simulator;
   if (!process.env['ONLY'] && bySimulation < bySimulationMin) run.fail(`simulations must detect at least ${bySimulationMin}`);
 }

@@ -1,4 +1,7 @@
-/** `make mutants`. WORKERS=2 bugs are tested at a time, and TESTS=no runs only the simulations. */
+/**
+ * `make mutants`. WORKERS=2 bugs are tested at a time, and TESTS=no runs only the simulations. SEARCH=yes ignores what has detected each
+ * bug before, and RECORD=yes remembers what detects it now.
+ */
 import { runNamed } from '../../support/runner.ts';
 
 await runNamed('mutants', {

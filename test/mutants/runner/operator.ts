@@ -1,5 +1,5 @@
 /**
- * Finds what detects each bug in the operator. All mutants run through the same simulations in the same order: first every scenario
+ * Finds what detects each bug in the operator. A search runs the same simulations in the same order for all mutants: first every scenario
  * without faults, from the shortest to the longest. Then the shortest one again, left idle for longer than the refresh interval of
  * `observedAt`. Then POINTS crashes and one seed of faults for each scenario. The unit tests run only if no simulation fails.
  */
@@ -21,6 +21,7 @@ import type { Run } from '../../support/runner.ts';
 import type { Mutant } from '../mutants.ts';
 import { OPERATOR_MUTANTS } from '../operator-mutants.ts';
 import { detectAll } from './detection.ts';
+import type { FailedSimulation } from './detection.ts';
 
 const WORK = resolve('.sim/mutants/operator');
 const NODES = `${WORK}/unchanged`;
@@ -79,8 +80,8 @@ class Build {
     return this.#ledger.entries.find(([each]) => each === key)?.[1];
   }
 
-  /** Runs the trials that have no stored result, until one fails. Describes that failure, or returns null. */
-  async runAll(trials: readonly Trial[], workers?: number): Promise<string | null> {
+  /** Runs the trials that have no stored result, until one fails. */
+  async runAll(trials: readonly Trial[], workers?: number): Promise<FailedSimulation<Trial> | null> {
     const open = trials.filter((trial) => this.resultOf(trial) === undefined);
     const batches: Trial[][] = [];
     while (open.length > 0) batches.push(open.splice(0, TRIALS_PER_PROCESS));
@@ -92,10 +93,10 @@ class Build {
     return this.#failureIn(trials);
   }
 
-  #failureIn(trials: readonly Trial[]): string | null {
+  #failureIn(trials: readonly Trial[]): FailedSimulation<Trial> | null {
     for (const trial of trials) {
       const failure = this.resultOf(trial)?.failure ?? null;
-      if (failure !== null) return `${describe(trial)}: ${failure.split('; pods ')[0]}`;
+      if (failure !== null) return { simulation: trial, failure: `${describe(trial)}: ${failure.split('; pods ')[0]}` };
     }
     return null;
   }
@@ -126,18 +127,23 @@ function allTrials(unchanged: Build, plain: readonly Trial[], points: number): r
 export async function main(run: Run): Promise<void> {
   const [mutants, points] = [chosen(OPERATOR_MUTANTS, ({ id }) => id), countOf('POINTS', 2, 0)];
   const unchanged = new Build(`${await bundleOperatorSimulation(NODES)}/run.mjs`);
-  console.log('simulating the unchanged code');
-  const plain = SCENARIOS.map(({ name }) => undisturbed(name, 'short'));
-  const trials = (await unchanged.runAll(plain)) === null ? allTrials(unchanged, plain, points) : plain;
-  const failure = await unchanged.runAll(trials);
-  if (failure !== null) {
-    run.fail(`the unchanged code fails ${failure}`);
-    return;
-  }
-  run.report(`The unchanged code passes all ${trials.length} simulations.`);
-  const simulate = async ({ id, edits }: Mutant): Promise<string | null> => {
-    const simulator = await bundleOperatorRun(`${WORK}/${id}.mjs`, edits);
-    return new Build(simulator).runAll(trials, 1).finally(() => rmSync(simulator, { force: true }));
+  const control = async (trials: readonly Trial[]): Promise<void> => {
+    const failed = await unchanged.runAll(trials);
+    if (failed) throw new Error(`the unchanged code fails ${failed.failure}`);
   };
-  await detectAll(run, mutants, { simulate, testsOf: () => ['test/unit/operator'], bySimulationMin: 10 });
+  const plain = SCENARIOS.map(({ name }) => undisturbed(name, 'short'));
+  let all: Promise<readonly Trial[]> | undefined;
+  const firstFailure = async ({ id, edits }: Mutant, trials: readonly Trial[]): Promise<FailedSimulation<Trial> | null> => {
+    const simulator = await bundleOperatorRun(`${WORK}/${id}.mjs`, edits);
+    const existing = trials.filter(({ scenario }) => SCENARIOS.some(({ name }) => name === scenario));
+    const failed = await new Build(simulator).runAll(existing, 1).finally(() => rmSync(simulator, { force: true }));
+    if (failed) await control([failed.simulation]);
+    return failed;
+  };
+  await detectAll(run, mutants, {
+    all: () => (all ??= control(plain).then(() => allTrials(unchanged, plain, points))),
+    firstFailure,
+    testsOf: () => ['test/unit/operator'],
+    bySimulationMin: 10,
+  });
 }

@@ -4,13 +4,13 @@ import { resolve } from 'node:path';
 import { assert } from '../../../src/base/assert.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { bundleSimulation } from '../../simulation/bundle.ts';
-import { digestOfBundles, Ledger } from '../../simulation/runner/ledger.ts';
-import { HANG_MS, seedReports, SEEDS_PER_PROCESS, SimulationEnded } from '../../simulation/seed-reports.ts';
+import { HANG_MS, seedReports, SimulationEnded } from '../../simulation/seed-reports.ts';
 import { chosen, countOf } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 import { MUTANTS } from '../mutants.ts';
 import type { Mutant } from '../mutants.ts';
 import { detectAll } from './detection.ts';
+import type { FailedSimulation } from './detection.ts';
 
 const WORK = resolve('.sim/mutants/store');
 
@@ -44,40 +44,42 @@ function protocolOf({ edits }: Mutant): string {
   return Object.entries(PROTOCOL_OF_FOLDER).find(([folder]) => isChanged(folder))?.[1] ?? '';
 }
 
-/** Describes the first seed that fails, or returns null. */
-async function failingSeed(folder: string, protocol: string, seeds: number): Promise<string | null> {
-  // The failure of each seed, starting with seed 1.
-  const ledger = new Ledger<string | null>(`${WORK}/ledger`, `${digestOfBundles(folder)}${protocol}`);
-  const { entries } = ledger;
+/** Null if the seed passes. */
+async function failureOf(folder: string, protocol: string, seed: number): Promise<string | null> {
   const options = { silenceMsMax: HANG_MS, env: { ...process.env, PROTOCOL: protocol } };
-  while (entries.length < seeds && entries.every((failure) => failure === null)) {
-    const words = [String(entries.length + 1), String(Math.min(SEEDS_PER_PROCESS, seeds - entries.length)), 'quiet'];
-    try {
-      for await (const { failure } of seedReports(folder, words, options)) {
-        ledger.add(failure);
-        if (failure !== null) break;
-      }
-    } catch (error) {
-      if (!(error instanceof SimulationEnded)) throw error;
-      ledger.add(error.message);
-    }
+  try {
+    for await (const { failure } of seedReports(folder, [String(seed), '1', 'quiet'], options)) return failure;
+  } catch (error) {
+    if (error instanceof SimulationEnded) return error.message;
+    throw error;
   }
-  const at = entries.slice(0, seeds).findIndex((failure) => failure !== null);
-  return at < 0 ? null : `seed ${at + 1}: ${entries[at]}`;
+  throw new Error(`no report for seed ${seed}`);
 }
 
 export async function main(run: Run): Promise<void> {
-  const [mutants, seeds] = [chosen(MUTANTS, ({ id }) => id), countOf('SEEDS', 40)];
+  const mutants = chosen(MUTANTS, ({ id }) => id);
+  const all = Array.from({ length: countOf('SEEDS', 40) }, (_, at) => at + 1);
   const unchanged = await bundleSimulation(`${WORK}/unchanged`);
-  for (const protocol of new Set(mutants.map(protocolOf))) {
-    const failure = await failingSeed(unchanged, protocol, seeds);
-    if (failure !== null) run.fail(`the unchanged code fails with ${protocol || 'any protocol'}, ${failure}`);
-  }
-  if (run.problems.length > 0) return;
-  run.report(`The unchanged code passes seeds 1 to ${seeds}.`);
-  const simulate = async (mutant: Mutant): Promise<string | null> => {
-    const folder = await bundleSimulation(`${WORK}/${mutant.id}`, mutant.edits);
-    return failingSeed(folder, protocolOf(mutant), seeds).finally(() => rmSync(folder, { recursive: true, force: true }));
+  const controls = new Map<string, Promise<string | null>>();
+  const control = async (protocol: string, seed: number): Promise<void> => {
+    const name = `seed ${seed} with ${protocol || 'any protocol'}`;
+    if (!controls.has(name)) controls.set(name, failureOf(unchanged, protocol, seed));
+    const failure = await controls.get(name);
+    if (failure) throw new Error(`the unchanged code fails ${name}: ${failure}`);
   };
-  await detectAll(run, mutants, { simulate, testsOf, bySimulationMin: 25 });
+  const firstFailure = async (mutant: Mutant, seeds: readonly number[]): Promise<FailedSimulation<number> | null> => {
+    const folder = await bundleSimulation(`${WORK}/${mutant.id}`, mutant.edits);
+    try {
+      for (const seed of seeds) {
+        const failure = await failureOf(folder, protocolOf(mutant), seed);
+        if (failure === null) continue;
+        await control(protocolOf(mutant), seed);
+        return { simulation: seed, failure: `seed ${seed}: ${failure}` };
+      }
+      return null;
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  };
+  await detectAll(run, mutants, { all: () => Promise.resolve(all), firstFailure, testsOf, bySimulationMin: 25 });
 }

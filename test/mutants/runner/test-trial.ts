@@ -1,42 +1,35 @@
 /** Runs unit tests with a mutant applied. scripts/jest-esbuild.cjs applies it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { digest, Ledger } from '../../simulation/runner/ledger.ts';
 import type { Mutant } from '../mutants.ts';
+import type { TestDetector } from './detectors.ts';
 
 const FOLDER = resolve('.sim/mutants/tests');
-
-interface Failure {
-  readonly file: string | null;
-  readonly test: string;
-}
-
-/** Hash of everything that the tests may read. */
-const sources = digest(
-  ['src', 'test']
-    .flatMap((folder) => readdirSync(folder, { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name))
-    .sort()
-    .flatMap((path) => [path, readFileSync(path)]),
-);
+const NOT_LOADED = 'Test suite failed to run';
 
 /**
  * Names a test that fails, or returns null. It counts only if it fails again on its own, because a busy machine can cause failures too,
  * and if it passes without the mutant.
  */
-export async function failingTest(mutant: Mutant, folders: readonly string[]): Promise<string | null> {
+export async function failingTest(mutant: Mutant, folders: readonly string[]): Promise<TestDetector | null> {
   for (const files of likelyFirst(mutant, folders)) {
-    const failure = await confirmedFailure(mutant, files);
-    if (!failure) continue;
-    const unchanged = await confirmedFailure({ id: `${mutant.id}-unchanged`, edits: [] }, failure.file ? [failure.file] : files);
-    if (unchanged) throw new Error(`the unchanged code fails ${unchanged.file}: ${unchanged.test}`);
-    return `${failure.file ?? 'a test file'}: ${failure.test}`;
+    const failure = await runJest(mutant, files);
+    if (failure && (await failsAgain(mutant, failure))) return failure;
   }
   return null;
+}
+
+/** @throws if the unchanged code fails the test too */
+export async function failsAgain(mutant: Mutant, { file, test }: TestDetector): Promise<boolean> {
+  const title = test.replaceAll(' › ', ' ').replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+  const words = [file, ...(test === NOT_LOADED ? [] : ['--testNamePattern', `^${title}$`])];
+  if (!existsSync(file) || !(await runJest(mutant, words))) return false;
+  if (await runJest({ id: `${mutant.id}-unchanged`, edits: [] }, words))
+    throw new Error(`the unchanged code fails ${file}: ${test}`);
+  return true;
 }
 
 /** The test files in groups: quick ones before long ones, and first those that are named like a changed file or its folder. */
@@ -50,27 +43,19 @@ function likelyFirst({ edits }: Mutant, folders: readonly string[]): string[][] 
   return [0, 1, 2, 3].map((rank) => files.filter((file) => rankOf(file) === rank)).filter(({ length }) => length > 0);
 }
 
-async function confirmedFailure(mutant: Mutant, files: readonly string[]): Promise<Failure | null> {
-  const ledger = new Ledger<Failure | null>(
-    FOLDER,
-    digest([process.version, sources, JSON.stringify(mutant.edits), files.join()]),
-  );
-  if (ledger.entries.length === 0) {
-    const first = await runJest(mutant, files);
-    ledger.add(first?.file ? await runJest(mutant, [first.file]) : first);
-  }
-  return ledger.entries[0] ?? null;
-}
-
-async function runJest({ id, edits }: Mutant, paths: readonly string[]): Promise<Failure | null> {
+/** The first test that fails. @param selection arguments of Jest */
+async function runJest({ id, edits }: Mutant, selection: readonly string[]): Promise<TestDetector | null> {
+  mkdirSync(FOLDER, { recursive: true });
   const editsFile = `${FOLDER}/${id}.json`;
   writeFileSync(editsFile, JSON.stringify(edits));
-  const words = ['node_modules/jest/bin/jest.js', ...paths, '--selectProjects', 'unit', '-w', '1', '--bail'];
+  const words = ['node_modules/jest/bin/jest.js', ...selection, '--selectProjects', 'unit', '-w', '1', '--bail'];
   const env = { ...process.env, NODE_OPTIONS: '--experimental-vm-modules', QUORATE_MUTANT_EDITS: editsFile };
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   const [output] = await Promise.all([text(child.stderr), once(child, 'close')]);
   if (child.exitCode === 0) return null;
   if (child.signalCode === 'SIGINT' || child.signalCode === 'SIGTERM')
     throw new Error(`Jest was stopped with ${child.signalCode}`);
-  return { file: /^FAIL unit (\S+)/m.exec(output)?.[1] ?? null, test: /^\s+● (.+)$/m.exec(output)?.[1] ?? 'does not load' };
+  const file = /^FAIL unit (\S+)/m.exec(output)?.[1];
+  if (file === undefined) throw new Error(`Jest ended without a result for ${id}: ${output.slice(-1000)}`);
+  return { file, test: /^\s+● (.+)$/m.exec(output)?.[1] ?? NOT_LOADED };
 }
