@@ -83,8 +83,9 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 	@exec node test/mutants/runner/main.ts $(or $(NAME),store)
 
 # What each benchmark and each suite needs. Their data needs a real disk, which /tmp often isn't.
-bench.redis = build redis go
-bench.protocols = build go
+bench.speed = build go
+bench.redis = $(bench.speed)
+bench.protocols = $(bench.speed)
 bench.restore = build
 bench.standby = build
 bench.memory = build redis
@@ -93,7 +94,7 @@ bench.hit-ratio = build newer-servers
 bench.lua = newer-servers
 bench.shards = build
 bench.scale = build
-bench.failover = build
+bench.failover = build go
 suite.redis = build
 suite.release = release-tools
 suite.bullmq = build redis
@@ -105,8 +106,8 @@ suite.etcd = build go
 suite.s3 = build go python
 bench suite: export TMPDIR := $(or $(DISK),/var/tmp)
 
-bench: install node $(bench.$(or $(NAME),redis)) ## compare with Redis and etcd, or run another benchmark: NAME=list
-	@exec node --expose-gc --max-old-space-size=4096 test/bench/run.ts $(or $(NAME),redis)
+bench: install node $(bench.$(or $(NAME),speed)) ## compare with Valkey and etcd, or run another benchmark: NAME=list
+	@exec node --expose-gc --max-old-space-size=4096 test/bench/run.ts $(or $(NAME),speed)
 
 # JuiceFS is used through the file system, so Node.js needs a thread for each call that waits.
 suite: install node $(suite.$(NAME)) ## run other projects' tests and clients: NAME=list

@@ -1,46 +1,51 @@
 /** `make bench`. The data is written below DISK=/var/tmp, because /tmp often isn't a real disk. */
 import { runNamed } from '../support/runner.ts';
 
-await runNamed('bench', {
-  redis: {
-    about: "Quorate, Redis and etcd under the same load (40 minutes): QUICK=yes ROUNDS=3 ONLY='etcd;Quorate;64 KiB'",
-    load: () => import('./redis.ts'),
+await runNamed(
+  'bench',
+  {
+    speed: {
+      about:
+        "Quorate, Valkey and etcd under the same load (an hour): SAMPLE=quick|competitors|protocols ROUNDS=3 ONLY='etcd;Quorate;64 KiB'",
+      load: () => import('./speed.ts'),
+    },
+    shards: {
+      about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
+      load: () => import('./shards.ts'),
+    },
+    scale: {
+      about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
+      load: () => import('./scale.ts'),
+    },
+    restore: {
+      about: 'a restore from a folder, at two sizes: MIB=100 VALUE_BYTES=100,1000,16000',
+      load: () => import('./restore.ts'),
+    },
+    'hit-ratio': {
+      about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
+      load: () => import('./hit-ratio.ts'),
+    },
+    standby: {
+      about: 'the lag of a standby, and its cost for the primary: ROUNDS=5 RATE=2000',
+      load: () => import('./standby.ts'),
+    },
+    memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
+    'large-values': {
+      about: 'the peak memory of a full member with large values and replies',
+      load: () => import('./large-values.ts'),
+    },
+    keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
+    lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
+    operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
+    growth: {
+      about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',
+      load: () => import('./growth.ts'),
+    },
+    failover: {
+      about:
+        'the pause and the lost writes when the leader fails: ONLY=kill,freeze,losses,rest ROUNDS=100 FREEZES=10 LOSS_ROUNDS=5 IDLE_SECONDS=120 PROTOCOL=Raft',
+      load: () => import('./failover.ts'),
+    },
   },
-  protocols: { about: 'the four replication protocols: ROUNDS=3 KILLS=20', load: () => import('./protocols.ts') },
-  shards: {
-    about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
-    load: () => import('./shards.ts'),
-  },
-  scale: {
-    about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
-    load: () => import('./scale.ts'),
-  },
-  restore: {
-    about: 'a restore from a folder, at two sizes: MIB=100 VALUE_BYTES=100,1000,16000',
-    load: () => import('./restore.ts'),
-  },
-  'hit-ratio': {
-    about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
-    load: () => import('./hit-ratio.ts'),
-  },
-  standby: {
-    about: 'the lag of a standby, and its cost for the primary: ROUNDS=5 RATE=2000',
-    load: () => import('./standby.ts'),
-  },
-  memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
-  'large-values': {
-    about: 'the peak memory of a full member with large values and replies',
-    load: () => import('./large-values.ts'),
-  },
-  keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
-  lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
-  operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
-  growth: {
-    about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',
-    load: () => import('./growth.ts'),
-  },
-  failover: {
-    about: 'how long writes stop when the leader fails: ROUNDS=100 FREEZES=10 IDLE_SECONDS=120 ONLY=kill,freeze,rest',
-    load: () => import('./failover.ts'),
-  },
-});
+  { redis: { job: 'speed' }, protocols: { job: 'speed', variables: { SAMPLE: 'protocols' } } },
+);

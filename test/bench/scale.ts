@@ -19,6 +19,8 @@ import { RespClient } from '../support/resp-client.ts';
 import { eventually } from '../support/system.ts';
 import { newTlsFiles } from '../support/tls.ts';
 import { memoryMibOf } from '../support/process-usage.ts';
+import { percentile, table } from '../support/report.ts';
+import type { Row } from '../support/report.ts';
 import { countOf, PROGRAM } from '../support/runner.ts';
 import type { Run } from '../support/runner.ts';
 
@@ -74,33 +76,47 @@ function stolenMs(): number {
   return 10 * Number(readFileSync('/proc/stat', 'utf8').split(/ +/)[8]);
 }
 
-async function describePauses(member: LocalMember): Promise<string> {
+/** In ms: the longest pause, the CPU time in it, and the pause that Prometheus would see, whose timer adds up to 10 ms. */
+async function pausesOf(member: LocalMember): Promise<readonly number[]> {
   const { pauseMs, cpuMs } = await longestPause(cluster.processId(member));
-  // What Prometheus would see. Its timer adds up to 10 ms.
-  const metricMs = 1000 * (await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds'));
-  return `longest pause ${pauseMs.toFixed(0)} ms (CPU ${cpuMs.toFixed(0)} ms, metric ${metricMs.toFixed(0)} ms)`;
+  return [pauseMs, cpuMs, 1000 * (await cluster.metric(member, 'nodejs_eventloop_lag_max_seconds'))].map(Math.round);
 }
 
-async function describeAllPauses(): Promise<string> {
-  const { pauseMs: idleMs } = await longestPause(present(idle.pid, 'the idle process runs'));
-  return `${await describePauses(first)}, of an idle process ${idleMs.toFixed(0)} ms`;
+async function idlePauseMs(): Promise<number> {
+  return Math.round((await longestPause(present(idle.pid, 'the idle process runs'))).pauseMs);
 }
 
-/** Reports how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
-async function measure(run: Run, name: string, writer: ChildProcess, act: () => Promise<void>): Promise<void> {
+const HEAD = [
+  'phase',
+  'seconds',
+  'longest pause, ms',
+  'its CPU time',
+  'in the metric',
+  'of an idle process',
+  'taken by the host',
+  'writes',
+  'wait: p99.9',
+  'longest wait, ms',
+];
+const rows: Row[] = [];
+
+function addRow(...cells: Row): void {
+  const row = HEAD.map((_, at) => cells[at] ?? '');
+  console.log(row.join('  '));
+  rows.push(row);
+}
+
+/** Records how long `act` takes, how long the member paused, and how long the writer had to wait for replies meanwhile. */
+async function measure(name: string, writer: ChildProcess, act: () => Promise<void>): Promise<void> {
   const [startedAtMs, stolenBeforeMs] = [performance.now(), stolenMs()];
   await act();
-  const seconds = (performance.now() - startedAtMs) / 1000;
+  const seconds = ((performance.now() - startedAtMs) / 1000).toFixed(1);
   // Replaced files are freed afterwards.
   await setTimeout(AFTERMATH_MS);
   writer.send('report');
   const [waitsMs] = (await once(writer, 'message')) as [number[]];
-  const pause = await describeAllPauses();
-  waitsMs.sort((left, right) => left - right);
-  const waitAt = (share: number): string => (waitsMs[Math.ceil(share * waitsMs.length) - 1] ?? NaN).toFixed(0);
-  run.report(
-    `${name}: ${seconds.toFixed(1)} s; ${pause}; the host took ${stolenMs() - stolenBeforeMs} ms; ${waitsMs.length} writes, p99.9 ${waitAt(0.999)} ms, longest wait ${waitAt(1)} ms`,
-  );
+  const waits = [0.999, 1].map((share) => Math.round(percentile(waitsMs, share)));
+  addRow(name, seconds, ...(await pausesOf(first)), await idlePauseMs(), stolenMs() - stolenBeforeMs, waitsMs.length, ...waits);
 }
 
 /** In another process, like a real client. */
@@ -121,23 +137,24 @@ export async function main(run: Run): Promise<void> {
   const writer = fork('test/bench/scale/writer.ts', [String(first.clientPort), String(keys)], { execArgv: [] });
   run.defer(() => writer.kill());
   await once(writer, 'message');
-  await describeAllPauses();
+  // Both start to count again.
+  await Promise.all([pausesOf(first), idlePauseMs()]);
   const most = Math.floor(0.8 * keys);
-  await measure(run, `loading ${most.toLocaleString('en')} keys`, writer, () => load(0, most));
+  await measure(`loading ${most.toLocaleString('en')} keys`, writer, () => load(0, most));
   // The hardest case: when a snapshot begins, almost every key of a command is in a page that must be copied.
-  await measure(run, `loading the other ${(keys - most).toLocaleString('en')} during a backup`, writer, async () => {
+  await measure(`loading the other ${(keys - most).toLocaleString('en')} during a backup`, writer, async () => {
     await Promise.all([load(most, keys), downloadBackup()]);
   });
   run.report(`memory of the process: ${memoryMibOf(cluster.processId(first), 'VmRSS').toFixed(0)} MiB`);
-  await measure(run, 'writes only', writer, () => setTimeout(10_000));
-  await measure(run, 'backup', writer, downloadBackup);
-  await measure(run, 'another backup, which replaces the first snapshot', writer, downloadBackup);
-  await measure(run, 'a second member copies the data', writer, async () => {
+  await measure('writes only', writer, () => setTimeout(10_000));
+  await measure('backup', writer, downloadBackup);
+  await measure('another backup, which replaces the first snapshot', writer, downloadBackup);
+  await measure('a second member copies the data', writer, async () => {
     await cluster.start(second);
-    run.report(`the second member while it starts: ${await describePauses(second)}`);
+    addRow('the second member while it starts', '', ...(await pausesOf(second)));
     await cluster.join(first, second);
   });
-  run.report(`the second member while it copies: ${await describePauses(second)}`);
+  addRow('the second member while it copies', '', ...(await pausesOf(second)));
   writer.kill();
   await cluster.kill(second);
   const killedAtMs = performance.now();
@@ -149,7 +166,8 @@ export async function main(run: Run): Promise<void> {
       (await cluster.status(first, true))?.confirmed === true || (await cluster.status(second, true))?.confirmed === true,
     WAIT_MS,
   );
-  run.report(`restart until a leader answers: ${((performance.now() - killedAtMs) / 1000).toFixed(1)} s`);
+  addRow('both members restart', ((performance.now() - killedAtMs) / 1000).toFixed(1));
+  run.report(table(HEAD, rows));
   const client = await connect(first);
   const size = await client.call('DBSIZE').finally(() => client.close());
   assert(size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys, 'the restart keeps every key');

@@ -1,5 +1,11 @@
 /** `make suite`: other projects' tests and clients, and the long runs on kind. */
 import { runNamed } from '../support/runner.ts';
+import type { Job } from '../support/runner.ts';
+import { runOnKind } from './kind.ts';
+
+function onKind(project: string): Job['load'] {
+  return () => Promise.resolve({ main: (run) => runOnKind(run, project) });
+}
 
 await runNamed('suite', {
   redis: {
@@ -36,7 +42,7 @@ await runNamed('suite', {
   },
   features: {
     about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
-    load: () => import('./features/run.ts'),
+    load: onKind('e2e-features'),
   },
   sites: {
     about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',
@@ -48,10 +54,10 @@ await runNamed('suite', {
   },
   endurance: {
     about: 'an hour of restarts, kills and scaling under load on kind: ENDURANCE_ROUNDS=1',
-    load: () => import('./endurance/run.ts'),
+    load: onKind('endurance'),
   },
   soak: {
     about: 'half an hour of workloads that strain the memory of full members on kind: SOAK_MINUTES=5 SOAK_SEED=2',
-    load: () => import('./soak/run.ts'),
+    load: onKind('soak'),
   },
 });

@@ -1,4 +1,4 @@
-/** What `make bench NAME=redis` measures. */
+/** What `make bench NAME=speed` measures. */
 import { UsageError } from '../../support/runner.ts';
 
 export interface Case {
@@ -23,8 +23,6 @@ export interface Case {
   readonly event?: 'backup' | 'catch-up';
   /** Round-trip time between members. */
   readonly linkMs?: number;
-  /** Part of `make bench NAME=redis QUICK=yes`. */
-  readonly quick?: boolean;
 }
 
 const KIB = 1024;
@@ -78,15 +76,17 @@ const heavierTypes: readonly Pick<Case, 'name' | 'command' | 'preparation' | 'ke
 const DATA_BYTES_MAX = 32 * KIB * KIB;
 
 export const VALUE_BYTES = 256;
+/** The commands of the cases that store nothing. */
+export const READS = /^(HGETALL|[LXZ]RANGE|ZREVRANGE|PUBLISH) /;
 
 export const CASES: readonly Case[] = [
   ...(['set', 'get'] as const).flatMap((operation): Case[] => {
     const verb = operation.toUpperCase();
     return [
-      { name: `${verb}, 1 connection`, operation, connections: 1, quick: operation === 'set' },
-      { name: `${verb}, 50 connections`, operation, connections: 50, quick: true },
+      { name: `${verb}, 1 connection`, operation, connections: 1 },
+      { name: `${verb}, 50 connections`, operation, connections: 50 },
       { name: `${verb}, 1,000 connections`, operation, connections: 1_000 },
-      { name: `${verb}, 50 × 16 pipelined`, operation, connections: 50, depth: 16, quick: true },
+      { name: `${verb}, 50 × 16 pipelined`, operation, connections: 50, depth: 16 },
     ];
   }),
   { name: 'GET from followers, 50 connections', operation: 'get', connections: 50, from: 'followers' },
@@ -108,6 +108,7 @@ export const CASES: readonly Case[] = [
   { name: 'SET while a member catches up, 50 connections', operation: 'set', connections: 50, event: 'catch-up' },
   { name: 'SET with 1 ms between members, 50 connections', operation: 'set', connections: 50, linkMs: 1 },
   { name: 'SET with 30 ms between members, 50 connections', operation: 'set', connections: 50, linkMs: 30 },
+  { name: 'GET with 30 ms between members, 50 connections', operation: 'get', connections: 50, linkMs: 30 },
   {
     name: 'MSET of 100 keys with 30 ms between members, 1 × 200 pipelined',
     operation: 'set',
@@ -123,24 +124,53 @@ export function keysOf(valueBytes: number): number {
   return Math.min(10_000, Math.floor(DATA_BYTES_MAX / valueBytes));
 }
 
-/** @param only names of systems and parts of case names, separated by semicolons. An empty string selects all. */
+/** Names of cases and systems. */
+export interface Sample {
+  readonly cases: readonly string[];
+  readonly systems: readonly string[];
+}
+
+const COMPETITORS = ['Quorate', 'Valkey', 'Valkey with WAITAOF', 'etcd'];
+const loads = (...names: readonly string[]): string[] => ['SET', 'GET'].flatMap((verb) => names.map((name) => verb + name));
+
+export const SAMPLES = {
+  all: { cases: CASES.map(({ name }) => name), systems: [...COMPETITORS, 'Quorate without TLS', 'Quorate with a lease'] },
+  quick: { cases: ['SET, 1 connection', ...loads(', 50 connections', ', 50 × 16 pipelined')], systems: COMPETITORS },
+  competitors: {
+    cases: [
+      ...loads(', 1 connection', ', 50 connections', ', 50 × 16 pipelined'),
+      'SET 64 KiB, 50 connections',
+      'HSET, 50 connections',
+      'EVAL with 20 GETs and an INCR, 50 connections',
+    ],
+    systems: COMPETITORS,
+  },
+  protocols: {
+    cases: loads(', 50 connections', ' with 30 ms between members, 50 connections'),
+    systems: ['Quorate', 'Quorate with a lease', 'MultiPaxos', 'ThreePhaseCommit', 'PrimaryReplica'],
+  },
+} satisfies Record<string, Sample>;
+
+/** @param only names of systems and parts of case names, separated by semicolons. They replace those of the sample. */
 export function choose<System extends { readonly name: string }>(
   only: string,
-  quick: boolean,
+  sample: Sample,
   systems: readonly System[],
 ): { readonly cases: readonly Case[]; readonly systems: readonly System[] } {
   const words = only
     .toLowerCase()
     .split(';')
     .map((word) => word.trim())
-    .filter((word) => word !== '');
+    .filter((word) => word !== '')
+    // Valkey had this name in release 0.3.0.
+    .map((word) => (word === 'redis' ? 'valkey' : word));
   const named = systems.filter(({ name }) => words.includes(name.toLowerCase()));
   const parts = words.filter((word) => !systems.some(({ name }) => name.toLowerCase() === word));
   const cases =
     parts.length === 0
-      ? CASES.filter((each) => !quick || each.quick)
+      ? CASES.filter(({ name }) => sample.cases.includes(name))
       : CASES.filter(({ name }) => parts.some((part) => name.toLowerCase().includes(part)));
   if (cases.length === 0)
     throw new UsageError(`no case matches ONLY='${only}'; the cases are:\n${CASES.map(({ name }) => name).join('\n')}`);
-  return { cases, systems: named.length === 0 ? systems : named };
+  return { cases, systems: named.length === 0 ? systems.filter(({ name }) => sample.systems.includes(name)) : named };
 }

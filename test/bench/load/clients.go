@@ -8,6 +8,7 @@ import (
 	"io"
 	"math/rand"
 	"net"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,6 +36,8 @@ type respClient struct {
 	reader     *bufio.Reader
 	request    []byte
 	value      []byte
+	// A write only counts once the primary and a replica have synced it.
+	waitsForReplica bool
 }
 
 func dialResp(address, password string, template []string, value []byte) (*respClient, error) {
@@ -81,6 +84,10 @@ func (client *respClient) Do(commands []Command) ([]error, error) {
 		} else {
 			client.append("SET", []byte(command.Key), client.value)
 		}
+	}
+	if client.waitsForReplica && slices.ContainsFunc(commands, func(command Command) bool { return !command.Read }) {
+		client.append("WAITAOF", []byte("1"), []byte("1"), []byte("0"))
+		return client.exchange(len(commands) + 1)
 	}
 	return client.exchange(len(commands))
 }

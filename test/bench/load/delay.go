@@ -3,14 +3,19 @@ package main
 import (
 	"io"
 	"net"
+	"os"
+	"os/signal"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"time"
 )
 
-// delayLinks forwards each LISTEN address to its TARGET. All bytes arrive `delay` later, in both directions.
+// delayLinks forwards each LISTEN address to its TARGET. All bytes arrive `delay` later, in both directions. After SIGUSR1,
+// nothing arrives. SIGUSR2 ends that, and closes the connections that have lost bytes.
 func delayLinks(links []string, delay time.Duration) error {
 	failed := make(chan error)
+	go followSignals()
 	for _, link := range links {
 		listen, target, _ := strings.Cut(link, "=")
 		listener, err := net.Listen("tcp", listen)
@@ -37,6 +42,22 @@ func delayLinks(links []string, delay time.Duration) error {
 	return <-failed
 }
 
+// Nil while the links work. Otherwise a channel that is closed when they work again.
+var outage atomic.Pointer[chan struct{}]
+
+func followSignals() {
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, syscall.SIGUSR1, syscall.SIGUSR2)
+	for each := range signals {
+		if each == syscall.SIGUSR1 {
+			ended := make(chan struct{})
+			outage.CompareAndSwap(nil, &ended)
+		} else if ended := outage.Swap(nil); ended != nil {
+			close(*ended)
+		}
+	}
+}
+
 type chunk struct {
 	due   time.Time
 	bytes []byte
@@ -57,6 +78,10 @@ func forward(from io.ReadCloser, to io.WriteCloser, delay time.Duration) {
 		defer to.Close()
 		for each := range chunks {
 			sleepUntil(each.due)
+			if ended := outage.Load(); ended != nil {
+				<-*ended
+				to.Close()
+			}
 			if _, err := to.Write(each.bytes); err != nil {
 				from.Close()
 			}

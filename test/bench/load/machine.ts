@@ -5,10 +5,11 @@ import { loadavg, release, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { table } from '../../support/report.ts';
 import { digits } from './report.ts';
+import type { Programs } from './systems.ts';
 
 const SYNCS = 200;
 
-export function describeMachine(etcd: string): string {
+export function describeMachine({ valkey, etcd }: Programs): string {
   const version = (program: string, pattern: RegExp): string =>
     pattern.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown';
   const facts = {
@@ -16,7 +17,7 @@ export function describeMachine(etcd: string): string {
     'Load before the start': digits(loadavg()[0] ?? Number.NaN),
     'Time to sync 4 KiB to disk': `${digits(syncMs())} ms (median of ${SYNCS})`,
     System: `Linux ${release()}`,
-    Redis: version('redis-server', /v=(\S+)/),
+    Valkey: version(valkey, /v=(\S+)/),
     etcd: version(etcd, /etcd Version: (\S+)/),
   };
   return table(['Machine', ''], Object.entries(facts));

@@ -25,6 +25,7 @@ func main() {
 	flags.IntVar(&options.Depth, "depth", 1, "operations in flight on each connection")
 	flags.StringVar(&options.Operation, "operation", "set", "set, get, mixed (80% reads), alternate, or fill (set every key once)")
 	flags.StringVar(&options.Command, "command", "", "another command for resp, such as 'LPUSH list {value}'; {key} is a random key")
+	flags.BoolVar(&options.WaitsForReplica, "wait-for-replica", false, "for resp: send WAITAOF 1 1 0 after the writes of each pipeline")
 	flags.IntVar(&options.ValueBytes, "value-bytes", 256, "size of a value")
 	flags.IntVar(&options.Keys, "keys", 10_000, "keys, chosen at random")
 	flags.Float64Var(&options.Rate, "rate", 0, "operations per second; 0 is as many as possible")

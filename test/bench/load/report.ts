@@ -1,4 +1,4 @@
-/** The figures and tables of `make bench NAME=redis`. */
+/** The figures and tables of `make bench NAME=speed`. */
 import { sum, table } from '../../support/report.ts';
 import type { Case } from './cases.ts';
 
@@ -135,7 +135,9 @@ export function describeMethod(rounds: number, seconds: number): string {
 |---|---|---|---|
 | Quorate | Three members with the defaults of a StorageCluster: 512Mi of memory, and TLS between them. No other system, and no client, uses TLS. | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
 | Quorate without TLS | The same in plain text | The same | The same |
-| Redis | A primary with \`appendfsync always\`, and a replica | Is on the primary's disk. A failover can lose it, because the replica receives it later. | Is up to date from the primary. The replica can return old values. |
+| Quorate with a lease, MultiPaxos, ThreePhaseCommit, PrimaryReplica | Quorate with this setting or protocol | As the protocol promises | As the protocol promises |
+| Valkey | A primary and two replicas, all with \`appendfsync always\` | Is on the primary's disk. A failover can lose it, because the replicas receive it later. | Is up to date from the primary. A replica can return old values. |
+| Valkey with WAITAOF | The same, and clients send \`WAITAOF 1 1 0\` with each write or pipeline | Is on the disks of the primary and a replica, and survives if that replica is promoted | The same, but it can return a write that a failover then loses |
 | etcd | Three members | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
 
 - ${rounds === 1 ? 'One round' : `The median of ${rounds} rounds`} of ${seconds} s; ± is the largest deviation from it. The systems take turns. Values have 256 random bytes unless the case
@@ -145,7 +147,7 @@ export function describeMethod(rounds: number, seconds: number): string {
   members, in the median round.
 - At a fixed rate, the latency includes the time that a command waits because earlier replies are late. In the other cases, each
   connection sends as soon as it has its reply.
-- One Go program (\`test/bench/load\`) creates the load for all systems. It uses the Redis protocol for Quorate and Redis,
+- One Go program (\`test/bench/load\`) creates the load for all systems. It uses the Redis protocol for Quorate and Valkey,
   and etcd's client for etcd. It runs on the same CPUs as the members.
 - "50 × 16 pipelined" means 50 connections with 16 commands in flight each. For etcd, these are concurrent calls on one
   connection, because its protocol has no pipelines.

@@ -6,7 +6,7 @@ import { present } from '../../../src/base/assert.ts';
 import { errorMessage } from '../../../src/base/error-message.ts';
 import { cpuMsOf } from '../../support/process-usage.ts';
 import { eventually } from '../../support/system.ts';
-import { VALUE_BYTES, keysOf } from './cases.ts';
+import { READS, VALUE_BYTES, keysOf } from './cases.ts';
 import type { Case } from './cases.ts';
 import { digits, rate } from './report.ts';
 import type { CaseResult, Measurement } from './report.ts';
@@ -193,6 +193,7 @@ async function load(
     processes: measured.map(({ processId }) => processId).join(','),
     operation: each.operation,
     command: each.command ?? '',
+    'wait-for-replica': system.waitsForReplica === true && !READS.test(each.command ?? ''),
     connections: each.connections,
     depth: each.depth ?? 1,
     'value-bytes': valueBytes,

@@ -21,6 +21,7 @@ type Options struct {
 	Connections, Depth, ValueBytes, Keys   int
 	Rate                                   float64
 	WarmUp, Duration                       time.Duration
+	WaitsForReplica                        bool
 }
 
 type Result struct {
@@ -120,6 +121,7 @@ func connect(options Options) ([]*worker, error) {
 			if err != nil {
 				return nil, err
 			}
+			client.waitsForReplica = options.WaitsForReplica
 			add(client, options.Depth)
 			continue
 		}

@@ -13,6 +13,7 @@ import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
 import { freePorts } from '../../support/ports.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
+import { describeReply, RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
 import type { Guarantee } from './report.ts';
@@ -27,6 +28,7 @@ export interface Programs {
   /** test/bench/load */
   readonly load: string;
   readonly etcd: string;
+  readonly valkey: string;
   readonly quorate: string;
 }
 
@@ -40,6 +42,8 @@ export interface System {
   readonly protocol: 'resp' | 'etcd';
   readonly guarantee: Guarantee;
   readonly password?: string;
+  /** Clients send WAITAOF after their writes. */
+  readonly waitsForReplica?: boolean;
   /** @param linkMs round-trip time between members */
   start(linkMs: number): Promise<void>;
   stop(): Promise<void>;
@@ -51,12 +55,17 @@ export interface System {
   /** How often each of these members has synced its log to disk; empty if the system doesn't say. */
   syncs(members: readonly Member[]): Promise<readonly number[]>;
   allocations?(): Promise<Allocations>;
+  /** Drops all traffic between the members, or ends that. Needs a `linkMs` above 0. */
+  setOutage(isOn: boolean): void;
+  /** Replaces a dead leader, if the members don't do that themselves. Returns one that has the data of the new leader. */
+  failOver(survivors: readonly Member[]): Promise<Member>;
 }
 
 /** What all systems share: they run programs as child processes, and `stop` kills them. */
 abstract class LocalSystem {
   protected readonly programs: Programs;
   readonly #running = new Set<ChildProcess>();
+  #proxyId: number | null = null;
 
   constructor(programs: Programs) {
     this.programs = programs;
@@ -75,7 +84,16 @@ abstract class LocalSystem {
     return [];
   }
 
+  setOutage(isOn: boolean): void {
+    process.kill(present(this.#proxyId, 'the members are linked by a proxy'), isOn ? 'SIGUSR1' : 'SIGUSR2');
+  }
+
+  async failOver([survivor]: readonly Member[]): Promise<Member> {
+    return present(survivor, 'a member survives');
+  }
+
   async stop(): Promise<void> {
+    this.#proxyId = null;
     await Promise.all(
       [...this.#running].map(async (child) => {
         const gone = new Promise((resolve) => child.once('exit', resolve));
@@ -90,7 +108,7 @@ abstract class LocalSystem {
     if (linkMs === 0) return ports;
     const proxyPorts = await freePorts(ports.length);
     const links = ports.map((port, index) => `127.0.0.1:${proxyPorts[index]}=127.0.0.1:${port}`);
-    this.run(this.programs.load, ['delay', '-delay', `${linkMs / 2}ms`, '-links', links.join(',')]);
+    this.#proxyId = this.run(this.programs.load, ['delay', '-delay', `${linkMs / 2}ms`, '-links', links.join(',')]);
     return proxyPorts;
   }
 }
@@ -182,25 +200,46 @@ export class Quorate extends LocalSystem implements System {
   }
 }
 
-export class Redis extends LocalSystem implements System {
-  readonly name = 'Redis';
+/** A primary and two replicas, which all sync every write. */
+export class Valkey extends LocalSystem implements System {
+  readonly name: string;
   readonly protocol = 'resp';
-  readonly guarantee = ASYNCHRONOUS;
+  readonly guarantee: Guarantee;
+  readonly waitsForReplica: boolean;
   #members: readonly Member[] = [];
 
+  constructor(programs: Programs, { waitsForReplica = false } = {}) {
+    super(programs);
+    this.name = waitsForReplica ? 'Valkey with WAITAOF' : 'Valkey';
+    // A read can still return a write that no replica has yet, or come from a primary that has been replaced.
+    this.guarantee = { ...ASYNCHRONOUS, keepsWritesInFailover: waitsForReplica };
+    this.waitsForReplica = waitsForReplica;
+  }
+
   async start(linkMs: number): Promise<void> {
-    const [port = 0, replicaPort = 0] = await freePorts(2);
-    const [linkPort = 0] = await this.link([port], linkMs);
-    const start = (ownPort: number, more: readonly string[] = []): Member => {
-      const folder = mkdtempSync(join(tmpdir(), 'redis-'));
-      const durable = ['--save', '', '--appendonly', 'yes', '--appendfsync', 'always'];
-      const args = ['--port', String(ownPort), '--bind', '127.0.0.1', '--dir', folder, ...durable, ...more];
-      return { address: `127.0.0.1:${ownPort}`, processId: this.run('redis-server', args) };
-    };
-    this.#members = [start(port), start(replicaPort, ['--replicaof', '127.0.0.1', String(linkPort)])];
-    await eventually('the replica is connected', async () =>
-      (await this.#call(replicaPort, 'INFO', 'replication')).includes('master_link_status:up'),
-    );
+    const ports = await freePorts(3);
+    const [linkPort = 0] = await this.link(ports.slice(0, 1), linkMs);
+    this.#members = ports.map((port, index) => {
+      const settings = {
+        port: String(port),
+        bind: '127.0.0.1',
+        dir: mkdtempSync(join(tmpdir(), 'valkey-')),
+        save: '',
+        appendonly: 'yes',
+        appendfsync: 'always',
+        'repl-diskless-sync-delay': '0',
+      };
+      const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
+      if (index > 0) args.push('--replicaof', '127.0.0.1', String(linkPort));
+      return { address: `127.0.0.1:${port}`, processId: this.run(this.programs.valkey, args) };
+    });
+    // After its first copy, a replica rewrites its log before it syncs further writes.
+    const ready = ['master_link_status:up', 'aof_rewrite_in_progress:0', 'aof_rewrite_scheduled:0'];
+    for (const replica of this.#members.slice(1))
+      await eventually('the replica is connected', async () => {
+        const info = await askValkey(replica, 'INFO');
+        return ready.every((line) => info.includes(line));
+      });
   }
 
   async members(): Promise<readonly Member[]> {
@@ -208,20 +247,38 @@ export class Redis extends LocalSystem implements System {
   }
 
   async progress(members: readonly Member[]): Promise<readonly number[]> {
-    const answers = await Promise.all(members.map((member) => this.#call(portOf(member), 'INFO', 'replication')));
+    const answers = await Promise.all(members.map((member) => askValkey(member, 'INFO', 'replication')));
     return answers.map((answer) => Number(/^master_repl_offset:(\d+)/m.exec(answer)?.[1]));
   }
 
-  async backup(): Promise<void> {
-    // SCHEDULE: Redis would otherwise reject it while it rewrites its log.
-    const reply = await this.#call(portOf(present(this.#members[0], 'started')), 'BGSAVE', 'SCHEDULE');
-    if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
+  /** Promotes the replica that has received the most, as Sentinel does. */
+  override async failOver(survivors: readonly Member[]): Promise<Member> {
+    for (const replica of survivors)
+      await eventually('the replica has read all that the primary sent', async () =>
+        (await askValkey(replica, 'INFO', 'replication')).includes('master_link_status:down'),
+      );
+    const offsets = await this.progress(survivors);
+    const best = present(survivors[offsets.indexOf(Math.max(...offsets))], 'the replicas answer');
+    await askValkey(best, 'REPLICAOF', 'NO', 'ONE');
+    return best;
   }
 
-  async #call(port: number, ...command: readonly string[]): Promise<string> {
-    const { stdout } = await run('redis-cli', ['-p', String(port), ...command]).catch(() => ({ stdout: '' }));
-    return stdout;
+  async backup(): Promise<void> {
+    // SCHEDULE: Valkey would otherwise reject it while it rewrites its log.
+    const reply = await askValkey(present(this.#members[0], 'started'), 'BGSAVE', 'SCHEDULE');
+    if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
   }
+}
+
+/** Empty if the server doesn't answer. */
+async function askValkey(member: Member, ...command: readonly string[]): Promise<string> {
+  const client = await RespClient.connect({ host: '127.0.0.1', port: portOf(member) }).catch(() => null);
+  const outcome = await client?.call(...command);
+  client?.close();
+  if (outcome?.type !== 'replied') return '';
+  const { reply } = outcome;
+  if (reply.type === 'bulk') return reply.bytes.toString();
+  return reply.type === 'simple' ? reply.text : describeReply(reply);
 }
 
 export class Etcd extends LocalSystem implements System {
@@ -278,7 +335,7 @@ export class Etcd extends LocalSystem implements System {
   }
 }
 
-function portOf({ address }: Member): number {
+export function portOf({ address }: Member): number {
   return Number(address.split(':')[1]);
 }
 

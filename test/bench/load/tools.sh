@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the load generator of `make bench` and an etcd server: the one in the PATH, or else one compiled at the version of test/bench/load/go.mod.
+# Compiles the load generator of `make bench`, and the etcd server at the version in go.mod. Prints their paths.
 set -euo pipefail
 cd "$(dirname "$0")"
 folder=$(realpath ../../..)/.cache/bench
@@ -9,10 +9,7 @@ if ! printf '%s\n' go1.21 "$go" | sort --version-sort --check=quiet; then
   exit 1
 fi
 mkdir -p "$folder"
-go build -o "$folder/load" . >&2
-etcd=$(command -v etcd) || {
-  etcd=$folder/etcd
-  [ -x "$etcd" ] || echo 'compiling etcd into .cache, which takes a few minutes' >&2
-  go build -o "$etcd" go.etcd.io/etcd/server/v3 >&2
-}
-printf '%s\n' "$folder/load" "$etcd"
+[ -x "$folder/etcd" ] || echo 'compiling etcd into .cache, which takes a few minutes' >&2
+go build -buildvcs=false -o "$folder/load" . >&2
+go build -buildvcs=false -o "$folder/etcd" go.etcd.io/etcd/server/v3 >&2
+printf '%s\n' "$folder/load" "$folder/etcd"

@@ -4,6 +4,7 @@ import type { Run } from '../../support/runner.ts';
 import { bundleShards } from '../bundle.ts';
 
 export async function main(run: Run): Promise<void> {
-  if (await run.succeeds(process.execPath, [await bundleShards(resolve('.sim/shards'))])) run.report('All cases passed.');
-  else run.fail('a case failed, or ONLY matches none');
+  const lines = await run.prepare(process.execPath, [await bundleShards(resolve('.sim/shards'))]);
+  for (const line of lines.slice(0, -1)) console.log(line);
+  run.report(lines.at(-1) ?? '');
 }

@@ -11,7 +11,8 @@ import { summarize, verifyWorkload } from '../../support/history/verification.ts
 import { Workload } from '../../support/history/workload.ts';
 import type { WorkloadReport } from '../../support/history/workload.ts';
 import type { RespAddress } from '../../support/resp-client.ts';
-import { describeRounds, ROUNDS_FILE } from './report.ts';
+import { figuresFileOf } from '../kind.ts';
+import { describeRounds } from './report.ts';
 import type { Round } from './report.ts';
 import { VERSION } from '../../support/versions.ts';
 
@@ -78,7 +79,7 @@ beforeAll(async () => {
 }, 300_000);
 
 afterAll(async () => {
-  writeFileSync(ROUNDS_FILE, describeRounds(rounds));
+  writeFileSync(figuresFileOf('endurance'), describeRounds(rounds));
   await kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--wait=false');
 });
 

@@ -1,9 +1,6 @@
 /** The figures of `make suite NAME=endurance`. */
 import { percentile, sum } from '../../support/report.ts';
 
-/** The test writes this file, and run.ts adds it to the report. */
-export const ROUNDS_FILE = 'node_modules/.cache/endurance-rounds.md';
-
 export interface Round {
   readonly scenario: string;
   readonly acknowledged: number;

@@ -1,4 +1,5 @@
 /** etcd's own benchmark against both systems, and what a key costs in memory. */
+import { execFileSync } from 'node:child_process';
 import { loadavg } from 'node:os';
 import * as api from '../../../src/etcd/messages/messages.ts';
 import { errorMessage } from '../../../src/base/error-message.ts';
@@ -20,7 +21,9 @@ const CASES = {
 const ROUNDS = 3;
 
 export async function measureSpeed(suite: Suite): Promise<void> {
-  const [cluster, etcd] = [await suite.quorate({ memoryLimit: '512Mi' }), await suite.etcd()];
+  // The same etcd as in `make bench`, which is newer than that of Kubernetes.
+  const [, newest] = execFileSync('test/bench/load/tools.sh', { encoding: 'utf8' }).split('\n');
+  const [cluster, etcd] = [await suite.quorate({ memoryLimit: '512Mi' }), await suite.etcd(newest)];
   // A single connection uses the first address, so both lists start with the leader.
   const leader = `:${(await cluster.leader()).etcdPort}`;
   const targets = {

@@ -52,8 +52,8 @@ export class Suite {
   }
 
   /** Three members. */
-  async etcd(): Promise<Etcd> {
-    const etcd = new Etcd({ etcd: this.tool('etcd'), load: '', quorate: '' });
+  async etcd(program = this.tool('etcd')): Promise<Etcd> {
+    const etcd = new Etcd({ etcd: program, load: '', valkey: '', quorate: '' });
     // Its data folders are then removed with ours.
     const before = tmpdir();
     process.env['TMPDIR'] = this.folder;

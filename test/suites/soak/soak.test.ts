@@ -1,10 +1,13 @@
 /** Rule S17 under real memory limits: the kernel kills no member during the soak test. SOAK_SEED and SOAK_MINUTES change the run. */
+import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { MEMORY_LIMIT_MIN } from '../../../src/api/sizing.ts';
 import { createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { runSoak } from '../../support/soak/soak.ts';
 import { VERSION } from '../../support/versions.ts';
 import { RespClient } from '../../support/resp-client.ts';
+import { table } from '../../support/report.ts';
+import { figuresFileOf } from '../kind.ts';
 
 const { SOAK_SEED = '1', SOAK_MINUTES = '30' } = process.env;
 const DURATION_MS = Number(SOAK_MINUTES) * 60_000;
@@ -28,6 +31,16 @@ function podsAndRestarts(): Promise<string> {
   return cache.kubectl('get', 'pods', '-o', `jsonpath={range .items[*]}${line}{end}`);
 }
 
+/** The most that the kernel has counted for any member's process, with the pages of its program. */
+async function peakMib(): Promise<number> {
+  const peaksKib: number[] = [];
+  for (const pod of (await cache.kubectl('get', 'pods', '-o', 'name')).trim().split('\n')) {
+    const lines = await cache.kubectl('exec', pod, '--', 'sh', '-c', 'grep -sh VmHWM /proc/[0-9]*/status; true');
+    peaksKib.push(...(lines.match(/\d+/g) ?? []).map(Number));
+  }
+  return Math.round(Math.max(...peaksKib) / 1024);
+}
+
 test(
   `S17: no member with ${MEMORY_LIMIT_MIN} restarts in ${SOAK_MINUTES} minutes of random workloads: seed ${SOAK_SEED}`,
   async () => {
@@ -46,6 +59,15 @@ test(
       },
     });
     process.stderr.write(`${JSON.stringify(report, null, 1)}\n`);
+    const figures = {
+      minutes: SOAK_MINUTES,
+      'short writes': report.acknowledged,
+      faults: report.faults.length,
+      'median wait, ms': report.medianWaitMs,
+      'longest wait, ms': report.longestWaitMs,
+      'peak, MiB': await peakMib(),
+    };
+    writeFileSync(figuresFileOf('soak'), table(Object.keys(figures), [Object.values(figures)]));
     expect(report.faults).toEqual([]);
     expect(report.acknowledged).toBeGreaterThan(report.episodes);
   },

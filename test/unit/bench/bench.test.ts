@@ -1,6 +1,6 @@
 /** The calculations of `make bench`. */
 import { describe, expect, test } from '@jest/globals';
-import { CASES, choose, keysOf } from '../../bench/load/cases.ts';
+import { CASES, choose, keysOf, SAMPLES } from '../../bench/load/cases.ts';
 import { digits, latencyTable, percentile, rate, throughputTable } from '../../bench/load/report.ts';
 import type { Measurement } from '../../bench/load/report.ts';
 import { turns } from '../../bench/load/rounds.ts';
@@ -94,21 +94,24 @@ test.each([0, 1, 2, 3])('system %d does not follow the same one in every round',
 });
 
 describe('ONLY', () => {
-  const systems = [{ name: 'Quorate' }, { name: 'Redis' }, { name: 'etcd' }];
+  const systems = [{ name: 'Quorate' }, { name: 'Valkey' }, { name: 'etcd' }];
 
   test('selects systems by name and cases by a part of their name', () => {
-    const chosen = choose('redis; 64 kib', false, systems);
-    expect(chosen.systems).toEqual([{ name: 'Redis' }]);
+    const chosen = choose('redis; 64 kib', SAMPLES.all, systems);
+    expect(chosen.systems).toEqual([{ name: 'Valkey' }]);
     expect(chosen.cases.map(({ name }) => name)).toEqual(['SET 64 KiB, 50 connections', 'GET 64 KiB, 50 connections']);
   });
 
   test('selects everything if it is empty', () => {
-    expect(choose('', false, systems)).toEqual({ cases: CASES, systems });
-    expect(choose('', true, systems).cases.every(({ quick }) => quick)).toBe(true);
+    expect(choose('', SAMPLES.all, systems)).toEqual({ cases: CASES, systems });
+  });
+
+  test.each(Object.entries(SAMPLES))('the sample %s names only cases that exist', (_, sample) => {
+    expect(choose('', sample, systems).cases).toHaveLength(sample.cases.length);
   });
 
   test('must match at least one case', () => {
-    expect(() => choose('missing', false, systems)).toThrow("no case matches ONLY='missing'");
+    expect(() => choose('missing', SAMPLES.all, systems)).toThrow("no case matches ONLY='missing'");
   });
 });
 
