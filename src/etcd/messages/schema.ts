@@ -1,4 +1,4 @@
-/** Describes Protocol Buffers messages for protobuf.ts and json.ts (docs/maintainers/decisions/0022-own-code.md). */
+/** Describes Protocol Buffers messages for protobuf.ts and json.ts (docs/maintainers/decisions.md, decision 22). */
 
 export type Kind =
   | { readonly type: 'bytes' | 'string' | 'bool' }

@@ -30,9 +30,8 @@ test('every trap and every rule of the store has a mutant, except for those list
   const broken = new Set(
     [...breaks.matchAll(/trap ((?:\d+(?:, )?)+)/g)].flatMap(([, numbers = '']) => numbers.match(/\d+/g) ?? []),
   );
-  const traps = [...readFileSync('docs/maintainers/traps.md', 'utf8').matchAll(/^\| (\d+) \|/gm)].map(
-    ([, number = '']) => number,
-  );
+  const [consensus = ''] = readFileSync('docs/maintainers/traps.md', 'utf8').split('## Operator traps');
+  const traps = [...consensus.matchAll(/^(\d+)\. /gm)].map(([, number = '']) => number);
   expect(traps).toHaveLength(24);
   const without = [...list.matchAll(/^Trap (\d+) has no mutant: /gm)].map(([, number]) => number);
   expect(traps.filter((trap) => !broken.has(trap))).toEqual(without);
