@@ -1,6 +1,6 @@
 /**
- * The calls for two sites (docs/how-it-works/sites.md). Each cluster has a link pod, which calls its own leader, and the link of the other
- * site. The operator gives it its orders, in a call that is signed like that to an archiver.
+ * The calls for two sites (docs/how-it-works/shards.md, "Two sites"). Each cluster has a link pod, which calls its own leader, and
+ * the link of the other site. The operator gives it its orders, in a call that is signed like that to an archiver.
  */
 import * as z from 'zod';
 import type { PrimarySite } from '../base/primary-site.ts';

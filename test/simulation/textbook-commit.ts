@@ -1,6 +1,6 @@
 /**
  * The textbook's three-phase commit (Skeen, "Nonblocking Commit Protocols", 1981), with its rules for timeouts. It exists only to
- * show what a network partition does to it (docs/how-it-works/three-phase-commit.md).
+ * show what a network partition does to it (docs/how-it-works/protocols.md).
  */
 export type Decision = 'commit' | 'abort';
 
