@@ -1,4 +1,4 @@
-# Teaches Argo CD the health of Quorate's resources (docs/guides/gitops.md):
+# Teaches Argo CD the health of Quorate's resources (docs/guides/platform.md):
 #   kubectl --namespace argocd patch configmap argocd-cm --patch-file examples/argocd-health.yaml
 data:
   resource.customizations.health.quorate.io_StorageCluster: &script |

@@ -1,4 +1,4 @@
-# One cluster for a JuiceFS volume: names in the Redis keyspace, content in the S3 API. See docs/guides/files.md.
+# One cluster for a JuiceFS volume: names in the Redis keyspace, content in the S3 API. See docs/guides/s3.md.
 apiVersion: quorate.io/v1alpha1
 kind: StorageCluster
 metadata:

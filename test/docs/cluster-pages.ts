@@ -262,7 +262,7 @@ export async function readCopies(reader: ClusterReader): Promise<void> {
 /** Requires `orders` to be Ready. */
 export async function readArchive({ shell }: ClusterReader): Promise<void> {
   await shell.ask('kubectl quorate connect orders SET archived yes');
-  for (const block of new Reading('archive').rest()) await shell.run(block);
+  for (const block of new Reading('archive', 'a restore to a time').rest()) await shell.run(block);
   expect(await shell.ask('kubectl quorate connect restored GET archived')).toContain('yes');
   expect(await shell.ask('kubectl quorate status orders')).toContain('recoverable');
   await shell.ask('kubectl delete stc restored');

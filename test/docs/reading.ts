@@ -9,12 +9,12 @@ import { blocksOfSession, SESSIONS } from './sessions.ts';
 export class Reading {
   readonly #blocks: Block[];
 
-  constructor(name: string) {
-    const session = present(
-      SESSIONS.find((each) => each.name === name),
-      `there is a session called ${name}`,
-    );
-    this.#blocks = [...blocksOfSession(session)];
+  /** Name several sessions if the reader continues on another page. */
+  constructor(...names: readonly [string, ...string[]]) {
+    this.#blocks = names.flatMap((name) => {
+      const session = SESSIONS.find((each) => each.name === name);
+      return blocksOfSession(present(session, `there is a session called ${name}`));
+    });
   }
 
   /** Returns the next block. It must contain `words`, so that the test fails if the page has changed at this point. */

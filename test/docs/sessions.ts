@@ -16,6 +16,7 @@ export interface Session {
 
 /** Sessions that run on several kinds of clusters. The tests for each kind call the functions in this file. */
 const CLUSTER_PAGES = 'test/docs/cluster-pages.ts';
+const SHARD_BACKUPS = 'test/docs/shard-backup-page.ts';
 
 export const SESSIONS: readonly Session[] = [
   { name: 'five minutes', page: 'README.md', headings: ['Try it in five minutes'], test: CLUSTER_PAGES },
@@ -46,12 +47,14 @@ export const SESSIONS: readonly Session[] = [
     headings: ['Check your application', 'Add shards', 'Remove shards'],
     test: CLUSTER_PAGES,
   },
+  { name: 'backups of shards', page: 'docs/guides/back-up.md', headings: ['Archive all shards'], test: SHARD_BACKUPS },
   {
-    name: 'backups of shards',
-    page: 'docs/guides/shard-backups.md',
-    headings: ['Archive all shards', 'Restore into any number of shards', 'Replace a lost shard'],
-    test: 'test/docs/shard-backup-page.ts',
+    name: 'a restore of shards',
+    page: 'docs/guides/restore.md',
+    headings: ['Restore into any number of shards'],
+    test: SHARD_BACKUPS,
   },
+  { name: 'a lost shard', page: 'docs/guides/shard-backups.md', headings: ['Replace a lost shard'], test: SHARD_BACKUPS },
   {
     name: 'upgrading',
     page: 'docs/guides/upgrade.md',
@@ -116,9 +119,10 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'archive',
     page: 'docs/guides/back-up.md',
-    headings: ['Turn on backups', 'Take and schedule backups', 'Restore to a time'],
+    headings: ['Turn on backups', 'Take and schedule backups'],
     test: CLUSTER_PAGES,
   },
+  { name: 'a restore to a time', page: 'docs/guides/restore.md', headings: ['Restore to a time'], test: CLUSTER_PAGES },
   {
     name: 'restores',
     page: 'docs/guides/restore.md',
@@ -187,7 +191,7 @@ export const SESSIONS: readonly Session[] = [
   },
   {
     name: 'choosing a protocol',
-    page: 'docs/guides/choose-a-protocol.md',
+    page: 'docs/guides/choose.md',
     headings: ['Ask for advice'],
     test: 'test/unit/cli/plugin/advise.test.ts',
   },

@@ -1,4 +1,4 @@
-/** Runs docs/guides/shard-backups.md on any kind of cluster, with one member in each shard. */
+/** Runs the guides for backing up and restoring shards on any kind of cluster, with one member in each shard. */
 import { expect } from '@jest/globals';
 import { field } from '../support/model-api.ts';
 import { eventually } from '../support/system.ts';
@@ -12,7 +12,7 @@ const BACKUP = { logIntervalSeconds: 1, storage: { volume: { claimName: 'archive
 
 export class ShardBackupPage {
   readonly #reader: ClusterReader;
-  readonly #reading = new Reading('backups of shards');
+  readonly #reading = new Reading('backups of shards', 'a restore of shards', 'a lost shard');
 
   constructor(reader: ClusterReader) {
     this.#reader = reader;

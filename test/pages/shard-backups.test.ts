@@ -1,4 +1,4 @@
-/** Runs docs/guides/shard-backups.md on a devcluster. */
+/** Runs the guides for backing up and restoring shards on a devcluster. */
 import { test } from '@jest/globals';
 import { ShardBackupPage } from '../docs/shard-backup-page.ts';
 import { readerIn } from './world.ts';

@@ -34,7 +34,7 @@ export async function prepareLibraries(run: Run): Promise<readonly ClientProgram
     { name: 'rueidis', command: [`${BUILT}/go-clients`, 'rueidis'], modes: [...UNCACHED, ...CACHED] },
     { name: 'Jedis', command: [...JAVA, 'Jedis'], modes: [...BASIC, ...CACHED] },
     { name: 'Lettuce', command: [...JAVA, 'Lettuce'], modes: [...UNCACHED, 'plain+cache', 'sentinel+cache'] },
-    // Redisson's cache keeps old values after a lost connection, also with Redis. See docs/guides/client-side-caching.md.
+    // Redisson's cache keeps old values after a lost connection, also with Redis. See docs/guides/cache.md.
     { name: 'Redisson', command: [...JAVA, 'Redisson'], modes: UNCACHED },
   ];
 }

@@ -1,4 +1,4 @@
-/** Runs docs/guides/shard-backups.md on kind. The tests build on each other. */
+/** Runs the guides for backing up and restoring shards on kind. The tests build on each other. */
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
