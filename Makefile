@@ -31,12 +31,15 @@ PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgno
 
 # Tests and tools use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
-test only generate evidence sim mutants bench suite long processes scenarios pages coverage e2e-run: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
+test only generate evidence evidence-docs sim mutants bench suite long processes scenarios pages coverage e2e-run: export PATH := $(CURDIR)/.cache/node-$(NODE_VERSION)/node_modules/.bin:$(PATH)
 
 # Commands
 
 help: ## list these commands
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-10s %s\n", $$1, $$2 }' Makefile
+
+serve: build ## start one durable member on port 6379, without Kubernetes: ARGS=--help
+	@exec node dist/quorate.cjs serve $(ARGS)
 
 run: build ## start Kubernetes, the operator and three members on this machine: ARGS=--help
 	node dist/quorate-dev.cjs $(ARGS)
@@ -75,6 +78,10 @@ generate: install node ## update the CRDs, the manifests, the reference pages an
 
 evidence: install node ## rerun the simulations, planted bugs, suites and benchmarks; resumes if interrupted: PART=list
 	@exec node test/evidence/main.ts
+
+evidence-docs: install node ## put the results of `make evidence` into the docs
+	node test/evidence/publish.ts
+	node scripts/generate.ts
 
 sim: install node $(if $(filter porcupine,$(NAME)),go) ## simulate faults: NAME=store|shards|pairs|corpus|operator|porcupine SEEDS=20 FIRST=1 TRACE=yes
 	@exec node test/simulation/runner/main.ts $(or $(NAME),store)

@@ -16,6 +16,7 @@ import { ALL_NODE_METRICS } from '../../src/server/metrics.ts';
 import type { MetricTable } from '../../src/system/metrics.ts';
 import { pageWith, table } from './markdown.ts';
 import { definitionFiles, fieldTables } from './resources.ts';
+import { resultFiles } from './results/files.ts';
 
 /** The content of each file, by its path in the repository. */
 export function generatedFiles(): ReadonlyMap<string, string> {
@@ -45,6 +46,7 @@ export function generatedFiles(): ReadonlyMap<string, string> {
       'member metrics': metricList(ALL_NODE_METRICS),
       'operator metrics': metricList({ ...CLUSTER_METRICS, ...STEP_METRICS, ...WORK_METRICS, ...PART_METRICS }),
     }),
+    ...resultFiles(),
   ]);
 }
 

@@ -6,12 +6,12 @@ import { commit, machine } from '../support/runner.ts';
 import { PARTS, wordsOf } from './parts.ts';
 import type { Part } from './parts.ts';
 import { digestOfProduct } from './product.ts';
-import { Results } from './results.ts';
+import { LATEST, Results } from './results.ts';
 import { runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
 
 const LOG_LINES_SHOWN = 20;
-const results = new Results('.cache/evidence');
+const results = new Results(LATEST);
 
 async function make({ name, command, kind }: Part): ReturnType<Surroundings['make']> {
   const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/${name}.part.md`];

@@ -1,7 +1,11 @@
 /** The stored result of each part, and the page that sums them up. */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { table } from '../support/report.ts';
 import type { Part } from './parts.ts';
+
+export const LATEST = '.cache/evidence';
+/** The results that the docs show. */
+export const PUBLISHED = 'test/evidence/results';
 
 /** What a result is valid for. */
 export interface Circumstances {
@@ -45,6 +49,15 @@ export class Results {
     const path = `${this.folder}/${name}.json`;
     writeFileSync(`${path}.part`, `${JSON.stringify(result, null, 2)}\n`);
     renameSync(`${path}.part`, path);
+  }
+
+  /** Replaces the results in `target`. A part without a result here has none there either. */
+  copyTo(target: Results, parts: readonly Part[]): void {
+    for (const file of readdirSync(target.folder)) rmSync(`${target.folder}/${file}`);
+    for (const part of parts) {
+      const result = this.of(part);
+      if (result) target.store(part, result);
+    }
   }
 
   overview(parts: readonly Part[]): string {

@@ -1,0 +1,123 @@
+/** The figures of docs/how-it-works/evidence.md. */
+import { table } from '../markdown.ts';
+import type { Published } from './published.ts';
+import type { Report } from './report.ts';
+
+/** A row of a table that sums up several parts. */
+type Summary = readonly [part: string, what: string, describe: (report: Report) => string];
+
+/** Fills $1, $2 and so on with the groups of the pattern. */
+function filled(pattern: RegExp, template: string): Summary[2] {
+  return (report) => template.replaceAll(/\$(\d)/g, (_, group: string) => report.match(pattern)[Number(group) - 1] ?? '');
+}
+
+function resultOf(report: Report, heading: string, name: string): string {
+  return report.row(heading, name)('result');
+}
+
+function plantedBugs(report: Report): string {
+  const cells = report.row('Planted');
+  return `${cells('Detected')} of ${cells('Planted')} detected: ${cells('By simulations')} by simulations, ${cells('By tests')} by tests`;
+}
+
+function bullmq(report: Report): string {
+  const [kills, passed, failed, skipped] = report.match(/(\d+) kills: (\d+) tests passed, (\d+) failed, (\d+) skipped/);
+  const repeated = failed === '0' ? '' : `, and ${failed} failed but passed when repeated without kills`;
+  return `${passed} passed during ${kills} kills, BullMQ skips ${skipped}${repeated}`;
+}
+
+function s3Clients(report: Report): string {
+  const rows = report.rows('Client', 'Kills');
+  const total = (heading: string): number => rows.reduce((sum, cells) => sum + Number(cells(heading)), 0);
+  return `${total('Rounds')} rounds during ${total('Kills')} kills: ${total('Failed rounds')} failed, ${total('Rounds with wrong content')} with wrong content`;
+}
+
+function versitygw(report: Report): string {
+  const cells = report.row('Suite');
+  const wording = report.rows('Suite', 'Failed').find((each) => each('Reason').includes('wording'));
+  return `${cells('Passed')} of ${cells('Tests')} passed; ${wording?.('Failed') ?? 0} stop at the wording of an error message`;
+}
+
+const SIMULATIONS: readonly Summary[] = [
+  ['faults', 'Random faults', filled(/(\d+) seeds, (\d+) failed; (\S+) simulated hours, (\d+) operations/, '$1 seeds, $2 failed; $3 simulated hours, $4 client operations')],
+  ['fault-pairs', 'Every pair of fault types', filled(/of (\d+) fault types, (\d+) simulations, (\d+) failed; (\S+) simulated hours/, '$2 runs with $1 types, $3 failed; $4 simulated hours')],
+  ['corpus', 'Plans that once failed', filled(/(\d+ of \d+) pass with the fix/, '$1 pass with their fix, and fail without it')],
+  ['slot-moves', 'Faults at the steps of a slot move', filled(/(\d+) passed, (\d+) failed/, '$1 passed, $2 failed')],
+  ['operator-crashes', "The operator's scenarios", filled(/(\d+) runs, (\d+) failed\*\*: (\d+) without faults, (\d+) with a crash, (\d+) with random/, '$1 runs, $2 failed: $3 scenarios, $4 runs with a killed operator, $5 with random faults')],
+];
+
+const BUGS: readonly Summary[] = [
+  ['store-bugs', 'The store', plantedBugs],
+  ['operator-bugs', 'The operator', plantedBugs],
+];
+
+const SUITES: readonly Summary[] = [
+  ['redis-tests', 'Redis 7.2.6', filled(/(\d+) passed, (\d+) failed, (\d+) skipped by name, (\d+) left out/, '$1 passed, $2 failed; $3 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $4 by tag')],
+  ['bullmq-tests', 'BullMQ 6.2.0', bullmq],
+  ['s3', 'versitygw 1.7.0, the groups for supported S3 operations', versitygw],
+  ['files', 'pjdfstest on JuiceFS, and what fails again with Redis', (report) => resultOf(report, 'check', 'pjdfstest')],
+];
+
+const SOFTWARE: readonly Summary[] = [
+  ['etcd', 'Responses to random requests that differ from those of etcd', (report) => resultOf(report, 'requests', 'Responses').split(', of which')[0] ?? ''],
+  ['etcd', '`etcdctl` commands with the same output as with etcd', (report) => resultOf(report, 'etcdctl', 'Commands')],
+  ['etcd', 'Patroni: inserts while leaders are killed', (report) => resultOf(report, 'patroni', 'Inserts')],
+  ['etcd', "Kubernetes' API server: a watch while members are killed", (report) => resultOf(report, 'apiserver', 'One watch')],
+  ['etcd', 'Its objects after all members were killed', (report) => resultOf(report, 'apiserver', 'Objects after')],
+  ['s3', 'boto3, rclone, restic and s3cmd upload, download and compare files', s3Clients],
+  ['files', 'JuiceFS: files that two mounts synced while leaders were killed', (report) => resultOf(report, 'check', 'Files with')],
+];
+
+function endurance(report: Report): string {
+  const rows = report
+    .rows('disruption')
+    .map((cells) => [
+      ...['disruption', 'rounds', 'writes acknowledged'].map(cells),
+      `${cells('write gap, ms: p50 / p99 / max').split(' / ')[2]} ms`,
+    ]);
+  return table(['Disruption', 'Rounds', 'Acknowledged writes', 'Longest time without one'], rows);
+}
+
+function features(report: Report): string {
+  const tests = report.rows('file', 'test');
+  return `${tests.filter((cells) => cells('outcome') === 'passed').length} of ${tests.length} tests passed.`;
+}
+
+function sites(report: Report): string {
+  const rows = report.rows('step').map((cells) => ['step', 'keys written', 'objects written', 'lost'].map(cells));
+  return table(['Step', 'Keys written', 'Objects written', 'Acknowledged writes lost'], rows);
+}
+
+function soak(report: Report): string {
+  const cells = report.row('minutes');
+  return `In ${cells('minutes')} minutes, no member restarted, no write got \`OOM\`, and none of ${cells('short writes')} short writes was lost. They waited ${cells('median wait, ms')} ms in
+the median, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB.`;
+}
+
+function applications(report: Report): string {
+  const rows = report
+    .rows('application')
+    .map((cells) => [cells('application'), `${cells('sent')} ${cells('counted')}`, cells('lost'), cells('run twice')]);
+  return table(['Application', 'Sent', 'Lost', 'Run twice'], rows);
+}
+
+export function evidenceFigures(published: Published): Readonly<Record<string, string>> {
+  const summaries = (heading: string, all: readonly Summary[]): string =>
+    table(
+      [heading, 'Result', 'Part'],
+      all.map(([part, what, describe]) => [what, published.text(part, describe), `\`${part}\``]),
+    );
+  return {
+    run: published.provenance(),
+    simulations: summaries('What', SIMULATIONS),
+    'planted bugs': summaries('Bugs in', BUGS),
+    endurance: published.section('endurance', endurance),
+    features: published.section('features', features),
+    sites: published.section('sites', sites),
+    soak: published.section('soak', soak),
+    clients: published.section('clients', (report) => report.table('CLIENTS')),
+    applications: published.section('applications', applications),
+    suites: summaries('Suite', SUITES),
+    software: summaries('What', SOFTWARE),
+  };
+}

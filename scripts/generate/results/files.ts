@@ -1,0 +1,19 @@
+/** The files that show results of `make evidence`. */
+import { pageWith } from '../markdown.ts';
+import { evidenceFigures } from './evidence.ts';
+import { losses, performanceFigures } from './performance.ts';
+import { Published } from './published.ts';
+import { speedChart, speedSummary } from './speed.ts';
+
+export function resultFiles(published = new Published()): readonly (readonly [path: string, content: string])[] {
+  const speed = published.reportOf('speed');
+  return [
+    pageWith('docs/how-it-works/evidence.md', evidenceFigures(published)),
+    pageWith('docs/how-it-works/performance.md', performanceFigures(published)),
+    pageWith('README.md', {
+      speed: published.text('speed', speedSummary),
+      losses: published.text('failover', losses),
+    }),
+    ...(speed ? [['docs/how-it-works/speed.svg', speedChart(speed)] as const] : []),
+  ];
+}

@@ -1,0 +1,62 @@
+/** The results that the docs show: those that `make evidence-docs` has copied into the repository. */
+import { present } from '../../../src/base/assert.ts';
+import { PARTS } from '../../../test/evidence/parts.ts';
+import { PUBLISHED, Results } from '../../../test/evidence/results.ts';
+import type { Result } from '../../../test/evidence/results.ts';
+import { table } from '../markdown.ts';
+import { Report } from './report.ts';
+
+export class Published {
+  readonly #results: Results;
+
+  constructor(folder = PUBLISHED) {
+    this.#results = new Results(folder);
+  }
+
+  #resultOf(name: string): Result | null {
+    const part = PARTS.find((each) => each.name === name);
+    return this.#results.of(present(part, `${name} is a part`));
+  }
+
+  /** Null unless the part has passed. */
+  reportOf(name: string): Report | null {
+    const result = this.#resultOf(name);
+    return result?.outcome === 'passed' ? new Report(result.report) : null;
+  }
+
+  /** What `describe` makes of the part's report, or why there is none. */
+  text(name: string, describe: (report: Report) => string): string {
+    const report = this.reportOf(name);
+    if (report) return describe(report);
+    const result = this.#resultOf(name);
+    if (result?.outcome === 'failed') return `**The part \`${name}\` failed** ([report](../../${PUBLISHED}/${name}.json)).`;
+    return `**The part \`${name}\` has not run**${result ? `: it ${result.report}` : ''}.`;
+  }
+
+  /** The same with the name of the part, which reruns it. */
+  section(name: string, describe: (report: Report) => string): string {
+    return `${this.text(name, (report) => `${describe(report).trimEnd()}\n\nRerun: \`make evidence PART=${name}\``)}\n`;
+  }
+
+  /** When and where the parts ran. */
+  provenance(): string {
+    const all = PARTS.map(({ name }) => ({ name, result: this.#resultOf(name) }));
+    const ran = all.flatMap(({ result }) => (result && result.outcome !== 'not run' ? [result] : []));
+    const valuesOf = (key: 'commit' | 'date' | 'machine' | 'product'): readonly string[] => [...new Set(ran.map((each) => each[key]))];
+    const namesOf = (outcome: Result['outcome']): string =>
+      all.flatMap(({ name, result }) => ((result?.outcome ?? 'not run') === outcome ? [`\`${name}\``] : [])).join(', ') || 'none';
+    const products = valuesOf('product').length;
+    const sameness = products === 1 ? 'all with the same product code' : `with ${products} versions of the product code`;
+    return table(
+      ['The run', ''],
+      [
+        ['Passed', `${ran.filter(({ outcome }) => outcome === 'passed').length} of ${PARTS.length} parts`],
+        ['Failed', namesOf('failed')],
+        ['Not run', namesOf('not run')],
+        ['Date', valuesOf('date').join(', ')],
+        ['Commits', `${valuesOf('commit').join(', ')}; ${sameness}`],
+        ['Machine', valuesOf('machine').join('; ')],
+      ],
+    );
+  }
+}

@@ -1,0 +1,82 @@
+/** The comparison with Valkey and etcd: its tables, its chart, and the README's summary. */
+import { table } from '../markdown.ts';
+import { barChart } from './chart.ts';
+import { numberIn } from './report.ts';
+import type { Report } from './report.ts';
+
+const RATES = 'Operations per second';
+const OTHERS = ['Valkey with WAITAOF', 'Valkey', 'etcd'] as const;
+const CHARTED = ['SET, 1 connection', 'SET, 50 connections', 'SET, 50 × 16 pipelined', 'GET, 50 connections', 'GET, 50 × 16 pipelined'];
+
+/** The other rows say what each system guarantees. */
+function casesOf(report: Report): readonly string[] {
+  return report.rows(RATES).flatMap((cells) => (cells(RATES).startsWith('*') ? [] : [cells(RATES)]));
+}
+
+function versionsOf(report: Report): readonly string[] {
+  return ['Valkey', 'etcd'].map((name) => report.row('Machine', name)(''));
+}
+
+function ratioOf(report: Report, name: string, system: string, to: string): string {
+  const cells = report.row(RATES, name);
+  return cells(to) === '–' ? '' : String(Number((numberIn(cells(system)) / numberIn(cells(to))).toPrecision(2)));
+}
+
+export function speedTables(report: Report): string {
+  const [valkey, etcd] = versionsOf(report);
+  const costs = report.rows('Case', 'System');
+  const rows = casesOf(report).map((name) => {
+    // Only the first row of a case names it. It is Quorate's, and Valkey's follows.
+    const at = costs.findIndex((cells) => cells('Case') === name);
+    const [ours, theirs] = costs.slice(at, at + 2);
+    if (!ours || !theirs?.('System').startsWith('Valkey (')) throw new Error(`the report lacks the latencies of ${name}`);
+    return [
+      name,
+      report.row(RATES, name)('Quorate'),
+      ...OTHERS.map((other) => ratioOf(report, name, 'Quorate', other)),
+      `${ours('p50')}, ${ours('p99')}`,
+      `${ours('CPU per operation')}, ${theirs('CPU per operation')}`,
+    ];
+  });
+  const spreads = casesOf(report).flatMap((name) => OTHERS.map((other) => /±(\d+)/.exec(report.row(RATES, name)(other))?.[1] ?? 0));
+  const head = ['Case', 'Per second', ...OTHERS.map((other) => `÷ ${other}`), 'Latency: p50, p99', "CPU time, and Valkey's"];
+  const [syncMs] = report.match(/Time to sync 4 KiB to disk \| (\S+ ms)/);
+  return `${table(head, rows)}
+The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${Math.max(...spreads.map(Number))}%. The disk synced 4 KiB in ${syncMs}.`;
+}
+
+export function protocolTable(report: Report): string {
+  const columns = {
+    'Raft with a lease': 'Quorate with a lease',
+    'Multi-Paxos': 'MultiPaxos',
+    'Three-phase commit': 'ThreePhaseCommit',
+    'Primary-replica': 'PrimaryReplica',
+  };
+  const rows = casesOf(report).map((name) => [
+    name.replace(', 50 connections', ''),
+    ...Object.values(columns).map((system) => ratioOf(report, name, system, 'Quorate')),
+  ]);
+  const spreads = casesOf(report).flatMap((name) =>
+    ['Quorate', ...Object.values(columns)].map((system) => Number(/±(\d+)/.exec(report.row(RATES, name)(system))?.[1] ?? 0)),
+  );
+  const [distant] = casesOf(report).filter((name) => name.startsWith('SET with 30 ms'));
+  return `${table(["Operations per second ÷ Raft's", ...Object.keys(columns)], rows)}
+Rounds deviated by up to ${Math.max(...spreads)}%. With 30 ms between members, Raft reached ${numberIn(report.row(RATES, distant)('Quorate')).toLocaleString('en')} \`SET\`s per second.`;
+}
+
+export function speedSummary(report: Report): string {
+  const [valkey, etcd] = versionsOf(report);
+  const [set, get] = ['SET, 50 connections', 'GET, 50 connections'];
+  const rows = [
+    [`Valkey ${valkey}, two replicas, \`appendfsync always\`, \`WAITAOF\` after each write`, 'Valkey with WAITAOF'],
+    ['The same without `WAITAOF`, so a failover can lose writes', 'Valkey'],
+    [`etcd ${etcd}, three members`, 'etcd'],
+  ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => ratioOf(report, name, 'Quorate', other))]);
+  return table(["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'], rows);
+}
+
+export function speedChart(report: Report): string {
+  const systems = ['Quorate', ...OTHERS];
+  const groups = CHARTED.map((name) => ({ name, values: systems.map((system) => numberIn(report.row(RATES, name)(system))) }));
+  return barChart('Operations per second; each case has its own scale', systems, groups);
+}
