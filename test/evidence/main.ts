@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { commit, machine } from '../support/runner.ts';
-import { PARTS, wordsOf } from './parts.ts';
+import { PARTS } from './parts.ts';
 import type { Part } from './parts.ts';
 import { digestOfProduct } from './product.ts';
 import { LATEST, Results } from './results.ts';
@@ -19,7 +19,7 @@ async function make({ name, command, kind }: Part): ReturnType<Surroundings['mak
   const output = openSync(log, 'w');
   const env = { ...process.env, REPORT: report, MAKEFLAGS: '' };
   // In a group of its own, so that a signal reaches the job, which cleans up.
-  const words = ['-n', kind === 'simulation' ? '19' : '0', 'make', ...wordsOf(command)];
+  const words = ['-n', kind === 'simulation' ? '19' : '0', 'make', ...command.split(' ')];
   const child = spawn('nice', words, { stdio: ['ignore', output, output], env, detached: true });
   const state = { isInterrupted: false };
   const interrupt = (): void => {

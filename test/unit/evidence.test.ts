@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { PARTS, wordsOf } from '../evidence/parts.ts';
+import { PARTS } from '../evidence/parts.ts';
 import type { Part } from '../evidence/parts.ts';
 import { Results } from '../evidence/results.ts';
 import { runParts } from '../evidence/run-parts.ts';
@@ -56,10 +56,6 @@ test('benchmarks run first and alone, and simulations beside the suites', async 
   };
   await run({}, { make }, all);
   expect(events.join(' ')).toBe('+c -c +e -e +b +a -b +d -a -d');
-});
-
-test('a quoted value reaches make as one word', () => {
-  expect(wordsOf("bench ONLY='SET, 1 connection;etcd' ROUNDS=3")).toEqual(['bench', 'ONLY=SET, 1 connection;etcd', 'ROUNDS=3']);
 });
 
 test('the page says which parts did not run, and why', async () => {

@@ -39,11 +39,32 @@ function versitygw(report: Report): string {
 }
 
 const SIMULATIONS: readonly Summary[] = [
-  ['faults', 'Random faults', filled(/(\d+) seeds, (\d+) failed; (\S+) simulated hours, (\d+) operations/, '$1 seeds, $2 failed; $3 simulated hours, $4 client operations')],
-  ['fault-pairs', 'Every pair of fault types', filled(/of (\d+) fault types, (\d+) simulations, (\d+) failed; (\S+) simulated hours/, '$2 runs with $1 types, $3 failed; $4 simulated hours')],
+  [
+    'faults',
+    'Random faults',
+    filled(
+      /(\d+) seeds, (\d+) failed; (\S+) simulated hours, (\d+) operations/,
+      '$1 seeds, $2 failed; $3 simulated hours, $4 client operations',
+    ),
+  ],
+  [
+    'fault-pairs',
+    'Every pair of fault types',
+    filled(
+      /of (\d+) fault types, (\d+) simulations, (\d+) failed; (\S+) simulated hours/,
+      '$2 runs with $1 types, $3 failed; $4 simulated hours',
+    ),
+  ],
   ['corpus', 'Plans that once failed', filled(/(\d+ of \d+) pass with the fix/, '$1 pass with their fix, and fail without it')],
   ['slot-moves', 'Faults at the steps of a slot move', filled(/(\d+) passed, (\d+) failed/, '$1 passed, $2 failed')],
-  ['operator-crashes', "The operator's scenarios", filled(/(\d+) runs, (\d+) failed\*\*: (\d+) without faults, (\d+) with a crash, (\d+) with random/, '$1 runs, $2 failed: $3 scenarios, $4 runs with a killed operator, $5 with random faults')],
+  [
+    'operator-crashes',
+    "The operator's scenarios",
+    filled(
+      /(\d+) runs, (\d+) failed\*\*: (\d+) without faults, (\d+) with a crash, (\d+) with random/,
+      '$1 runs, $2 failed: $3 scenarios, $4 runs with a killed operator, $5 with random faults',
+    ),
+  ],
 ];
 
 const BUGS: readonly Summary[] = [
@@ -52,20 +73,35 @@ const BUGS: readonly Summary[] = [
 ];
 
 const SUITES: readonly Summary[] = [
-  ['redis-tests', 'Redis 7.2.6', filled(/(\d+) passed, (\d+) failed, (\d+) skipped by name, (\d+) left out/, '$1 passed, $2 failed; $3 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $4 by tag')],
+  [
+    'redis-tests',
+    'Redis 7.2.6',
+    filled(
+      /(\d+) passed, (\d+) failed, (\d+) skipped by name, (\d+) left out/,
+      '$1 passed, $2 failed; $3 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $4 by tag',
+    ),
+  ],
   ['bullmq-tests', 'BullMQ 6.2.0', bullmq],
   ['s3', 'versitygw 1.7.0, the groups for supported S3 operations', versitygw],
   ['files', 'pjdfstest on JuiceFS, and what fails again with Redis', (report) => resultOf(report, 'check', 'pjdfstest')],
 ];
 
 const SOFTWARE: readonly Summary[] = [
-  ['etcd', 'Responses to random requests that differ from those of etcd', (report) => resultOf(report, 'requests', 'Responses').split(', of which')[0] ?? ''],
+  [
+    'etcd',
+    'Responses to random requests that differ from those of etcd',
+    (report) => resultOf(report, 'requests', 'Responses').split(', of which')[0] ?? '',
+  ],
   ['etcd', '`etcdctl` commands with the same output as with etcd', (report) => resultOf(report, 'etcdctl', 'Commands')],
   ['etcd', 'Patroni: inserts while leaders are killed', (report) => resultOf(report, 'patroni', 'Inserts')],
   ['etcd', "Kubernetes' API server: a watch while members are killed", (report) => resultOf(report, 'apiserver', 'One watch')],
   ['etcd', 'Its objects after all members were killed', (report) => resultOf(report, 'apiserver', 'Objects after')],
   ['s3', 'boto3, rclone, restic and s3cmd upload, download and compare files', s3Clients],
-  ['files', 'JuiceFS: files that two mounts synced while leaders were killed', (report) => resultOf(report, 'check', 'Files with')],
+  [
+    'files',
+    'JuiceFS: files that two mounts synced while leaders were killed',
+    (report) => resultOf(report, 'check', 'Files with'),
+  ],
 ];
 
 function endurance(report: Report): string {

@@ -3,7 +3,7 @@ import { pageWith } from '../markdown.ts';
 import { evidenceFigures } from './evidence.ts';
 import { losses, performanceFigures } from './performance.ts';
 import { Published } from './published.ts';
-import { speedChart, speedSummary } from './speed.ts';
+import { CHART, speedChart, speedSummary } from './speed.ts';
 
 export function resultFiles(published = new Published()): readonly (readonly [path: string, content: string])[] {
   const speed = published.reportOf('speed');
@@ -14,6 +14,6 @@ export function resultFiles(published = new Published()): readonly (readonly [pa
       speed: published.text('speed', speedSummary),
       losses: published.text('failover', losses),
     }),
-    ...(speed ? [['docs/how-it-works/speed.svg', speedChart(speed)] as const] : []),
+    ...(speed ? [[CHART, speedChart(speed)] as const] : []),
   ];
 }

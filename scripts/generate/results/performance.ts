@@ -4,7 +4,12 @@ import type { Published } from './published.ts';
 import type { Report } from './report.ts';
 import { protocolTable, speedTables } from './speed.ts';
 
-const EVENTS = { kill: 'is killed (`SIGKILL`)', stop: 'stops (`SIGTERM`)', transfer: 'transfers leadership', freeze: 'freezes (`SIGSTOP`)' };
+const EVENTS = {
+  kill: 'is killed (`SIGKILL`)',
+  stop: 'stops (`SIGTERM`)',
+  transfer: 'transfers leadership',
+  freeze: 'freezes (`SIGSTOP`)',
+};
 
 function capitalized(text: string): string {
   return text.replace(/^./, (first) => first.toUpperCase());
@@ -25,7 +30,10 @@ export function losses(report: Report): string {
     system,
     ...all.flatMap((cells) => (cells('system') === system ? [`${cells('lost')} of ${cells('acknowledged writes')}`] : [])),
   ]);
-  return table([`Acknowledged writes lost in ${report.row('system')('failovers')} failovers`, 'Killed', 'Cut off, then killed'], rows);
+  return table(
+    [`Acknowledged writes lost in ${report.row('system')('failovers')} failovers`, 'Killed', 'Cut off, then killed'],
+    rows,
+  );
 }
 
 function hitRatio(report: Report): string {
@@ -37,7 +45,12 @@ function largeData(report: Report): string {
   const inMs = (cell: string): string => cell && `${cell} ms`;
   const rows = ['loading 8', 'loading the other', 'backup', 'a second member', 'both members'].map((name) => {
     const cells = report.row('phase', name);
-    return [capitalized(cells('phase')), `${cells('seconds')} s`, inMs(cells('longest pause, ms')), inMs(cells('longest wait, ms'))];
+    return [
+      capitalized(cells('phase')),
+      `${cells('seconds')} s`,
+      inMs(cells('longest pause, ms')),
+      inMs(cells('longest wait, ms')),
+    ];
   });
   const [mib] = report.match(/memory of the process: (\d+) MiB/);
   return `${table(['Phase', 'Takes', 'Longest pause', 'Longest wait'], rows)}\nWith all keys, the member needed ${mib} MiB.`;
@@ -46,7 +59,10 @@ function largeData(report: Report): string {
 function shards(report: Report): string {
   const rows = report
     .rows('client', 'command')
-    .map((cells) => [`${capitalized(cells('client'))} client, \`${cells('command')}\`, ${cells('members work')}`, cells('ratio')]);
+    .map((cells) => [
+      `${capitalized(cells('client'))} client, \`${cells('command')}\`, ${cells('members work')}`,
+      cells('ratio'),
+    ]);
   const [before, during] = ['before', 'during'].map((when) => report.row('when', when));
   const [mib, seconds] = report.match(/received (\S+) MiB of values in (\S+) s/);
   return `${table(['Commands', 'CPU time with 8 shards ÷ with 1, and its range'], rows)}
@@ -70,7 +86,11 @@ function restores(report: Report): string {
 function standby(report: Report): string {
   const rows = report
     .rows('the primary')
-    .map((cells) => [cells('the primary'), `${cells('wait of a write, ms')} ms`, `${cells('CPU time of its leader per write, µs')} µs`]);
+    .map((cells) => [
+      cells('the primary'),
+      `${cells('wait of a write, ms')} ms`,
+      `${cells('CPU time of its leader per write, µs')} µs`,
+    ]);
   const [reads, median, longest] = report.match(/of (\d+) reads\): (\d+) \/ \d+ \/ (\d+)/);
   return `${table(['The primary', 'Wait of a write', 'CPU time of its leader per write'], rows)}
 In ${reads} reads from the standby, the newest write was ${median} ms old in the median, and ${longest} ms at most.`;

@@ -29,7 +29,7 @@ export class Published {
     const report = this.reportOf(name);
     if (report) return describe(report);
     const result = this.#resultOf(name);
-    if (result?.outcome === 'failed') return `**The part \`${name}\` failed** ([report](../../${PUBLISHED}/${name}.json)).`;
+    if (result?.outcome === 'failed') return `**The part \`${name}\` failed**; its report is in \`${PUBLISHED}\`.`;
     return `**The part \`${name}\` has not run**${result ? `: it ${result.report}` : ''}.`;
   }
 
@@ -42,7 +42,9 @@ export class Published {
   provenance(): string {
     const all = PARTS.map(({ name }) => ({ name, result: this.#resultOf(name) }));
     const ran = all.flatMap(({ result }) => (result && result.outcome !== 'not run' ? [result] : []));
-    const valuesOf = (key: 'commit' | 'date' | 'machine' | 'product'): readonly string[] => [...new Set(ran.map((each) => each[key]))];
+    const valuesOf = (key: 'commit' | 'date' | 'machine' | 'product'): readonly string[] => [
+      ...new Set(ran.map((each) => each[key])),
+    ];
     const namesOf = (outcome: Result['outcome']): string =>
       all.flatMap(({ name, result }) => ((result?.outcome ?? 'not run') === outcome ? [`\`${name}\``] : [])).join(', ') || 'none';
     const products = valuesOf('product').length;

@@ -1,4 +1,5 @@
 /** The comparison with Valkey and etcd: its tables, its chart, and the README's summary. */
+import { basename } from 'node:path';
 import { table } from '../markdown.ts';
 import { barChart } from './chart.ts';
 import { numberIn } from './report.ts';
@@ -6,7 +7,16 @@ import type { Report } from './report.ts';
 
 const RATES = 'Operations per second';
 const OTHERS = ['Valkey with WAITAOF', 'Valkey', 'etcd'] as const;
-const CHARTED = ['SET, 1 connection', 'SET, 50 connections', 'SET, 50 × 16 pipelined', 'GET, 50 connections', 'GET, 50 × 16 pipelined'];
+const CHARTED = [
+  'SET, 1 connection',
+  'SET, 50 connections',
+  'SET, 50 × 16 pipelined',
+  'GET, 50 connections',
+  'GET, 50 × 16 pipelined',
+];
+
+export const CHART = 'docs/how-it-works/speed.svg';
+const CHART_TEXT = 'Operations per second of Quorate, Valkey and etcd';
 
 /** The other rows say what each system guarantees. */
 function casesOf(report: Report): readonly string[] {
@@ -38,10 +48,14 @@ export function speedTables(report: Report): string {
       `${ours('CPU per operation')}, ${theirs('CPU per operation')}`,
     ];
   });
-  const spreads = casesOf(report).flatMap((name) => OTHERS.map((other) => /±(\d+)/.exec(report.row(RATES, name)(other))?.[1] ?? 0));
+  const spreads = casesOf(report).flatMap((name) =>
+    OTHERS.map((other) => /±(\d+)/.exec(report.row(RATES, name)(other))?.[1] ?? 0),
+  );
   const head = ['Case', 'Per second', ...OTHERS.map((other) => `÷ ${other}`), 'Latency: p50, p99', "CPU time, and Valkey's"];
   const [syncMs] = report.match(/Time to sync 4 KiB to disk \| (\S+ ms)/);
-  return `${table(head, rows)}
+  return `![${CHART_TEXT}](${basename(CHART)})
+
+${table(head, rows)}
 The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${Math.max(...spreads.map(Number))}%. The disk synced 4 KiB in ${syncMs}.`;
 }
 
@@ -72,7 +86,8 @@ export function speedSummary(report: Report): string {
     ['The same without `WAITAOF`, so a failover can lose writes', 'Valkey'],
     [`etcd ${etcd}, three members`, 'etcd'],
   ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => ratioOf(report, name, 'Quorate', other))]);
-  return table(["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'], rows);
+  const head = ["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'];
+  return `${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
 }
 
 export function speedChart(report: Report): string {
