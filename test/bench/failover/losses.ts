@@ -92,7 +92,9 @@ export async function countLosses(system: System, outageMs: number): Promise<Los
     const [first, ...survivors] = await system.members();
     const leader = present(first, 'has members');
     const keys = Array.from({ length: CLIENTS }, (_, at) => `client-${at}`);
-    const counting = Promise.all(keys.map(async (key) => countUp(await connect(system, leader), key)));
+    const clients = await Promise.all(keys.map(async (key) => ({ key, connection: await connect(system, leader) })));
+    await Promise.all(clients.map(({ key, connection }) => connection.write(key, 0)));
+    const counting = Promise.all(clients.map(({ key, connection }) => countUp(connection, key)));
     await sleep(LOAD_MS);
     if (outageMs > 0) system.setOutage(true);
     await sleep(outageMs);
