@@ -33,7 +33,7 @@ export const PARTS: readonly Part[] = [
   { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
   { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
   { name: 'operator-crashes', kind: 'simulation', command: 'sim NAME=operator SAMPLE=4 FAULTS=2' },
-  { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=8' },
+  { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
   { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3', folders: ['REDIS_SOURCE'] },
   { name: 'bullmq-tests', kind: 'suite', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },

@@ -8,8 +8,8 @@ import { oneLine, table } from '../../support/report.ts';
 import type { Run } from '../../support/runner.ts';
 import type { Mutant } from '../mutants.ts';
 import { detectorsById, record } from './detectors.ts';
-import type { Detector } from './detectors.ts';
-import { failingTest, failsAgain } from './test-trial.ts';
+import type { Detector, TestDetector } from './detectors.ts';
+import { failingKnownTest, failingTest } from './test-trial.ts';
 
 export interface FailedSimulation<Simulation> {
   readonly simulation: Simulation;
@@ -40,6 +40,10 @@ function descriptionOf({ id }: Mutant): readonly string[] {
   return row.exec(readFileSync('test/mutants/README.md', 'utf8'))?.slice(1) ?? ['', ''];
 }
 
+function byTest(detector: TestDetector): Detection {
+  return { detector, failure: `${detector.file}: ${detector.test}` };
+}
+
 async function detect<Simulation>(
   mutant: Mutant,
   simulator: Simulator<Simulation>,
@@ -49,13 +53,13 @@ async function detect<Simulation>(
     const failed = await simulator.firstFailure(mutant, simulations);
     return failed && { detector: { simulation: failed.simulation }, failure: failed.failure };
   };
-  if (known && 'file' in known && runsTests && (await failsAgain(mutant, known)))
-    return { detector: known, failure: `${known.file}: ${known.test}` };
+  const knownTest = known && 'file' in known && runsTests ? await failingKnownTest(mutant, known) : null;
+  if (knownTest) return byTest(knownTest);
   const again = known && 'simulation' in known ? await simulate([known.simulation]) : null;
   const simulated = again ?? (await simulate(await simulator.all()));
   if (simulated || !runsTests) return simulated;
   const test = await failingTest(mutant, simulator.testsOf(mutant));
-  return test && { detector: test, failure: `${test.file}: ${test.test}` };
+  return test && byTest(test);
 }
 
 export async function detectAll<Simulation>(

@@ -10,12 +10,20 @@ import type { TestDetector } from './detectors.ts';
 const FOLDER = resolve('.sim/mutants/tests');
 const NOT_LOADED = 'Test suite failed to run';
 
-/**
- * Names a test that fails, or returns null. It counts only if it fails again on its own, because a busy machine can cause failures too,
- * and if it passes without the mutant.
- */
-export async function failingTest(mutant: Mutant, folders: readonly string[]): Promise<TestDetector | null> {
-  for (const files of likelyFirst(mutant, folders)) {
+/** Names a test in these folders that fails, or returns null. */
+export function failingTest(mutant: Mutant, folders: readonly string[]): Promise<TestDetector | null> {
+  return firstFailure(mutant, likelyFirst(mutant, folders));
+}
+
+/** The known test if it still fails. Otherwise another one in its file, because it may have been renamed. */
+export async function failingKnownTest(mutant: Mutant, known: TestDetector): Promise<TestDetector | null> {
+  if (!existsSync(known.file)) return null;
+  return (await failsAgain(mutant, known)) ? known : firstFailure(mutant, [[known.file]]);
+}
+
+/** A failure counts only if the test fails again on its own, because a busy machine can cause failures too. */
+async function firstFailure(mutant: Mutant, groups: readonly (readonly string[])[]): Promise<TestDetector | null> {
+  for (const files of groups) {
     const failure = await runJest(mutant, files);
     if (failure && (await failsAgain(mutant, failure))) return failure;
   }
@@ -23,10 +31,10 @@ export async function failingTest(mutant: Mutant, folders: readonly string[]): P
 }
 
 /** @throws if the unchanged code fails the test too */
-export async function failsAgain(mutant: Mutant, { file, test }: TestDetector): Promise<boolean> {
+async function failsAgain(mutant: Mutant, { file, test }: TestDetector): Promise<boolean> {
   const title = test.replaceAll(' › ', ' ').replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
   const words = [file, ...(test === NOT_LOADED ? [] : ['--testNamePattern', `^${title}$`])];
-  if (!existsSync(file) || !(await runJest(mutant, words))) return false;
+  if (!(await runJest(mutant, words))) return false;
   if (await runJest({ id: `${mutant.id}-unchanged`, edits: [] }, words))
     throw new Error(`the unchanged code fails ${file}: ${test}`);
   return true;
