@@ -76,5 +76,5 @@ test.each(PARTS)('the part $name names an existing job', ({ command }) => {
     sim: 'test/simulation/runner/main.ts',
     mutants: 'test/mutants/runner/main.ts',
   };
-  expect(readFileSync(lists[target]!, 'utf8')).toMatch(new RegExp(`^  '?${job}'?: \\{`, 'm'));
+  expect(readFileSync(lists[target]!, 'utf8')).toMatch(new RegExp(`^ +'?${job}'?: \\{`, 'm'));
 });

@@ -12,12 +12,12 @@ function cellsOf(line: string): readonly string[] {
 
 /** Adds thousands separators to the counts in a text. Versions and fractions stay as they are. */
 export function withSeparators(text: string): string {
-  return text.replaceAll(/(?<![\w.,])\d{4,}(?![\w,]|\.\d)/g, (digits) => Number(digits).toLocaleString('en'));
+  return text.replaceAll(/(?<![\w.,])\d{4,}(?!\w|[.,]\d)/g, (digits) => Number(digits).toLocaleString('en'));
 }
 
 /** The number at the start of a cell such as `10,000 ±16%`. */
 export function numberIn(cell: string): number {
-  const value = Number(/^[\d,.]+/.exec(cell)?.[0].replaceAll(',', ''));
+  const value = Number(/^\d[\d,.]*/.exec(cell)?.[0].replaceAll(',', ''));
   if (Number.isNaN(value)) throw new Error(`expected a number (got ${cell})`);
   return value;
 }

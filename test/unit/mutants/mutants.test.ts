@@ -1,8 +1,10 @@
 /** The mutants (deliberate bugs) still apply to the source, and match the list in test/mutants/README.md. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { transform } from 'esbuild';
 import { MUTANTS } from '../../mutants/mutants.ts';
+import { OPERATOR_MUTANTS } from '../../mutants/operator-mutants.ts';
+import { detectorsById } from '../../mutants/runner/detectors.ts';
 
 test('the original text of every mutant occurs exactly once', () => {
   const misfits = MUTANTS.flatMap(({ id, edits }) =>
@@ -44,4 +46,10 @@ test('the documentation lists the same mutants, at least forty', () => {
   expect(MUTANTS.map(({ id }) => id)).toEqual(listed);
   expect(listed.length).toBeGreaterThanOrEqual(40);
   expect(new Set(listed).size).toBe(listed.length);
+});
+
+test('each remembered detector belongs to a mutant, and names an existing file if it is a test', () => {
+  const ids = new Set([...MUTANTS, ...OPERATOR_MUTANTS].map(({ id }) => id));
+  const outdated = [...detectorsById()].filter(([id, each]) => !ids.has(id) || ('file' in each && !existsSync(each.file)));
+  expect(outdated).toEqual([]);
 });
