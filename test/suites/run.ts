@@ -1,13 +1,13 @@
 /** `make suite`: other projects' tests and clients, and the long runs on kind. */
 import { runNamed } from '../support/runner.ts';
-import type { Job } from '../support/runner.ts';
+import type { Job, OldNames } from '../support/runner.ts';
 import { runOnKind } from './kind.ts';
 
 function onKind(project: string): Job['load'] {
   return () => Promise.resolve({ main: (run) => runOnKind(run, project) });
 }
 
-await runNamed('suite', {
+const JOBS: Readonly<Record<string, Job>> = {
   redis: {
     about: "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 ONLY=scan,type/list TEST='title of a test'",
     load: () => import('./redis/run.ts'),
@@ -21,12 +21,9 @@ await runNamed('suite', {
     load: () => import('./apps/run.ts'),
   },
   clients: {
-    about: 'eight Redis clients in all their modes while the leader changes; needs Maven: ONLY=Jedis TIMES=5',
+    about:
+      'Redis clients while leaders change and slots move; needs Maven: SECTION=leaders,slots ONLY=Jedis TIMES=5 MODE=cluster',
     load: () => import('./clients/run.ts'),
-  },
-  'shard-clients': {
-    about: 'eight Redis clients while slots move; needs Maven: ONLY=Jedis MODE=cluster',
-    load: () => import('./shard-clients/run.ts'),
   },
   juicefs: {
     about: 'JuiceFS: POSIX tests, speed and leader kills; needs root, FUSE and PJDFSTEST_SOURCE=FOLDER: ONLY=rename,open',
@@ -60,4 +57,10 @@ await runNamed('suite', {
     about: 'half an hour of workloads that strain the memory of full members on kind: SOAK_MINUTES=5 SOAK_SEED=2',
     load: onKind('soak'),
   },
-});
+};
+
+const OLD_NAMES: OldNames = {
+  'shard-clients': { job: 'clients', variables: { SECTION: 'slots' } },
+};
+
+await runNamed('suite', JOBS, OLD_NAMES);

@@ -12,6 +12,11 @@ export function oneLine(text: string): string {
   return (text.split('\n')[0] ?? '').replaceAll('|', '\\|').slice(0, 200);
 }
 
+/** Rounded, with thousands separators. */
+export function whole(value: number): string {
+  return Math.round(value).toLocaleString('en');
+}
+
 export function sum(values: Iterable<number>): number {
   return [...values].reduce((total, value) => total + value, 0);
 }

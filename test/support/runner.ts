@@ -29,12 +29,17 @@ export function countOf(name: string, byDefault: number, min = 1): number {
   throw new UsageError(`${name} must be a whole number of at least ${min} (got ${process.env[name]})`);
 }
 
-/** The items that the variable ONLY names, separated by commas, or all of them if it is empty. */
-export function chosen<Item>(items: readonly Item[], nameOf: (item: Item) => string = String): readonly Item[] {
-  const only = process.env['ONLY']?.match(/[^,]+/g) ?? items.map(nameOf);
+/** The items that the variable names, separated by commas, or all of them if it is empty. */
+export function chosen<Item>(
+  items: readonly Item[],
+  nameOf: (item: Item) => string = String,
+  variable = 'ONLY',
+): readonly Item[] {
+  const only = process.env[variable]?.match(/[^,]+/g) ?? items.map(nameOf);
   const matches = (item: Item, name: string): boolean => nameOf(item).toLowerCase() === name.toLowerCase();
   const unknown = only.find((name) => !items.some((item) => matches(item, name)));
-  if (unknown !== undefined) throw new UsageError(`ONLY must name some of ${items.map(nameOf).join(', ')} (got ${unknown})`);
+  if (unknown !== undefined)
+    throw new UsageError(`${variable} must name some of ${items.map(nameOf).join(', ')} (got ${unknown})`);
   return items.filter((item) => only.some((name) => matches(item, name)));
 }
 

@@ -1,94 +1,34 @@
-/** Runs eight client libraries in all their modes on one cluster, while leadership is transferred and leaders are killed. */
-import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
-import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
+/** Runs real client libraries while the leader changes and while slots move. SECTION selects one of the two, and ONLY some clients. */
 import { table } from '../../support/report.ts';
-import { chosen, countOf, PROGRAM } from '../../support/runner.ts';
+import { chosen, UsageError } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
-import { ServiceAddress } from '../../support/service-address.ts';
-import { killLeader, measure, transfer } from './measure.ts';
-import type { ClientResult } from './measure.ts';
-import { prepareLibraries } from './programs.ts';
+import { changeLeaders, hasLeaderModes } from './leader-changes.ts';
+import { compileClients, knownClients } from './programs.ts';
+import type { Client } from './programs.ts';
+import { hasShardModes, moveSlots } from './slot-moves.ts';
 
-const times = countOf('TIMES', 5);
-/** How long a client may take to see a new value and to write again. */
-const RECOVERY_MS_MAX = 30_000;
-const WATCH_MS = 3000;
-const HEAD = ['client', 'mode', 'commands', 'exceptions', 'lost', 'stale', 'counted twice', 'longest wait', 'errors'];
-
-/** Changes the key that all loops read, and finds the loops that are stuck or keep its old value. */
-class Signals {
-  /** The prefixes of their keys. */
-  readonly missedBy = new Set<string>();
-  readonly #client: Redis;
-  readonly #names: readonly string[];
-  #value = 0;
-
-  constructor(client: Redis, names: readonly string[]) {
-    this.#client = client;
-    this.#names = names;
-  }
-
-  async send(): Promise<void> {
-    this.#value += 1;
-    const values = Object.fromEntries(this.#names.map((name) => [`${name}:signal`, this.#value]));
-    while (!(await this.#client.mset(values).catch(() => null))) await sleep(100);
-  }
-
-  async awaitSeen(): Promise<void> {
-    let waiting = this.#names.filter((name) => !this.missedBy.has(name));
-    const endMs = Date.now() + RECOVERY_MS_MAX;
-    while (waiting.length > 0 && Date.now() < endMs) {
-      await sleep(200);
-      const seen = await this.#client.mget(waiting.map((name) => `${name}:seen`)).catch(() => []);
-      waiting = waiting.filter((_, at) => Number(seen[at]) !== this.#value);
-    }
-    for (const name of waiting) this.missedBy.add(name);
-  }
+interface Section {
+  readonly name: string;
+  readonly accepts: (client: Client) => boolean;
+  /** Gets at least one client, and only those that it accepts. */
+  readonly run: (run: Run, clients: readonly Client[]) => Promise<void>;
 }
 
-/** The loops with a cache that don't use it: most of their reads reach a member. */
-async function idleCaches(cluster: LocalCluster, names: readonly string[]): Promise<readonly string[]> {
-  // The monitor of ioredis fails if the first command arrives together with the reply to MONITOR.
-  let seen = '';
-  const monitors = cluster.members.map(({ clientPort }) => connect(clientPort, '127.0.0.1'));
-  for (const monitor of monitors)
-    monitor.on('data', (lines) => (seen += String(lines))).write(`AUTH "${PASSWORD}"\r\nMONITOR\r\n`);
-  await sleep(WATCH_MS);
-  for (const monitor of monitors) monitor.destroy();
-  const uses = (key: string): number => seen.split(`"${key}"`).length - 1;
-  return names.filter((name) => name.endsWith('+cache') && uses(`${name}:signal`) >= uses(`${name}:count`) / 2);
-}
+const SECTIONS: readonly Section[] = [
+  { name: 'leaders', accepts: hasLeaderModes, run: changeLeaders },
+  { name: 'slots', accepts: hasShardModes, run: moveSlots },
+];
 
 export async function main(run: Run): Promise<void> {
-  const programs = chosen(await prepareLibraries(run), ({ name }) => name);
-  const cluster = await LocalCluster.create({ program: PROGRAM, sentinelMasterNames: 'mymaster' });
-  run.defer(() => cluster.stop());
-  const service = await ServiceAddress.open(cluster.members.map(({ clientPort }) => clientPort));
-  const client = new Redis({ host: '127.0.0.1', port: service.port, password: PASSWORD }).on('error', () => undefined);
-  const events: Record<string, (signals: Signals) => Promise<void>> = {
-    'transfers of leadership': (signals) => transfer(cluster).then(() => signals.send()),
-    // The clients of the killed member get no invalidation for this change.
-    'leaders killed': (signals) => killLeader(cluster, () => Promise.all([signals.send(), sleep(500)])),
-  };
-  for (const [event, disrupt] of Object.entries(events)) {
-    const results = await measure(cluster, programs, async (names) => {
-      const signals = new Signals(client, names);
-      const send = (): Promise<void> => signals.send();
-      // The change after an event shows that the caches are tracked again.
-      for (const step of [send, ...Array.from({ length: times }, () => [() => disrupt(signals), send]).flat()])
-        await step().then(() => signals.awaitSeen());
-      for (const name of signals.missedBy) run.fail(`${name} is stuck or keeps an old value (${event})`);
-      for (const name of await idleCaches(cluster, names)) run.fail(`${name} doesn't use its cache (${event})`);
-    });
-    for (const { name, mode, lost, stale } of results)
-      if (lost + stale > 0) run.fail(`${name} (${mode}) has ${lost} lost writes and ${stale} stale reads (${event})`);
-    run.report(`## ${times} ${event}\n\n${table(HEAD, results.map(rowOf))}`);
+  const sections = chosen(SECTIONS, ({ name }) => name, 'SECTION');
+  const named = chosen(await knownClients(run), ({ name }) => name);
+  const clients = named.filter((client) => sections.some(({ accepts }) => accepts(client)));
+  if (clients.length === 0) throw new UsageError('no client matches all of ONLY, SECTION and MODE');
+  await compileClients(run);
+  const versions = clients.flatMap(({ name, version }) => (version === null ? [] : [[name, version]]));
+  if (versions.length > 0) run.report(table(['Library', 'Version'], versions));
+  for (const section of sections) {
+    const accepted = clients.filter(section.accepts);
+    if (accepted.length > 0) await section.run(run, accepted);
   }
-}
-
-function rowOf({ name, mode, commands, exceptions, lost, stale, doubled, longestMs, errors }: ClientResult): (string | number)[] {
-  const kinds = new Set(Object.keys(errors).map((kind) => `\`${kind.replace(/\d[\d.:]+/g, 'N').trim()}\``));
-  return [name, mode, commands, exceptions, lost, stale, doubled, `${(longestMs / 1000).toFixed(1)} s`, [...kinds].join(', ')];
 }

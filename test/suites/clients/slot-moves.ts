@@ -1,31 +1,36 @@
 /**
- * Runs eight clients in both modes while slots move and leadership is transferred.
+ * Runs plain and cluster clients while slots move and leadership is transferred.
  *
  * With TAGS set, a client program spreads its keys over that many hash tags, and also sends multi-key commands, pipelines, transactions and
  * scripts.
  */
-import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { present } from '../../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { useShards } from '../../support/local-shards.ts';
-import { table } from '../../support/report.ts';
-import { runClients, transfer } from '../clients/measure.ts';
-import type { ClientProgram, ClientResult } from '../clients/measure.ts';
-import { JAVA, nodeProgram, prepareLibraries } from '../clients/programs.ts';
+import { sum, table } from '../../support/report.ts';
+import type { Row } from '../../support/report.ts';
 import { chosen, PROGRAM } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
+import { runClients, transfer } from './measure.ts';
+import type { ClientResult, Mode } from './measure.ts';
+import { reportOutcomes, TOTALS, totalsOf } from './outcomes.ts';
+import type { Outcome } from './outcomes.ts';
+import { SHARD_MODES } from './programs.ts';
+import type { Client } from './programs.ts';
 
 const TAGS = 16;
 /** How long to wait for the clients to use all their tags. */
 const ROUND_MS_MAX = 20_000;
 const POLL_MS = 500;
+const BENCHMARK = 'redis-benchmark';
 
 interface Setup {
-  readonly mode: 'plain' | 'cluster';
+  readonly title: string;
+  readonly mode: Mode;
   readonly host: string;
-  readonly programs: readonly ClientProgram[];
+  readonly programs: readonly Client[];
 }
 
 interface Change {
@@ -35,20 +40,28 @@ interface Change {
   readonly steps: readonly ((cluster: LocalCluster) => Promise<void>)[];
 }
 
-const [cli, benchmark] = [nodeProgram('redis-cli', []), nodeProgram('redis-benchmark', [])];
-const refreshing: ClientProgram = { name: 'Lettuce with refresh', command: [...JAVA, 'Lettuce', 'refresh'], modes: [] };
-
-const setupsOf = (libraries: readonly ClientProgram[]): readonly Setup[] => [
-  { mode: 'plain', host: '127.0.0.1', programs: [...libraries, cli, benchmark] },
-  { mode: 'cluster', host: 'localhost', programs: [...libraries, refreshing, cli] },
-  // It runs alone, so that all redirections are its own.
-  { mode: 'cluster', host: '127.0.0.1', programs: [benchmark] },
-];
+/** The setups that MODE selects, if one of the clients can take part. */
+function setupsOf(clients: readonly Client[]): readonly Setup[] {
+  const modes = chosen(SHARD_MODES, String, 'MODE');
+  const [benchmark, others] = [
+    clients.filter(({ name }) => name === BENCHMARK),
+    clients.filter(({ name }) => name !== BENCHMARK),
+  ];
+  const setups: readonly Setup[] = [
+    { title: 'Plain clients', mode: 'plain', host: '127.0.0.1', programs: clients },
+    { title: 'Cluster clients', mode: 'cluster', host: 'localhost', programs: others },
+    // It runs alone, so that all redirections are its own.
+    { title: '`redis-benchmark --cluster`', mode: 'cluster', host: '127.0.0.1', programs: benchmark },
+  ];
+  return setups
+    .map((setup) => ({ ...setup, programs: setup.programs.filter(({ shardModes }) => shardModes.includes(setup.mode)) }))
+    .filter(({ mode, programs }) => modes.includes(mode) && programs.length > 0);
+}
 
 /** In this order: at first, the clients can't know about the second shard. */
 const changes: readonly Change[] = [
   // `redis-benchmark --cluster` refuses to start with one shard.
-  { title: '1 → 2 shards', without: benchmark.name, steps: [(cluster) => useShards(cluster, 2)] },
+  { title: '1 → 2 shards', without: BENCHMARK, steps: [(cluster) => useShards(cluster, 2)] },
   { title: '2 → 1 → 2 shards', steps: [1, 2].map((count) => (cluster) => useShards(cluster, count)) },
   { title: '4 transfers', steps: [0, 1, 0, 1].map((shard) => (cluster) => transfer(cluster, shard)) },
   // Lettuce never refreshes its topology by default, so it would keep sending to the stopped members.
@@ -60,8 +73,7 @@ async function stopSecondShard(cluster: LocalCluster): Promise<void> {
 }
 
 async function redirectionsOf(cluster: LocalCluster): Promise<number> {
-  const counts = await Promise.all(cluster.members.map((member) => cluster.metric(member, 'quorate_redirections_total')));
-  return counts.reduce((sum, count) => sum + count, 0);
+  return sum(await Promise.all(cluster.members.map((member) => cluster.metric(member, 'quorate_redirections_total'))));
 }
 
 async function measure(cluster: LocalCluster, setup: Setup, change: Change): Promise<ClientResult[]> {
@@ -74,13 +86,15 @@ async function measure(cluster: LocalCluster, setup: Setup, change: Change): Pro
     run: String(changes.indexOf(change)),
     environment: { HOST: setup.host, TAGS: String(TAGS) },
     portOf: () => port,
-    readCount: async (name: string) => (await readNumbers(`*${name}*:count`)).reduce((sum, count) => sum + count, 0),
+    readCount: async (name: string) => sum(await readNumbers(`*${name}*:count`)),
     readValue: async (name: string) => Math.max(0, ...(await readNumbers(`*${name}*:value`))),
   };
   const programs = setup.programs.filter((each) => setup.mode === 'plain' || each.name !== change.without);
   const progress = (): Promise<number[]> =>
     Promise.all(
-      programs.filter((each) => each !== benchmark).map(({ name }) => target.readValue(`${name}:${target.run}:${setup.mode}`)),
+      programs
+        .filter(({ name }) => name !== BENCHMARK)
+        .map(({ name }) => target.readValue(`${name}:${target.run}:${setup.mode}`)),
     );
   const useAllTags = async (): Promise<void> => {
     const [before, endMs] = [await progress(), Date.now() + ROUND_MS_MAX];
@@ -114,38 +128,30 @@ async function measureBenchmark(cluster: LocalCluster, setup: Setup, change: Cha
   }));
 }
 
-function rowOf({ title }: Change, result: ClientResult): (string | number)[] {
-  const kinds = new Set(
-    Object.keys(result.errors).map((kind) => `\`${kind.replace(/(MOVED|localhost|127\.0\.0\.1).*/, '$1 …').trim()}\``),
-  );
-  const wait = `${(result.longestMs / 1000).toFixed(1)} s`;
-  const { name, commands, exceptions, lost, stale, doubled } = result;
-  return [title, name, commands, exceptions, lost + stale, doubled, wait, [...kinds].join(', ')];
+async function runSetup(run: Run, setup: Setup): Promise<readonly Outcome[]> {
+  const cluster = await LocalCluster.create({ program: PROGRAM, shards: 2, announcedHost: setup.host });
+  run.defer(() => cluster.stop());
+  const act = setup.mode === 'cluster' && setup.programs.some(({ name }) => name === BENCHMARK) ? measureBenchmark : measure;
+  const outcomes: Outcome[] = [];
+  for (const change of changes)
+    for (const result of await act(cluster, setup, change)) outcomes.push({ ...result, event: change.title });
+  await cluster.stop();
+  return outcomes;
 }
 
-const HEAD = ['event', 'client', 'calls', 'exceptions', 'lost', 'counted twice', 'longest wait', 'errors'];
+export function hasShardModes(client: Client): boolean {
+  return setupsOf([client]).length > 0;
+}
 
-export async function main(run: Run): Promise<void> {
-  // The programs of these two only have the commands for single keys.
-  const libraries = (await prepareLibraries(run)).filter(({ name }) => name !== 'rueidis' && name !== 'Redisson');
-  const selected = chosen([...libraries, refreshing, cli, benchmark], ({ name }) => name);
-  const setups = setupsOf(libraries)
-    .map((setup) => ({ ...setup, programs: setup.programs.filter((each) => selected.includes(each)) }))
-    .filter(({ mode, programs }) => mode === (process.env['MODE'] || mode) && programs.length > 0);
-  if (setups.length === 0) run.fail('no client matches both MODE (plain or cluster) and ONLY');
-  for (const setup of setups) {
-    const cluster = await LocalCluster.create({ program: PROGRAM, shards: 2, announcedHost: setup.host });
-    run.defer(() => cluster.stop());
-    const rows: (string | number)[][] = [];
-    const act = setup.mode === 'cluster' && setup.programs.includes(benchmark) ? measureBenchmark : measure;
-    for (const change of changes)
-      for (const result of await act(cluster, setup, change)) {
-        rows.push(rowOf(change, result));
-        if (result.lost + result.stale > 0)
-          run.fail(`${result.name} (${setup.mode}) has lost writes or stale reads (${change.title})`);
-      }
-    await cluster.stop();
-    const title = `## ${setup.mode === 'plain' ? 'Plain' : 'Cluster'} clients, members announce \`${setup.host}\``;
-    run.report(`${title}\n\nLoad average: ${loadavg()[0]?.toFixed(1)}.\n\n${table(HEAD, rows)}`);
+export async function moveSlots(run: Run, clients: readonly Client[]): Promise<void> {
+  const all: Outcome[] = [];
+  const summary: Row[] = [];
+  run.report('## Slots move');
+  for (const setup of setupsOf(clients)) {
+    const outcomes = await runSetup(run, setup);
+    reportOutcomes(run, `${setup.title}, members announce \`${setup.host}\``, outcomes);
+    all.push(...outcomes);
+    summary.push([setup.title, ...totalsOf(outcomes)]);
   }
+  run.report(table(['While slots move', ...TOTALS], [...summary, ['Total', ...totalsOf(all)]]));
 }
