@@ -1,51 +1,55 @@
 /** `make bench`. The data is written below DISK=/var/tmp, because /tmp often isn't a real disk. */
 import { runNamed } from '../support/runner.ts';
+import type { Job, OldNames } from '../support/runner.ts';
 
-await runNamed(
-  'bench',
-  {
-    speed: {
-      about:
-        "Quorate, Valkey and etcd under the same load (an hour): SAMPLE=quick|competitors|protocols ROUNDS=3 ONLY='etcd;Quorate;64 KiB'",
-      load: () => import('./speed.ts'),
-    },
-    shards: {
-      about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
-      load: () => import('./shards.ts'),
-    },
-    scale: {
-      about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
-      load: () => import('./scale.ts'),
-    },
-    restore: {
-      about: 'a restore from a folder, at two sizes: MIB=100 VALUE_BYTES=100,1000,16000',
-      load: () => import('./restore.ts'),
-    },
-    'hit-ratio': {
-      about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
-      load: () => import('./hit-ratio.ts'),
-    },
-    standby: {
-      about: 'the lag of a standby, and its cost for the primary: ROUNDS=5 RATE=2000',
-      load: () => import('./standby.ts'),
-    },
-    memory: { about: 'the memory of members, empty and after many writes: WRITES=1000000', load: () => import('./memory.ts') },
-    'large-values': {
-      about: 'the peak memory of a full member with large values and replies',
-      load: () => import('./large-values.ts'),
-    },
-    keyspace: { about: 'the memory and time per key, and the longest pauses: KEYS=1000000', load: () => import('./keyspace.ts') },
-    lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
-    operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
-    growth: {
-      about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',
-      load: () => import('./growth.ts'),
-    },
-    failover: {
-      about:
-        'the pause and the lost writes when the leader fails: ONLY=kill,freeze,losses,rest ROUNDS=100 FREEZES=10 LOSS_ROUNDS=5 IDLE_SECONDS=120 PROTOCOL=Raft',
-      load: () => import('./failover.ts'),
-    },
+const JOBS: Readonly<Record<string, Job>> = {
+  speed: {
+    about:
+      "Quorate, Valkey and etcd under the same load (an hour): SAMPLE=quick|competitors|protocols ROUNDS=3 ONLY='etcd;Quorate;64 KiB'",
+    load: () => import('./speed.ts'),
   },
-  { redis: { job: 'speed' }, protocols: { job: 'speed', variables: { SAMPLE: 'protocols' } } },
-);
+  shards: {
+    about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
+    load: () => import('./shards.ts'),
+  },
+  scale: {
+    about: 'a backup, a new member and a restart with much data: KEYS=10000000 CONNECTIONS=20',
+    load: () => import('./scale.ts'),
+  },
+  restore: {
+    about: 'a restore from a folder, at two sizes: MIB=100 VALUE_BYTES=100,1000,16000',
+    load: () => import('./restore.ts'),
+  },
+  'hit-ratio': {
+    about: "a cache's hit ratio, and Valkey's: KEYS=50000 ROUNDS=4 ONLY=allkeys-lru",
+    load: () => import('./hit-ratio.ts'),
+  },
+  standby: {
+    about: 'the lag of a standby, and its cost for the primary: ROUNDS=5 RATE=2000',
+    load: () => import('./standby.ts'),
+  },
+  memory: {
+    about: 'the memory of members and keys: ONLY=writes,keyspace,large-values WRITES=1000000 KEYS=1000000 LOAD_SECONDS=15',
+    load: () => import('./memory/run.ts'),
+  },
+  lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
+  operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
+  growth: {
+    about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',
+    load: () => import('./growth.ts'),
+  },
+  failover: {
+    about:
+      'the pause and the lost writes when the leader fails: ONLY=kill,freeze,losses,rest ROUNDS=100 FREEZES=10 LOSS_ROUNDS=5 IDLE_SECONDS=120 PROTOCOL=Raft',
+    load: () => import('./failover.ts'),
+  },
+};
+
+const OLD_NAMES: OldNames = {
+  redis: { job: 'speed' },
+  protocols: { job: 'speed', variables: { SAMPLE: 'protocols' } },
+  keyspace: { job: 'memory', variables: { ONLY: 'keyspace' } },
+  'large-values': { job: 'memory', variables: { ONLY: 'large-values' } },
+};
+
+await runNamed('bench', JOBS, OLD_NAMES);

@@ -4,16 +4,16 @@
  * Times are CPU times, so that they are meaningful on a busy machine. A pause is the longest step, including garbage collection
  * on all threads: an entry with a hundred commands, or a chunk of a snapshot. A member does nothing else during a step.
  */
-import { encodeBatch } from '../../src/store/batch-codec.ts';
-import { Command } from '../../src/store/command.ts';
-import { commandTable } from '../../src/redis/command-table.ts';
-import { StateMachineRestorer, StateMachine } from '../../src/store/state-machine.ts';
-import { present } from '../../src/base/assert.ts';
-import { CATALOG } from '../../src/catalog.ts';
-import { table } from '../support/report.ts';
-import type { Row } from '../support/report.ts';
-import { countOf } from '../support/runner.ts';
-import type { Run } from '../support/runner.ts';
+import { encodeBatch } from '../../../src/store/batch-codec.ts';
+import { Command } from '../../../src/store/command.ts';
+import { commandTable } from '../../../src/redis/command-table.ts';
+import { StateMachineRestorer, StateMachine } from '../../../src/store/state-machine.ts';
+import { present } from '../../../src/base/assert.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+import { table, whole } from '../../support/report.ts';
+import type { Row } from '../../support/report.ts';
+import { countOf } from '../../support/runner.ts';
+import type { Run } from '../../support/runner.ts';
 
 const COMMANDS_PER_ENTRY = 100;
 const VALUE = Buffer.alloc(16, 'v');
@@ -74,7 +74,7 @@ class Member {
   }
 }
 
-export function main(run: Run): void {
+export function measureKeyspace(run: Run): void {
   const keys = countOf('KEYS', 1_000_000);
   const some = Math.min(keys, 500_000);
   const mixed = (at: number): Buffer => keyOf((at * 7919) % keys);
@@ -86,9 +86,7 @@ export function main(run: Run): void {
   const member = new Member();
   const emptyBytes = memoryBytes();
   const rows = [measure('SET of new keys', keys, member.apply(keys, create))];
-  run.report(
-    `${((memoryBytes() - emptyBytes) / keys).toFixed(1)} bytes a key, counted as ${(member.state.dataBytes / keys).toFixed(1)}.`,
-  );
+  const keyBytes = [memoryBytes() - emptyBytes, member.state.dataBytes].map((bytes) => whole(bytes / keys));
   rows.push(
     measure('SET', some, member.apply(some, set)),
     measure('GET', some, member.read(some, get)),
@@ -99,10 +97,12 @@ export function main(run: Run): void {
   const chunks = member.state.chunks();
   rows.push(
     measure('SET after a clone', some, member.apply(some, set)),
-    measure('snapshot', keys, collect(chunks, snapshot)),
-    measure('restore', keys, restore(snapshot)),
+    measure('Snapshot', keys, collect(chunks, snapshot)),
+    measure('Restore', keys, restore(snapshot)),
   );
-  run.report(table(['operation', 'µs each', 'longest pause, ms'], rows));
+  run.report(`## The keyspace\n\n${table(['Operation', 'CPU time for each key, µs', 'Longest pause, ms'], rows)}`);
+  const head = ['Redis keys', 'Memory for each, bytes', 'Counted towards `limits.dataBytesMax`, bytes'];
+  run.report(table(head, [[`${whole(keys)} keys and values of 16 bytes each`, ...keyBytes]]));
 }
 
 function* collect(from: Iterable<Buffer>, snapshot: Buffer[]): Generator<void, void, undefined> {
