@@ -33,10 +33,9 @@ const JOBS: Readonly<Record<string, Job>> = {
     load: () => import('./memory/run.ts'),
   },
   lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },
-  operator: { about: 'one operator with many clusters: CLUSTERS=500', load: () => import('./operator.ts') },
-  growth: {
-    about: 'the operator with many shards, and the loss of a zone: SIZES=1,10,100,1000,500x1',
-    load: () => import('./growth.ts'),
+  operator: {
+    about: 'one operator with many shards or clusters, and the loss of a zone: SIZES=1,100,500x1 IDLE_MINUTES=5',
+    load: () => import('./fleet/run.ts'),
   },
   failover: {
     about:
@@ -50,6 +49,7 @@ const OLD_NAMES: OldNames = {
   protocols: { job: 'speed', variables: { SAMPLE: 'protocols' } },
   keyspace: { job: 'memory', variables: { ONLY: 'keyspace' } },
   'large-values': { job: 'memory', variables: { ONLY: 'large-values' } },
+  growth: { job: 'operator', variables: { SIZES: '1,10,100,1000,500x1' } },
 };
 
 await runNamed('bench', JOBS, OLD_NAMES);

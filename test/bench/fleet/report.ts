@@ -1,91 +1,86 @@
-/** The report of `make bench NAME=operator`. */
-import { percentile, sum } from '../../support/report.ts';
-import type { BenchResult, Memory, Phase } from './bench.ts';
+/** The report of `make bench NAME=operator`. Each size of a deployment has a column. */
+import { percentile, sum, table, whole } from '../../support/report.ts';
 import { LATENCY, MEMBERS_PER_CLUSTER, writesOf } from './fleet.ts';
 import type { Calls } from './fleet.ts';
+import type { Cost, Measurement, Size } from './measure.ts';
 
-const most = (values: readonly number[]): number => values.reduce((high, value) => Math.max(high, value), 0);
-const mebibytes = (bytes: number): string => `${(bytes / 1024 / 1024).toFixed(0)} MiB`;
-const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
+type Figure = readonly [title: string, read: (measurement: Measurement) => number];
 
-export function describeBench({ clusters, bootstrap, rest, memory }: BenchResult): string {
-  const minutes = rest.virtualMs / 60_000;
-  const members = clusters * MEMBERS_PER_CLUSTER;
-  return `${clusters} StorageClusters with ${MEMBERS_PER_CLUSTER} members each, created at
-once, under one production operator on the model of Kubernetes. Members answer the admin API but replicate
-nothing. Time is virtual: each call to the API server takes ${LATENCY.apiMs} ms, each call to a node ${LATENCY.nodeMs} ms, and computation takes none.
-Wall time is the real duration of the whole process, including the model and ${members.toLocaleString('en')} members.
+const MIB = 1024 * 1024;
 
-| | Creating the clusters | ${minutes} minutes idle |
-|---|---|---|
-| virtual time | ${seconds(bootstrap.virtualMs)} until all are Ready | ${seconds(rest.virtualMs)} |
-| wall time | ${seconds(bootstrap.wallMs)} | ${seconds(rest.wallMs)} |
-${phases('reconciles', bootstrap, rest, ({ reconcilesMs }) => reconcilesMs.length.toLocaleString('en'))}
-${phases('duration of a reconcile: p50 / p99 / max', bootstrap, rest, ({ reconcilesMs: all }) => `${percentile(all, 0.5)} / ${percentile(all, 0.99)} / ${most(all)} ms`)}
-${phases('queue length: p50 / p99 / max', bootstrap, rest, describeQueue)}
-${phases('API calls per cluster', bootstrap, rest, ({ calls }) => (sum(calls.values()) / clusters).toFixed(1))}
-${phases('of which writes', bootstrap, rest, ({ calls }) => (sum(writesOf(calls).values()) / clusters).toFixed(1))}
+/** Calls for the Lease don't depend on the clusters, so totals leave them out. */
+const total = (calls: Calls): number => sum([...calls].map(([what, count]) => (what.endsWith('leases') ? 0 : count)));
+const perMinute = ({ durationMs }: Cost, count: number): number => (count * 60_000) / durationMs;
 
-## API calls
+const SUMMARY: readonly Figure[] = [
+  ['Seconds from creation to `Ready`', ({ creation }) => creation.durationMs / 1000],
+  ['Idle: CPU time of a reconcile, ms', ({ reconcileCpuMs }) => reconcileCpuMs],
+  ['Idle: reconciles per minute', ({ idle }) => perMinute(idle, idle.reconcilesMs.length)],
+  ['Idle: API calls per minute', ({ idle }) => perMinute(idle, total(idle.calls))],
+  ['Heap, MiB', ({ heapBytes }) => heapBytes / MIB],
+  ['Seconds until every status shows the loss of a zone', ({ reportedAfterMs }) => reportedAfterMs / 1000],
+  ['Shards with a leader without that zone', ({ availableShards }) => availableShards],
+];
 
-| Call | Creation, per cluster | Idle, per cluster and hour |
-|---|---|---|
-${describeCalls(clusters, bootstrap.calls, rest.calls, 60 / minutes)}
+const PHASES = [
+  ['Creation', 'creation'],
+  ['Idle', 'idle'],
+  ['Loss of a zone', 'outage'],
+  ['Return of the zone', 'recovery'],
+] as const;
 
-Most idle reads are Secrets. Every reconcile reads the admin token, because it may have to call a member, and every comparison of the children
-reads all Secrets of the cluster. Rule S19 requires this: tokens are read on each use, so that a rotated token takes
-effect immediately. To cache them, the operator would have to watch Secrets, but its role only allows it to get a Secret by name. This costs
-${secretsPerSecond(clusters, rest)} small reads per second for every hundred idle clusters.
+const COSTS: readonly (readonly [title: string, read: (cost: Cost) => number])[] = [
+  ['seconds', ({ durationMs }) => durationMs / 1000],
+  ['reconciles', ({ reconcilesMs }) => reconcilesMs.length],
+  ['median reconcile, ms', ({ reconcilesMs }) => percentile(reconcilesMs, 0.5)],
+  ['longest reconcile, ms', ({ reconcilesMs }) => percentile(reconcilesMs, 1)],
+  ['longest queue', ({ queueLengthMax }) => queueLengthMax],
+  ['API calls', ({ calls }) => total(calls)],
+  ['API writes', ({ calls }) => total(writesOf(calls))],
+  ['calls to members', ({ memberCalls }) => memberCalls],
+];
 
-## Writes while idle
+const DETAILS: readonly Figure[] = [
+  ...PHASES.flatMap(([phase, key]) => COSTS.map(([cost, read]): Figure => [`${phase}: ${cost}`, (each) => read(each[key])])),
+  ['Growth of the heap while idle, with the model, KiB', ({ idleGrowthBytes }) => idleGrowthBytes / 1024],
+  ['Largest status of a StorageCluster, bytes', ({ clusterStatusBytes }) => clusterStatusBytes],
+  ['Largest status of a StorageShard, bytes', ({ shardStatusBytes }) => shardStatusBytes],
+  ['Shards whose members were changed', ({ membershipChanges }) => membershipChanges],
+];
 
-In ${minutes} minutes, for all ${clusters} clusters: ${describeWrites(rest.calls)}. One status update per cluster every 5 minutes would be
-${(clusters * Math.floor(minutes / 5)).toLocaleString('en')} patches.
-
-## Memory
-
-Measured after a garbage collection. The process also contains the model, so the operator's share is what was freed when it stopped.
-
-| | heap | resident |
-|---|---|---|
-${describeMemory('all Ready', memory.atReady)}
-${describeMemory(`${minutes} minutes later`, memory.afterIdle)}
-${describeMemory('without the operator', memory.withoutOperator)}
-
-The operator's share of the heap: ${mebibytes(memory.afterIdle.heapBytes - memory.withoutOperator.heapBytes)}.
-`;
+export function describeSize({ clusters, shards }: Size): string {
+  return `${whole(clusters)} × ${whole(shards)}`;
 }
 
-function phases(what: string, bootstrap: Phase, rest: Phase, read: (phase: Phase) => string): string {
-  return `| ${what} | ${read(bootstrap)} | ${read(rest)} |`;
+export function describeMeasurements(measurements: readonly Measurement[]): string {
+  const figures = (title: string, rows: readonly Figure[]): string =>
+    table(
+      [title, ...measurements.map(describeSize)],
+      rows.map(([what, read]) => [what, ...measurements.map((each) => whole(read(each)))]),
+    );
+  return [
+    `One operator on the model of Kubernetes, with ${MEMBERS_PER_CLUSTER} members without data in each shard. Time is virtual: a call to the API server
+takes ${LATENCY.apiMs} ms, and one to a member ${LATENCY.nodeMs} ms. CPU time and heap are real, but leave out HTTP and TLS.`,
+    figures('Phases', DETAILS),
+    callsTable('API calls for each cluster during creation', measurements, ({ creation }) => [creation.calls, 1]),
+    callsTable('API calls for each idle cluster in an hour', measurements, ({ idle }) => [idle.calls, perMinute(idle, 60)]),
+    'Most idle reads are Secrets: tokens are read on each use (rule S19), and the operator may not watch Secrets.',
+    figures('Clusters × shards', SUMMARY),
+  ].join('\n\n');
 }
 
-function describeQueue({ queue }: Phase): string {
-  const depths = queue.map(({ ready }) => ready);
-  return `${percentile(depths, 0.5)} / ${percentile(depths, 0.99)} / ${most(depths)}`;
-}
-
-function describeCalls(clusters: number, bootstrap: Calls, rest: Calls, perHour: number): string {
-  const names = [...new Set([...bootstrap.keys(), ...rest.keys()])].sort();
-  const cell = (count: number): string => (count === 0 ? '' : count.toFixed(2));
-  return names
-    .map(
-      (name) =>
-        `| ${name} | ${cell((bootstrap.get(name) ?? 0) / clusters)} | ${cell(((rest.get(name) ?? 0) / clusters) * perHour)} |`,
-    )
-    .join('\n');
-}
-
-function secretsPerSecond(clusters: number, { calls, virtualMs }: Phase): string {
-  const perSecond = (calls.get('get secrets') ?? 0) / (virtualMs / 1_000);
-  return ((perSecond / clusters) * 100).toFixed(1);
-}
-
-function describeWrites(calls: Calls): string {
-  const writes = [...writesOf(calls)].map(([what, count]) => `${count.toLocaleString('en')} \`${what}\``);
-  return writes.length === 0 ? 'none' : writes.join(', ');
-}
-
-function describeMemory(when: string, { heapBytes, rssBytes }: Memory): string {
-  return `| ${when} | ${mebibytes(heapBytes)} | ${mebibytes(rssBytes)} |`;
+function callsTable(
+  title: string,
+  measurements: readonly Measurement[],
+  read: (measurement: Measurement) => readonly [calls: Calls, factor: number],
+): string {
+  const kinds = [...new Set(measurements.flatMap((each) => [...read(each)[0].keys()]))].sort();
+  const cell = (kind: string, measurement: Measurement): string => {
+    const [calls, factor] = read(measurement);
+    return (((calls.get(kind) ?? 0) * factor) / measurement.clusters).toLocaleString('en', { maximumFractionDigits: 2 });
+  };
+  return table(
+    [title, ...measurements.map(describeSize)],
+    kinds.map((kind) => [kind, ...measurements.map((each) => cell(kind, each))]),
+  );
 }

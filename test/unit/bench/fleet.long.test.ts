@@ -4,9 +4,8 @@ import { ChildrenCache } from '../../../src/operator/observe/children.ts';
 import { OBSERVED_AT_REFRESH_MS } from '../../../src/operator/status/derive.ts';
 import { Fleet, MEMBERS_PER_CLUSTER, writesOf } from '../../bench/fleet/fleet.ts';
 import type { Calls } from '../../bench/fleet/fleet.ts';
-import { describeBench } from '../../bench/fleet/report.ts';
-import { runBench } from '../../bench/fleet/bench.ts';
-import { measureGrowth } from '../../bench/fleet/growth.ts';
+import { measure } from '../../bench/fleet/measure.ts';
+import { describeMeasurements } from '../../bench/fleet/report.ts';
 import { field } from '../../support/model-api.ts';
 
 const few = 4;
@@ -113,23 +112,21 @@ describe('one operator and twenty clusters', () => {
 
 test('the report contains every call and every phase', async () => {
   let heapBytes = 300 << 20;
-  const world = {
-    say: () => undefined,
-    memory: () => Promise.resolve({ rssBytes: 1 << 30, heapBytes: (heapBytes -= 16 << 20) }),
-    wallMs: () => 0,
-  };
-  const report = describeBench(await runBench(2, world, 10));
-  expect(report).toContain('2 StorageClusters with 3 members');
-  expect(report).toMatch(/\| apply statefulsets \| 1\.00 \| {2}\|/);
-  expect(report).toMatch(/\| patch storageclusters\/status \| \d+\.\d\d \| 1[0-4]\.\d\d \|/);
-  expect(report).toMatch(/for all 2 clusters: \d+ `patch leases`, [2-6] `patch storageclusters\/status`/);
-  expect(report).toContain("The operator's share of the heap: 16 MiB.");
+  const world = { say: () => undefined, heapBytes: () => Promise.resolve((heapBytes -= 16 << 20)), cpuMs: () => 0 };
+  const report = describeMeasurements([await measure({ clusters: 2, shards: 1 }, world, 10)]);
+  const [, creation, idle] = report.split('| API calls for each');
+  expect(creation).toContain('| apply statefulsets | 1 |');
+  expect(idle).not.toContain('apply statefulsets');
+  expect(idle).toMatch(/\| patch storageclusters\/status \| 1[0-5] \|/);
+  expect(report).toContain('| Clusters × shards | 2 × 1 |');
+  expect(report).toContain('| Idle: seconds | 600 |');
+  expect(report).toContain('| Heap, MiB | 16 |');
   expect(report).not.toMatch(/NaN|undefined|Infinity/);
 });
 
 test('six shards keep their leaders and their members while a zone is down, and every status shows it', async () => {
-  const world = { say: () => undefined, memory: () => Promise.resolve({ rssBytes: 0, heapBytes: 0 }), wallMs: () => 0 };
-  const growth = await measureGrowth({ clusters: 1, shards: 6 }, world);
-  expect(growth).toMatchObject({ availableShards: 6, membershipChanges: 0 });
-  expect(growth.reportedAfterMs).toBeLessThanOrEqual(2 * lookMs);
+  const world = { say: () => undefined, heapBytes: () => Promise.resolve(0), cpuMs: () => 0 };
+  const measured = await measure({ clusters: 1, shards: 6 }, world);
+  expect(measured).toMatchObject({ availableShards: 6, membershipChanges: 0 });
+  expect(measured.reportedAfterMs).toBeLessThanOrEqual(2 * lookMs);
 });

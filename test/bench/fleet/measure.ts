@@ -1,15 +1,22 @@
 /** Measures what a deployment costs the operator: while it is created, while it is idle, and when a zone fails. */
 import { field } from '../../support/model-api.ts';
-import type { BenchWorld } from './bench.ts';
-import { Fleet, writesOf, ZONES } from './fleet.ts';
+import { Fleet, ZONES } from './fleet.ts';
 import type { Calls } from './fleet.ts';
 
 /** One period of the slowest checks, and of `observedAt`. */
-const IDLE_MS = 300_000;
+export const IDLE_MINUTES = 5;
+/** Time for the reconciles and events that are left after the clusters were created. */
 const SETTLING_MS = 30_000;
 /** Kubernetes deletes the pods of an unreachable machine after five minutes. */
 const OUTAGE_MS = 420_000;
 const DEADLINE_MS = 3_600_000;
+
+export interface BenchWorld {
+  readonly say: (progress: string) => void;
+  /** Of the whole process, after a garbage collection. */
+  readonly heapBytes: () => Promise<number>;
+  readonly cpuMs: () => number;
+}
 
 export interface Size {
   readonly clusters: number;
@@ -17,19 +24,18 @@ export interface Size {
   readonly shards: number;
 }
 
-/** Durations are in virtual time. Calls for the Lease are not counted. */
+/** Durations are in virtual time. */
 export interface Cost {
   readonly durationMs: number;
-  readonly apiCalls: number;
-  readonly apiWrites: number;
+  /** To the API server. */
+  readonly calls: Calls;
   readonly memberCalls: number;
-  readonly reconciles: number;
-  readonly longestReconcileMs: number;
+  /** The duration of each reconcile. */
+  readonly reconcilesMs: readonly number[];
+  readonly queueLengthMax: number;
 }
 
-export interface Growth extends Size {
-  readonly creation: Cost;
-  readonly idle: Cost;
+interface ZoneLoss {
   /** From the loss of the zone until every status shows it. */
   readonly reportedAfterMs: number;
   readonly outage: Cost;
@@ -39,47 +45,54 @@ export interface Growth extends Size {
   readonly availableShards: number;
   /** Changes of a shard's configuration since the zone was lost. Its members come back, so none is needed. */
   readonly membershipChanges: number;
-  /** Real CPU time of the operator for each idle reconcile, without HTTP and TLS. */
-  readonly reconcileCpuMs: number;
-  readonly heapBytes: number;
   /** Of the largest status, during the outage. */
   readonly clusterStatusBytes: number;
   readonly shardStatusBytes: number;
 }
 
-/** @param world its `wallMs` should return the CPU time of the process */
-export async function measureGrowth(size: Size, { say, memory, wallMs }: BenchWorld): Promise<Growth> {
+export interface Measurement extends Size, ZoneLoss {
+  readonly creation: Cost;
+  readonly idle: Cost;
+  /** Real CPU time of the operator for each idle reconcile, without HTTP and TLS. */
+  readonly reconcileCpuMs: number;
+  /** The process also contains the model, so this is what was freed when the operator stopped. */
+  readonly heapBytes: number;
+  /** Of the whole heap. It shows a leak if it grows with the idle time. */
+  readonly idleGrowthBytes: number;
+}
+
+export async function measure(size: Size, world: BenchWorld, idleMinutes = IDLE_MINUTES): Promise<Measurement> {
   const fleet = new Fleet(size.clusters, size.shards);
+  const idleMs = idleMinutes * 60_000;
   const idleCpuMs = async (): Promise<number> => {
-    const startedMs = wallMs();
-    await fleet.advance(IDLE_MS);
-    return wallMs() - startedMs;
+    const startedMs = world.cpuMs();
+    await fleet.advance(idleMs);
+    return world.cpuMs() - startedMs;
   };
   try {
     fleet.apply();
     fleet.startOperator();
     const creation = takeCost(fleet, await fleet.untilReady(DEADLINE_MS));
-    say(`Ready after ${creation.durationMs / 1000} s of virtual time`);
+    world.say(`Ready after ${creation.durationMs / 1000} s of virtual time`);
     await fleet.advance(SETTLING_MS);
     takeCost(fleet, SETTLING_MS);
+    const settledBytes = await world.heapBytes();
     const withOperatorMs = await idleCpuMs();
-    const idle = takeCost(fleet, IDLE_MS);
-    say('idle for five minutes');
-    const zone = await measureZoneLoss(fleet, say);
-    const withOperator = await memory();
+    const idle = takeCost(fleet, idleMs);
+    const idleGrowthBytes = (await world.heapBytes()) - settledBytes;
+    world.say(`idle for ${idleMs / 1000} s`);
+    const zone = await measureZoneLoss(fleet, world.say);
+    const withOperatorBytes = await world.heapBytes();
     await fleet.stopOperator();
-    const heapBytes = withOperator.heapBytes - (await memory()).heapBytes;
-    const reconcileCpuMs = Math.max(0, withOperatorMs - (await idleCpuMs())) / idle.reconciles;
-    return { ...size, creation, idle, ...zone, reconcileCpuMs, heapBytes };
+    const heapBytes = withOperatorBytes - (await world.heapBytes());
+    const reconcileCpuMs = Math.max(0, withOperatorMs - (await idleCpuMs())) / idle.reconcilesMs.length;
+    return { ...size, creation, idle, ...zone, reconcileCpuMs, heapBytes, idleGrowthBytes };
   } finally {
     await fleet.stop();
   }
 }
 
-async function measureZoneLoss(
-  fleet: Fleet,
-  say: BenchWorld['say'],
-): Promise<Omit<Growth, keyof Size | 'creation' | 'idle' | 'reconcileCpuMs' | 'heapBytes'>> {
+async function measureZoneLoss(fleet: Fleet, say: BenchWorld['say']): Promise<ZoneLoss> {
   const { groups } = fleet.model.nodes;
   const indexes = groups.map(({ index }) => index);
   const showsLoss = (holder: object): boolean =>
@@ -107,14 +120,11 @@ async function measureZoneLoss(
 
 /** What the operator has done since the last call. */
 function takeCost(fleet: Fleet, durationMs: number): Cost {
-  const count = (calls: Calls): number => [...calls].reduce((sum, [what, made]) => sum + (what.endsWith('leases') ? 0 : made), 0);
-  const [calls, reconcilesMs] = [fleet.takeCalls(), fleet.takeReconciles()];
   return {
     durationMs,
-    apiCalls: count(calls),
-    apiWrites: count(writesOf(calls)),
+    calls: fleet.takeCalls(),
     memberCalls: fleet.takeMemberCalls(),
-    reconciles: reconcilesMs.length,
-    longestReconcileMs: reconcilesMs.reduce((longest, ms) => Math.max(longest, ms), 0),
+    reconcilesMs: fleet.takeReconciles(),
+    queueLengthMax: fleet.takeQueue().reduce((longest, { ready }) => Math.max(longest, ready), 0),
   };
 }
