@@ -76,18 +76,27 @@ async function redirectionsOf(cluster: LocalCluster): Promise<number> {
   return sum(await Promise.all(cluster.members.map((member) => cluster.metric(member, 'quorate_redirections_total'))));
 }
 
+/** Reads the keys that match. It repeats this after an error, because a shard may be electing a leader. */
+async function readNumbers(reader: Redis, pattern: string): Promise<readonly number[]> {
+  for (const endMs = Date.now() + ROUND_MS_MAX; ; await sleep(POLL_MS)) {
+    try {
+      return await Promise.all((await reader.keys(pattern)).map(async (key) => Number(await reader.get(key))));
+    } catch (error) {
+      if (Date.now() > endMs) throw error;
+    }
+  }
+}
+
 async function measure(cluster: LocalCluster, setup: Setup, change: Change): Promise<ClientResult[]> {
   const { clientPort, clusterPort } = present(cluster.members[0], 'a member');
   const reader = new Redis({ host: '127.0.0.1', port: clientPort, password: PASSWORD });
-  const readNumbers = async (pattern: string): Promise<number[]> =>
-    Promise.all((await reader.keys(pattern)).map(async (key) => Number(await reader.get(key))));
   const port = setup.mode === 'cluster' ? clusterPort : clientPort;
   const target = {
     run: String(changes.indexOf(change)),
     environment: { HOST: setup.host, TAGS: String(TAGS) },
     portOf: () => port,
-    readCount: async (name: string) => sum(await readNumbers(`*${name}*:count`)),
-    readValue: async (name: string) => Math.max(0, ...(await readNumbers(`*${name}*:value`))),
+    readCount: async (name: string) => sum(await readNumbers(reader, `*${name}*:count`)),
+    readValue: async (name: string) => Math.max(0, ...(await readNumbers(reader, `*${name}*:value`))),
   };
   const programs = setup.programs.filter((each) => setup.mode === 'plain' || each.name !== change.without);
   const progress = (): Promise<number[]> =>
