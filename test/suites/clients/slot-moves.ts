@@ -78,11 +78,13 @@ async function redirectionsOf(cluster: LocalCluster): Promise<number> {
 
 /** Reads the keys that match. It repeats this after an error, because a shard may be electing a leader. */
 async function readNumbers(reader: Redis, pattern: string): Promise<readonly number[]> {
-  for (const endMs = Date.now() + ROUND_MS_MAX; ; await sleep(POLL_MS)) {
+  const endMs = Date.now() + ROUND_MS_MAX;
+  for (;;) {
     try {
       return await Promise.all((await reader.keys(pattern)).map(async (key) => Number(await reader.get(key))));
     } catch (error) {
       if (Date.now() > endMs) throw error;
+      await sleep(POLL_MS);
     }
   }
 }
