@@ -11,6 +11,8 @@ import { runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
 
 const LOG_LINES_SHOWN = 20;
+/** Linux divides the CPU among sessions first, and each part has its own, so `nice` alone has no effect. */
+const LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec nice -n 19';
 const results = new Results(LATEST);
 
 async function make({ name, command, kind }: Part): ReturnType<Surroundings['make']> {
@@ -19,8 +21,8 @@ async function make({ name, command, kind }: Part): ReturnType<Surroundings['mak
   const output = openSync(log, 'w');
   const env = { ...process.env, REPORT: report, MAKEFLAGS: '' };
   // In a group of its own, so that a signal reaches the job, which cleans up.
-  const words = ['-n', kind === 'simulation' ? '19' : '0', 'make', ...command.split(' ')];
-  const child = spawn('nice', words, { stdio: ['ignore', output, output], env, detached: true });
+  const words = ['-c', `${kind === 'simulation' ? LOWEST_PRIORITY : 'exec'} make "$@"`, 'sh', ...command.split(' ')];
+  const child = spawn('sh', words, { stdio: ['ignore', output, output], env, detached: true });
   const state = { isInterrupted: false };
   const interrupt = (): void => {
     state.isInterrupted = true;
