@@ -130,6 +130,11 @@ function soak(report: Report): string {
 the median, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB.`;
 }
 
+function clients(report: Report): string {
+  const libraries = report.rows('Library').map((cells) => `${cells('Library')} ${cells('Version')}`);
+  return `${report.table('Event')}\n${report.table('While slots move')}\nThe libraries were ${libraries.join(', ')}.`;
+}
+
 function applications(report: Report): string {
   const rows = report
     .rows('application')
@@ -151,7 +156,7 @@ export function evidenceFigures(published: Published): Readonly<Record<string, s
     features: published.section('features', features),
     sites: published.section('sites', sites),
     soak: published.section('soak', soak),
-    clients: published.section('clients', (report) => report.table('CLIENTS')),
+    clients: published.section('clients', clients),
     applications: published.section('applications', applications),
     suites: summaries('Suite', SUITES),
     software: summaries('What', SOFTWARE),

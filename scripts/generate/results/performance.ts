@@ -56,6 +56,10 @@ function largeData(report: Report): string {
   return `${table(['Phase', 'Takes', 'Longest pause', 'Longest wait'], rows)}\nWith all keys, the member needed ${mib} MiB.`;
 }
 
+function memory(report: Report): string {
+  return ['A member with 512Mi', 'Redis keys'].map((heading) => report.table(heading)).join('\n');
+}
+
 function shards(report: Report): string {
   const rows = report
     .rows('client', 'command')
@@ -127,13 +131,13 @@ export function performanceFigures(published: Published): Readonly<Record<string
     'hit ratio': published.section('hit-ratio', hitRatio),
     protocols: published.section('protocols', protocolTable),
     'large data': published.section('scale', largeData),
-    memory: published.section('memory', (report) => report.table('MEMORY')),
+    memory: published.section('memory', memory),
     shards: published.section('shard-speed', shards),
     restores: published.section('restore', restores),
     standby: published.section('standby', standby),
     etcd: published.section('etcd-speed', etcdApi),
     s3: published.section('s3-speed', s3Api),
     files: published.section('files', files),
-    operator: published.section('operator', (report) => report.table('OPERATOR')),
+    operator: published.section('operator', (report) => report.table('Clusters × shards')),
   };
 }
