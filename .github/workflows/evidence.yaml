@@ -15,7 +15,8 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 24, cache: npm }
       - uses: mamba-org/setup-micromamba@v2
-      - run: make evidence SUDO=sudo
+      # Some suites need root, and S3 needs the larger disk.
+      - run: sudo env "PATH=$PATH" make evidence DISK=/mnt
       - uses: actions/upload-artifact@v4
         if: always()
         with: { name: evidence, path: .cache/evidence, include-hidden-files: true }

@@ -29,6 +29,12 @@ go:
 chromium:
 	$(call debian,$(or $(CHROMIUM),chromium),chromium fonts-inter fonts-dejavu-core)
 
+maven:
+	$(call debian,mvn javac,maven default-jdk-headless)
+
+tcl:
+	$(call debian,tclsh,tcl)
+
 sidekiq:
 	$(call debian,sidekiq,ruby-sidekiq)
 

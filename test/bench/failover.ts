@@ -71,7 +71,8 @@ export async function main(run: Run): Promise<void> {
   const wanted = process.env['PROTOCOL'] || 'Raft';
   const protocol = PROTOCOL_NAMES.find((name) => name === wanted);
   if (!protocol) throw new UsageError(`PROTOCOL must be one of ${PROTOCOL_NAMES.join(', ')} (got ${wanted})`);
-  const parts = chosen([...DISRUPTIONS, 'losses', 'rest'] as const);
+  // The losses need the competitors, so they must be asked for.
+  const parts = chosen([...DISRUPTIONS, 'losses', 'rest'] as const).filter((part) => part !== 'losses' || process.env['ONLY']);
   const disruptions = DISRUPTIONS.filter((each) => parts.includes(each));
   await reportGaps(run, disruptions, protocol);
   if (parts.includes('losses')) await reportLosses(run, protocol);

@@ -5,7 +5,7 @@ import type { Run } from '../support/runner.ts';
 import { choose, SAMPLES } from './load/cases.ts';
 import { describeMachine } from './load/machine.ts';
 import { preparePrograms } from './load/programs.ts';
-import { describeMethod, latencyTable, throughputTable } from './load/report.ts';
+import { describeMethod, flawsOf, latencyTable, throughputTable } from './load/report.ts';
 import { measureAll } from './load/rounds.ts';
 import { Etcd, Quorate, Valkey } from './load/systems.ts';
 
@@ -32,4 +32,5 @@ export async function main(run: Run): Promise<void> {
   const results = await measureAll({ load: programs.load, systems, cases, rounds, seconds, signal: run.signal });
   run.report(throughputTable(results));
   run.report(latencyTable(results));
+  for (const flaw of flawsOf(results, rounds)) run.fail(flaw);
 }

@@ -3,9 +3,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { commit, machine } from '../support/runner.ts';
+import { environmentOfParts } from './environment.ts';
 import { PARTS } from './parts.ts';
 import type { Part } from './parts.ts';
-import { digestOfProduct } from './product.ts';
+import { digestOfProduct, digestOfTests } from './digests.ts';
 import { LATEST, Results } from './results.ts';
 import { runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
@@ -16,10 +17,10 @@ const LOWEST_PRIORITY = '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec ni
 const results = new Results(LATEST);
 
 async function make({ name, command, kind }: Part): ReturnType<Surroundings['make']> {
-  const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/${name}.part.md`];
+  const [log, report] = [`${results.folder}/${name}.log`, `${results.folder}/running/${name}.md`];
   rmSync(report, { force: true });
   const output = openSync(log, 'w');
-  const env = { ...process.env, REPORT: report, MAKEFLAGS: '' };
+  const env = { ...environmentOfParts(process.env), REPORT: report };
   // In a group of its own, so that a signal reaches the job, which cleans up.
   const words = ['-c', `${kind === 'simulation' ? LOWEST_PRIORITY : 'exec'} make "$@"`, 'sh', ...command.split(' ')];
   const child = spawn('sh', words, { stdio: ['ignore', output, output], env, detached: true });
@@ -50,7 +51,7 @@ async function main(wanted: readonly string[] | null): Promise<number> {
   }
   const parts = PARTS.filter(({ name }) => wanted?.includes(name) ?? true);
   const circumstances = { commit: commit(), product: digestOfProduct(), machine: machine() };
-  const around = { ...circumstances, env: process.env, isRoot: process.getuid?.() === 0, make, say: console.log };
+  const around = { ...circumstances, env: process.env, isRoot: process.getuid?.() === 0, digestOfTests, make, say: console.log };
   console.log(`the output of each part goes to ${results.folder}/NAME.log`);
   const isComplete = await runParts(parts, results, around, wanted !== null);
   results.writePage(PARTS);

@@ -1,5 +1,5 @@
 /** The stored result of each part, and the page that sums them up. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { table } from '../support/report.ts';
 import type { Part } from './parts.ts';
 
@@ -12,6 +12,8 @@ export interface Circumstances {
   readonly commit: string;
   /** A digest of the files that the image and the chart are built from. */
   readonly product: string;
+  /** A digest of the part's own code. */
+  readonly tests: string;
   readonly machine: string;
 }
 
@@ -39,9 +41,9 @@ export class Results {
     return result?.command === command ? result : null;
   }
 
-  hasPassed(part: Part, { product, machine }: Circumstances): boolean {
+  hasPassed(part: Part, { product, tests, machine }: Circumstances): boolean {
     const result = this.of(part);
-    return result?.outcome === 'passed' && result.product === product && result.machine === machine;
+    return result?.outcome === 'passed' && result.product === product && result.tests === tests && result.machine === machine;
   }
 
   /** An interruption leaves the previous result. */
@@ -51,12 +53,11 @@ export class Results {
     renameSync(`${path}.part`, path);
   }
 
-  /** Replaces the results in `target`. A part without a result here has none there either. */
+  /** A part that hasn't run here keeps its result in `target`. */
   copyTo(target: Results, parts: readonly Part[]): void {
-    for (const file of readdirSync(target.folder)) rmSync(`${target.folder}/${file}`);
     for (const part of parts) {
       const result = this.of(part);
-      if (result) target.store(part, result);
+      if (result && (result.outcome !== 'not run' || target.of(part) === null)) target.store(part, result);
     }
   }
 

@@ -2,7 +2,8 @@
 import type { Part } from './parts.ts';
 import type { Circumstances, Result, Results } from './results.ts';
 
-export interface Surroundings extends Circumstances {
+export interface Surroundings extends Omit<Circumstances, 'tests'> {
+  digestOfTests(part: Part): string;
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly isRoot: boolean;
   /** Null if it was interrupted. */
@@ -16,9 +17,14 @@ function obstacleOf({ folders = [], needsRoot }: Part, { env, isRoot }: Surround
   return needsRoot && !isRoot ? 'needs root' : null;
 }
 
+function circumstancesOf(part: Part, around: Surroundings): Circumstances {
+  const { commit, product, machine } = around;
+  return { commit, product, tests: around.digestOfTests(part), machine };
+}
+
 /** Returns false if it was interrupted. */
 async function runPart(part: Part, heading: string, results: Results, around: Surroundings): Promise<boolean> {
-  const { commit, product, machine } = around;
+  const circumstances = circumstancesOf(part, around);
   const obstacle = obstacleOf(part, around);
   const startMs = Date.now();
   around.say(`${heading}: ${obstacle ?? `make ${part.command}`}`);
@@ -26,7 +32,7 @@ async function runPart(part: Part, heading: string, results: Results, around: Su
   if (ended === null) return false;
   const date = new Date().toISOString().slice(0, 10);
   const seconds = Math.round((Date.now() - startMs) / 1000);
-  results.store(part, { command: part.command, commit, product, machine, date, seconds, ...ended });
+  results.store(part, { command: part.command, ...circumstances, date, seconds, ...ended });
   if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
   return true;
 }
@@ -47,7 +53,7 @@ export async function runParts(
     for (const part of parts.filter((each) => each.kind === kind)) {
       started += 1;
       const heading = `[${started}/${parts.length}] ${part.name}`;
-      if (!repeats && results.hasPassed(part, around)) around.say(`${heading}: has passed with this product`);
+      if (!repeats && results.hasPassed(part, circumstancesOf(part, around))) around.say(`${heading}: has passed with this code`);
       else if (!(await runPart(part, heading, results, around))) return false;
     }
     return true;

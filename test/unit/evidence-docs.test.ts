@@ -20,7 +20,7 @@ afterEach(() => rmSync(results.folder, { recursive: true }));
 
 function store(name: string, outcome: Result['outcome'], report: string, more: Partial<Result> = {}) {
   const part = PARTS.find((each) => each.name === name)!;
-  const circumstances = { commit: 'c1', product: 'one', machine: 'here', date: '2026-01-01', seconds: 1 };
+  const circumstances = { commit: 'c1', product: 'one', tests: 'first', machine: 'here', date: '2026-01-01', seconds: 1 };
   results.store(part, { command: part.command, outcome, report, ...circumstances, ...more });
 }
 

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { environmentOfParts } from '../evidence/environment.ts';
 import { PARTS } from '../evidence/parts.ts';
 import type { Part } from '../evidence/parts.ts';
 import { Results } from '../evidence/results.ts';
@@ -24,7 +25,17 @@ async function run(outcomes: Record<string, 'failed' | 'interrupted'>, more: Par
     const outcome = outcomes[name] ?? 'passed';
     return outcome === 'interrupted' ? null : { outcome, report: `report of ${name}` };
   };
-  const around = { commit: 'c1', product: 'one', machine: 'here', env: {}, isRoot: false, make, say: () => undefined, ...more };
+  const around = {
+    commit: 'c1',
+    product: 'one',
+    machine: 'here',
+    env: {},
+    isRoot: false,
+    digestOfTests: () => 'first',
+    make,
+    say: () => undefined,
+    ...more,
+  };
   await runParts(all, results, around, false);
   return started.join('');
 }
@@ -36,12 +47,14 @@ test('a run continues where it was interrupted, and repeats what has failed', as
   expect(await run({})).toBe('');
 });
 
-test('a result counts only for its product, its machine and its command', async () => {
+test('a result counts only for its product, its tests, its machine and its command', async () => {
   await run({});
   expect(await run({}, { commit: 'only the docs have changed' })).toBe('');
   expect(await run({}, {}, [{ name: 'a', kind: 'simulation', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
   expect(await run({}, { product: 'two' })).toBe('abc');
   expect(await run({}, { product: 'two', machine: 'there' })).toBe('abc');
+  const digestOfTests = ({ name }: Part) => (name === 'b' ? 'second' : 'first');
+  expect(await run({}, { product: 'two', machine: 'there', digestOfTests })).toBe('b');
 });
 
 test('benchmarks run first and alone, and simulations beside the suites', async () => {
@@ -56,6 +69,22 @@ test('benchmarks run first and alone, and simulations beside the suites', async 
   };
   await run({}, { make }, all);
   expect(events.join(' ')).toBe('+c -c +e -e +b +a -b +d -a -d');
+});
+
+test("a part gets no variable that changes its sample or names the caller's cluster", () => {
+  const kept = { PATH: '/bin', GOPROXY: 'direct', https_proxy: 'proxy', NODE_EXTRA_CA_CERTS: 'file', REDIS_SOURCE: 'folder' };
+  const others = { KUBECONFIG: 'file', SERVER: 'redis', ONLY: 'one', PROGRAM: 'other', MAKEFLAGS: '-- SEEDS=1' };
+  expect(environmentOfParts({ ...kept, ...others })).toEqual(kept);
+});
+
+test('publishing some parts keeps the results of the others', async () => {
+  await run({});
+  const latest = new Results(join(results.folder, 'latest'));
+  const [first, second] = parts as [Part, Part];
+  latest.store(first, { ...results.of(first)!, commit: 'c2' });
+  latest.store(second, { ...results.of(second)!, commit: 'c2', outcome: 'not run' });
+  latest.copyTo(results, parts);
+  expect(parts.map((part) => results.of(part)?.commit)).toEqual(['c2', 'c1', 'c1']);
 });
 
 test('the page says which parts did not run, and why', async () => {

@@ -21,9 +21,11 @@ function plantedBugs(report: Report): string {
 }
 
 function bullmq(report: Report): string {
-  const [kills, passed, failed, skipped] = report.match(/(\d+) kills: (\d+) tests passed, (\d+) failed, (\d+) skipped/);
+  const [version, kills, passed, failed, skipped] = report.match(
+    /BullMQ (\S+), (\d+) kills: (\d+) tests passed, (\d+) failed, (\d+) skipped/,
+  );
   const repeated = failed === '0' ? '' : `, and ${failed} failed but passed when repeated without kills`;
-  return `${passed} passed during ${kills} kills, BullMQ skips ${skipped}${repeated}`;
+  return `Version ${version}: ${passed} passed during ${kills} kills, BullMQ skips ${skipped}${repeated}`;
 }
 
 function s3Clients(report: Report): string {
@@ -75,13 +77,13 @@ const BUGS: readonly Summary[] = [
 const SUITES: readonly Summary[] = [
   [
     'redis-tests',
-    'Redis 7.2.6',
+    'Redis',
     filled(
-      /(\d+) passed, (\d+) failed, (\d+) skipped by name, (\d+) left out/,
-      '$1 passed, $2 failed; $3 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $4 by tag',
+      /Redis (.+): (\d+) passed, (\d+) failed, (\d+) skipped by name, (\d+) left out/,
+      'Version $1: $2 passed, $3 failed; $4 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $5 by tag',
     ),
   ],
-  ['bullmq-tests', 'BullMQ 6.2.0', bullmq],
+  ['bullmq-tests', 'BullMQ', bullmq],
   ['s3', 'versitygw 1.7.0, the groups for supported S3 operations', versitygw],
   ['files', 'pjdfstest on JuiceFS, and what fails again with Redis', (report) => resultOf(report, 'check', 'pjdfstest')],
 ];

@@ -7,13 +7,7 @@ import type { Report } from './report.ts';
 
 const RATES = 'Operations per second';
 const OTHERS = ['Valkey with WAITAOF', 'Valkey', 'etcd'] as const;
-const CHARTED = [
-  'SET, 1 connection',
-  'SET, 50 connections',
-  'SET, 50 × 16 pipelined',
-  'GET, 50 connections',
-  'GET, 50 × 16 pipelined',
-];
+const CHARTED = ['SET, 50 connections', 'SET, 50 × 16 pipelined', 'GET, 50 connections', 'GET, 50 × 16 pipelined'];
 
 export const CHART = 'docs/how-it-works/speed.svg';
 const CHART_TEXT = 'Operations per second of Quorate, Valkey and etcd';
@@ -23,6 +17,13 @@ function casesOf(report: Report): readonly string[] {
   return report.rows(RATES).flatMap((cells) => (cells(RATES).startsWith('*') ? [] : [cells(RATES)]));
 }
 
+const LONE_WRITER = 'SET, 1 connection';
+
+/** A ratio to a system that mostly waits for a timer says nothing about speed. */
+function isComparable(name: string, system: string): boolean {
+  return name !== LONE_WRITER || system !== OTHERS[0];
+}
+
 function versionsOf(report: Report): readonly string[] {
   return ['Valkey', 'etcd'].map((name) => report.row('Machine', name)(''));
 }
@@ -30,6 +31,14 @@ function versionsOf(report: Report): readonly string[] {
 function ratioOf(report: Report, name: string, system: string, to: string): string {
   const cells = report.row(RATES, name);
   return cells(to) === '–' ? '' : String(Number((numberIn(cells(system)) / numberIn(cells(to))).toPrecision(2)));
+}
+
+/** The largest deviation of a round from its median, in percent. */
+function spreadOf(report: Report, systems: readonly string[]): number {
+  const cells = casesOf(report).flatMap((name) =>
+    systems.flatMap((system) => (isComparable(name, system) ? [report.row(RATES, name)(system)] : [])),
+  );
+  return Math.max(...cells.map((cell) => Number(/±(\d+)/.exec(cell)?.[1] ?? 0)));
 }
 
 export function speedTables(report: Report): string {
@@ -43,20 +52,19 @@ export function speedTables(report: Report): string {
     return [
       name,
       report.row(RATES, name)('Quorate'),
-      ...OTHERS.map((other) => ratioOf(report, name, 'Quorate', other)),
+      ...OTHERS.map((other) => (isComparable(name, other) ? ratioOf(report, name, 'Quorate', other) : 'see below')),
       `${ours('p50')}, ${ours('p99')}`,
       `${ours('CPU per operation')}, ${theirs('CPU per operation')}`,
     ];
   });
-  const spreads = casesOf(report).flatMap((name) =>
-    OTHERS.map((other) => /±(\d+)/.exec(report.row(RATES, name)(other))?.[1] ?? 0),
-  );
+  const alone = numberIn(report.row(RATES, LONE_WRITER)(OTHERS[0]));
   const head = ['Case', 'Per second', ...OTHERS.map((other) => `÷ ${other}`), 'Latency: p50, p99', "CPU time, and Valkey's"];
   const [syncMs] = report.match(/Time to sync 4 KiB to disk \| (\S+ ms)/);
   return `![${CHART_TEXT}](${basename(CHART)})
 
 ${table(head, rows)}
-The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${Math.max(...spreads.map(Number))}%. The disk synced 4 KiB in ${syncMs}.`;
+The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${spreadOf(report, OTHERS)}%. The disk synced 4 KiB in ${syncMs}.
+With one connection, Valkey with \`WAITAOF\` reached ${alone} writes per second: without further writes, its replicas report their syncs only once a second.`;
 }
 
 export function protocolTable(report: Report): string {
@@ -70,12 +78,9 @@ export function protocolTable(report: Report): string {
     name.replace(', 50 connections', ''),
     ...Object.values(columns).map((system) => ratioOf(report, name, system, 'Quorate')),
   ]);
-  const spreads = casesOf(report).flatMap((name) =>
-    ['Quorate', ...Object.values(columns)].map((system) => Number(/±(\d+)/.exec(report.row(RATES, name)(system))?.[1] ?? 0)),
-  );
   const [distant] = casesOf(report).filter((name) => name.startsWith('SET with 30 ms'));
   return `${table(["Operations per second ÷ Raft's", ...Object.keys(columns)], rows)}
-Rounds deviated by up to ${Math.max(...spreads)}%. With 30 ms between members, Raft reached ${numberIn(report.row(RATES, distant)('Quorate')).toLocaleString('en')} \`SET\`s per second.`;
+Rounds deviated by up to ${spreadOf(report, ['Quorate', ...Object.values(columns)])}%. With 30 ms between members, Raft reached ${numberIn(report.row(RATES, distant)('Quorate')).toLocaleString('en')} \`SET\`s per second.`;
 }
 
 export function speedSummary(report: Report): string {
@@ -87,7 +92,8 @@ export function speedSummary(report: Report): string {
     [`etcd ${etcd}, three members`, 'etcd'],
   ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => ratioOf(report, name, 'Quorate', other))]);
   const head = ["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'];
-  return `${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
+  const cores = report.row('Machine', 'Cores')('');
+  return `All servers and their clients shared ${cores} cores.\n\n${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
 }
 
 export function speedChart(report: Report): string {

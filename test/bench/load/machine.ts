@@ -1,7 +1,7 @@
 /** What a reader needs to know about the machine, to compare the numbers with their own. */
 import { execFileSync } from 'node:child_process';
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
-import { loadavg, release, tmpdir, totalmem } from 'node:os';
+import { availableParallelism, loadavg, release, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { table } from '../../support/report.ts';
 import { digits } from './report.ts';
@@ -13,6 +13,7 @@ export function describeMachine({ valkey, etcd }: Programs): string {
   const version = (program: string, pattern: RegExp): string =>
     pattern.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[1] ?? 'unknown';
   const facts = {
+    Cores: availableParallelism(),
     Memory: `${digits(totalmem() / 1024 ** 3)} GiB`,
     'Load before the start': digits(loadavg()[0] ?? Number.NaN),
     'Time to sync 4 KiB to disk': `${digits(syncMs())} ms (median of ${SYNCS})`,

@@ -105,6 +105,17 @@ function throughputRow({ case: { name, command }, outcomes }: CaseResult): strin
   return [name, ...cells, ...ratios];
 }
 
+/** What makes a figure unfit for a comparison. */
+export function flawsOf(results: readonly CaseResult[], roundsWanted: number): readonly string[] {
+  return results.flatMap(({ case: { name, command }, outcomes }) =>
+    outcomes.flatMap(({ system, rounds }) => {
+      if (command !== undefined && system === 'etcd') return [];
+      if (rounds.length < roundsWanted) return [`${system} completed ${rounds.length} of ${roundsWanted} rounds of ${name}`];
+      return rounds.some(({ rejected }) => rejected > 0) ? [`${system} rejected commands in ${name}`] : [];
+    }),
+  );
+}
+
 export function latencyTable(results: readonly CaseResult[]): string {
   return table(
     ['Case', 'System', 'p50', 'p99', 'p99.9', 'Longest pause', 'CPU per operation', 'Allocated per operation', 'Disk syncs'],
@@ -155,6 +166,7 @@ export function describeMethod(rounds: number, seconds: number): string {
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
   \`LRANGE\` and \`ZRANGE\` return ten elements, \`HGETALL\` one field and \`XRANGE\` one entry. \`XADD\` doesn't trim and \`BLMOVE\`
   doesn't wait. The name of a case says if it differs. \`PUBLISH\` has no subscriber, and no system stores its messages.
+- Without other clients' writes, \`WAITAOF\` waits until a replica reports its sync, which it does once a second.
 - The rounds at a fixed rate are four times as long as the others.
 - Each system gets ${3 * seconds} s of load before the first case, and half a second before each measurement.
 - The other systems are idle while one is measured: after each measurement, all members catch up and finish their work.

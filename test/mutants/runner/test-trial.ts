@@ -18,10 +18,13 @@ export function failingTest(mutant: Mutant, folders: readonly string[]): Promise
 /** The known test if it still fails. Otherwise another one in its file, because it may have been renamed. */
 export async function failingKnownTest(mutant: Mutant, known: TestDetector): Promise<TestDetector | null> {
   if (!existsSync(known.file)) return null;
-  return (await failsAgain(mutant, known)) ? known : firstFailure(mutant, [[known.file]]);
+  return firstFailure(mutant, [selectionOf(known), [known.file]]);
 }
 
-/** A failure counts only if the test fails again on its own, because a busy machine can cause failures too. */
+/**
+ * A failure counts only if the test fails again on its own, because a busy machine can cause failures too.
+ * @param groups each is the arguments of one run of Jest
+ */
 async function firstFailure(mutant: Mutant, groups: readonly (readonly string[])[]): Promise<TestDetector | null> {
   for (const files of groups) {
     const failure = await runJest(mutant, files);
@@ -30,13 +33,16 @@ async function firstFailure(mutant: Mutant, groups: readonly (readonly string[])
   return null;
 }
 
-/** @throws if the unchanged code fails the test too */
-async function failsAgain(mutant: Mutant, { file, test }: TestDetector): Promise<boolean> {
+function selectionOf({ file, test }: TestDetector): readonly string[] {
   const title = test.replaceAll(' › ', ' ').replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
-  const words = [file, ...(test === NOT_LOADED ? [] : ['--testNamePattern', `^${title}$`])];
-  if (!(await runJest(mutant, words))) return false;
-  if (await runJest({ id: `${mutant.id}-unchanged`, edits: [] }, words))
-    throw new Error(`the unchanged code fails ${file}: ${test}`);
+  return [file, '--testNamePattern', `^${title}$`];
+}
+
+/** @throws if the unchanged code fails the test too */
+async function failsAgain(mutant: Mutant, failure: TestDetector): Promise<boolean> {
+  if (!(await runJest(mutant, selectionOf(failure)))) return false;
+  if (await runJest({ id: `${mutant.id}-unchanged`, edits: [] }, selectionOf(failure)))
+    throw new Error(`the unchanged code fails ${failure.file}: ${failure.test}`);
   return true;
 }
 
@@ -64,6 +70,8 @@ async function runJest({ id, edits }: Mutant, selection: readonly string[]): Pro
   if (child.signalCode === 'SIGINT' || child.signalCode === 'SIGTERM')
     throw new Error(`Jest was stopped with ${child.signalCode}`);
   const file = /^FAIL unit (\S+)/m.exec(output)?.[1];
-  if (file === undefined) throw new Error(`Jest ended without a result for ${id}: ${output.slice(-1000)}`);
-  return { file, test: /^\s+● (.+)$/m.exec(output)?.[1] ?? NOT_LOADED };
+  const test = /^\s+● (.+)$/m.exec(output)?.[1];
+  // A mutant that doesn't even load says nothing about the tests.
+  if (!file || !test || test === NOT_LOADED) throw new Error(`no test ran to its end with ${id}: ${output.slice(-1000)}`);
+  return { file, test };
 }

@@ -51,7 +51,10 @@ export async function main(run: Run): Promise<void> {
   const results = await withKills(server, runFiles(listed.map((path) => basename(path)).sort()));
   const count = (state: Result['state']): number => results.filter((each) => each.state === state).length;
   let failed = results.filter(({ state }) => state !== 'passed' && state !== 'skipped');
-  run.report(`${outages.length} kills: ${count('passed')} tests passed, ${failed.length} failed, ${count('skipped')} skipped`);
+  const { version } = JSON.parse(readFileSync(join(suite, 'package.json'), 'utf8')) as { version: string };
+  run.report(
+    `BullMQ ${version}, ${outages.length} kills: ${count('passed')} tests passed, ${failed.length} failed, ${count('skipped')} skipped`,
+  );
   run.report(
     `${results.filter(ranDuringOutage).length} tests ran during a kill, and ${failed.filter(ranDuringOutage).length} of them failed`,
   );

@@ -4,7 +4,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -24,6 +24,9 @@ export async function main(run: Run): Promise<void> {
   if (!REDIS_SOURCE || !existsSync(join(REDIS_SOURCE, 'runtest')))
     throw new UsageError(`REDIS_SOURCE must name a folder with the source of Redis 7.2.6 (got ${REDIS_SOURCE || 'nothing'})`);
   if (spawnSync('tclsh', { input: '' }).error) throw new UsageError('tclsh is needed: install the package tcl');
+  const header = join(REDIS_SOURCE, 'src/version.h');
+  const version =
+    (existsSync(header) && /REDIS_VERSION "(.+)"/.exec(readFileSync(header, 'utf8'))?.[1]) || 'of an unknown version';
   const units = chosen(UNITS);
   const jobs = Math.min(countOf('JOBS', 1), units.length);
   const firstPort = countOf('QUORATE_LOCAL_PORT', 17_100);
@@ -33,7 +36,7 @@ export async function main(run: Run): Promise<void> {
   const failed = tagged('err|exception|TIMEOUT');
   if (failed.length > 0) run.report(failed.map((line) => `- ${line}`).join('\n'));
   run.report(
-    `${tagged('ok').length} passed, ${failed.length} failed, ${tagged('skip').length} skipped by name, ${tagged('ignore').length} left out by tag.`,
+    `Redis ${version}: ${tagged('ok').length} passed, ${failed.length} failed, ${tagged('skip').length} skipped by name, ${tagged('ignore').length} left out by tag.`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** The calculations of `make bench`. */
 import { describe, expect, test } from '@jest/globals';
 import { CASES, choose, keysOf, SAMPLES } from '../../bench/load/cases.ts';
-import { digits, latencyTable, percentile, rate, throughputTable } from '../../bench/load/report.ts';
+import { digits, flawsOf, latencyTable, percentile, rate, throughputTable } from '../../bench/load/report.ts';
 import type { Measurement } from '../../bench/load/report.ts';
 import { turns } from '../../bench/load/rounds.ts';
 
@@ -85,6 +85,12 @@ test('the table shows rounds that failed, and tells them from commands that etcd
   expect(throughputTable([{ case: { name: 'HSET', command: 'HSET' }, outcomes }])).toContain(
     '| HSET | 1,000, 1 of 2 rounds failed | 4,000 ±0% | – | failed |',
   );
+  outcomes.push({ system: 'Valkey', guarantee: weak, rounds: [measured(1), measured(1, {}, 3)] });
+  expect(flawsOf([{ case: { name: 'HSET', command: 'HSET' }, outcomes }], 2)).toEqual([
+    'Quorate completed 1 of 2 rounds of HSET',
+    'Quorate without TLS completed 0 of 2 rounds of HSET',
+    'Valkey rejected commands in HSET',
+  ]);
 });
 
 test.each([0, 1, 2, 3])('system %d does not follow the same one in every round', (system) => {

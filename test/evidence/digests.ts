@@ -1,0 +1,36 @@
+/** Identifies the code that a result is valid for. Docs and comments don't count. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { transformSync } from 'esbuild';
+import { digest } from '../simulation/runner/ledger.ts';
+import type { Part } from './parts.ts';
+
+/** The files that the image and the chart are built from. */
+const PRODUCT = ['src', 'charts', 'crds', 'Dockerfile', 'package-lock.json', 'scripts/build.mjs'];
+const SIMULATORS = ['test/simulation', 'test/operator-simulation'];
+/** The code of the jobs, by their target in the Makefile. */
+const JOBS: Readonly<Record<string, readonly string[]>> = {
+  bench: ['test/bench', 'test/support/conda-programs.sh'],
+  suite: ['test/suites'],
+  sim: SIMULATORS,
+  mutants: [...SIMULATORS, 'test/mutants', ':!test/mutants/detectors.jsonl'],
+};
+
+function withoutComments(path: string): string | Buffer {
+  const content = readFileSync(path);
+  return path.endsWith('.ts') ? transformSync(content, { loader: 'ts', minifyWhitespace: true }).code : content;
+}
+
+function digestOf(patterns: readonly string[]): string {
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...patterns, ':!*.md'];
+  const paths = execFileSync('git', words, { encoding: 'utf8' }).split('\0').filter(existsSync).sort();
+  return digest(paths.flatMap((path) => [`${path}\0`, withoutComments(path)]));
+}
+
+export function digestOfProduct(): string {
+  return digestOf(PRODUCT);
+}
+
+export function digestOfTests({ command }: Part): string {
+  return digestOf(JOBS[command.split(' ')[0] ?? ''] ?? ['test']);
+}
