@@ -93,7 +93,7 @@ export function speedSummary(report: Report): string {
   ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => ratioOf(report, name, 'Quorate', other))]);
   const head = ["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'];
   const cores = report.row('Machine', 'Cores')('');
-  return `All servers and their clients shared ${cores} cores.\n\n${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
+  return `All servers and their clients shared ${cores} cores. Single rounds deviated by up to ${spreadOf(report, ['Quorate', ...OTHERS])}% from these medians.\n\n${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
 }
 
 export function speedChart(report: Report): string {
