@@ -38,7 +38,7 @@ async function make({ name, command, kind }: Part): ReturnType<Surroundings['mak
   rmSync(report, { force: true });
   if (state.isInterrupted) return null;
   if (code === 0) return { outcome: 'passed', report: paragraphs.join('\n\n') };
-  const lastLines = readFileSync(log, 'utf8').trimEnd().split('\n').slice(-LOG_LINES_SHOWN);
+  const lastLines = readFileSync(log, 'utf8').replaceAll(process.cwd(), '.').trimEnd().split('\n').slice(-LOG_LINES_SHOWN);
   return { outcome: 'failed', report: [...paragraphs, ['```text', ...lastLines, '```'].join('\n')].join('\n\n') };
 }
 

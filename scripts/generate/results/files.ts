@@ -1,7 +1,7 @@
 /** The files that show results of `make evidence`. */
 import { pageWith } from '../markdown.ts';
 import { evidenceFigures } from './evidence.ts';
-import { losses, performanceFigures } from './performance.ts';
+import { etcdSummary, losses, performanceFigures } from './performance.ts';
 import { Published } from './published.ts';
 import { CHART, speedChart, speedSummary } from './speed.ts';
 
@@ -12,6 +12,7 @@ export function resultFiles(published = new Published()): readonly (readonly [pa
     pageWith('docs/how-it-works/performance.md', performanceFigures(published)),
     pageWith('README.md', {
       speed: published.text('speed', speedSummary),
+      'etcd API': published.text('etcd-speed', etcdSummary),
       losses: published.text('failover', losses),
     }),
     ...(speed ? [[CHART, speedChart(speed)] as const] : []),

@@ -1,6 +1,7 @@
 /** The figures of docs/how-it-works/performance.md. */
 import { table } from '../markdown.ts';
 import type { Published } from './published.ts';
+import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
 import { protocolTable, speedTables } from './speed.ts';
 
@@ -110,6 +111,18 @@ function etcdApi(report: Report): string {
     return valueBytes ? [`${cells('result').split(' ')[0]} bytes with a value of ${valueBytes}`] : [];
   });
   return `${table(['Requests per second', 'Quorate', 'etcd'], rows)}\nA key of 40 bytes takes ${sizes.join(', and ')}.`;
+}
+
+export function etcdSummary(report: Report): string {
+  const [ours = '', theirs = ''] =
+    report
+      .row(
+        'speed',
+        'Put, 100',
+      )('result')
+      .match(/[\d,]+(?=\/s)/g) ?? [];
+  const ratio = (numberIn(ours) / numberIn(theirs)).toFixed(2);
+  return `These are Redis commands. Through its own etcd API, Quorate reaches ${ratio} of etcd's puts.\n`;
 }
 
 function s3Api(report: Report): string {
