@@ -1078,6 +1078,7 @@
                     f:id: {}
                     f:name: {}
                     f:role: {}
+              f:confirmations: {}
               f:featureLevel: {}
               f:generation:
                 .: {}
@@ -1165,6 +1166,12 @@
           - id: 00000000000000aa
             name: orders-shard-1-0
             role: voter
+      confirmations:
+        - annotation: quorate.io/lost-shards
+          shard: 1
+          since: <time>
+          state: Armed
+          value: a
       featureLevel: 1
       generation:
         id: '0000000000000000'
@@ -1268,6 +1275,7 @@
                         f:id: {}
                         f:name: {}
                         f:role: {}
+                  f:confirmations: {}
                   f:featureLevel: {}
                   f:generation:
                     .: {}
@@ -1355,6 +1363,12 @@
               - id: 00000000000000aa
                 name: orders-shard-1-0
                 role: voter
+          confirmations:
+            - annotation: quorate.io/lost-shards
+              shard: 1
+              since: <time>
+              state: Armed
+              value: a
           featureLevel: 1
           generation:
             id: '0000000000000000'

@@ -40,7 +40,7 @@
   body: { spec: { restoreFrom: { storage: *storage, cluster: old, backup: nightly } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { sharding: { moves: null, disrupted: null, restores: null } } }
+  body: { status: { sharding: { moves: null, disrupted: null, restores: null, lost: null } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
   body: { status: { sharding: null } }
@@ -99,6 +99,7 @@
           message: is terminating
       retainedVolumes: [{ volume: first, member: *member, memberId: *id }]
       lastHealthyTemplate: { revision: orders-shard-1-a, image: 'quorate:0.1.0' }
+      confirmations: [{ annotation: quorate.io/lost-shards, value: a, shard: 1, state: Armed, since: *time }]
       blockedBy: [{ gate: CaughtUp, member: *member, since: *time, message: not yet, unblock: wait }]
       conditions:
         [{ type: Ready, status: 'True', reason: AllMembersReady, message: ok, lastTransitionTime: *time, observedGeneration: 1 }]
@@ -110,7 +111,15 @@
   body: { metadata: { uid: $shard, resourceVersion: $first }, status: { term: 2, canary: { member: *member, since: *time } } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { members: [], blockedBy: [], retainedVolumes: null, bootstrap: null, placementWarning: null, canary: null } }
+  body:
+    status:
+      members: []
+      blockedBy: []
+      retainedVolumes: null
+      bootstrap: null
+      placementWarning: null
+      canary: null
+      confirmations: null
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1?fieldManager=quorate-operator
   as: merge
   body: { metadata: { uid: $shard }, spec: { removing: true } }
