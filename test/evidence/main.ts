@@ -21,8 +21,8 @@ async function make({ name, command, kind }: Part): ReturnType<Surroundings['mak
   rmSync(report, { force: true });
   const output = openSync(log, 'w');
   const env = { ...environmentOfParts(process.env), REPORT: report };
-  // In a group of its own, so that a signal reaches the job, which cleans up.
   const words = ['-c', `${kind === 'simulation' ? LOWEST_PRIORITY : 'exec'} make "$@"`, 'sh', ...command.split(' ')];
+  // In a group of its own, so that a signal reaches the job, which cleans up.
   const child = spawn('sh', words, { stdio: ['ignore', output, output], env, detached: true });
   const state = { isInterrupted: false };
   const interrupt = (): void => {
