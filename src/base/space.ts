@@ -55,12 +55,25 @@ export interface SpaceWriter extends SpaceView {
   readonly timeMs: number;
   /** Whether the data may grow by this much (rule S17). */
   hasRoom(bytes: number): boolean;
-  /** How many bytes of stored rows one operation may write again. Every member needs memory for them (rule S17). */
-  readonly copiedBytesMax: number;
   /** Whether the directory lists this shard, and it isn't being removed. */
   isShardOpen(shard: number): boolean;
   /** False if nobody reads the reply, as on most followers at feature level 1. It may save work, but must never affect the tables. */
   readonly isAnswered: boolean;
+}
+
+/** What a `SpaceMachine` gets. */
+export interface SpaceCopier extends SpaceWriter {
+  /** Gives the row `to` the value of the row `from`, if that exists. Not for `watchedTables`. */
+  copyRow(from: RowName, to: RowName): void;
+  /** The memory that every member needs for `copyRow` until the entry is committed; 0 if the row doesn't exist. */
+  bytesToCopy(row: RowName): number;
+  /** The limit for the sum of `bytesToCopy` in one operation (rule S17). */
+  readonly workingBytes: number;
+}
+
+export interface RowName {
+  readonly table: string;
+  readonly key: Buffer;
 }
 
 /** A row that an entry has added to one of the `watchedTables`, or removed from it. */
@@ -75,7 +88,7 @@ export interface SpaceMachine {
   /** Their rows refer to files or to other shards, so the link of a site has to know which entries add and remove them (rule S28). */
   readonly watchedTables?: ReadonlySet<string>;
   /** Returns the reply. Must be bounded, never throw, and be deterministic for feature level 1. `payload` is only valid during the call. */
-  apply(space: SpaceWriter, payload: Buffer): Buffer;
+  apply(space: SpaceCopier, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */
   addsData(payload: Buffer): boolean;
   /** The other shards that hold content of this space, each with its number of blobs. */

@@ -448,6 +448,12 @@ export class Replica {
     throw new Error(`it raises the feature level to ${featureLevel}, but this version supports only up to ${FEATURE_LEVEL_MAX}`);
   }
 
+  /** The highest feature level that no member is known to lack (rule S16). */
+  get commonFeatureLevel(): number {
+    const levels = this.status.configuration.members.map(({ id }) => this.network.supportedLevels(id)?.max ?? FEATURE_LEVEL_MAX);
+    return Math.min(FEATURE_LEVEL_MAX, ...levels);
+  }
+
   #raise(level: number): void {
     this.#log?.setFeatureLevel(level);
     this.#events.featureLevelRaised(level);

@@ -259,7 +259,7 @@ export class StorageNode {
     const serving = this.#serving;
     if (serving?.replica.status.role !== 'leader') return refuse('not-leader');
     const { state, status, network } = serving.replica;
-    if (level === state.featureLevel) return succeed(null);
+    if (level <= state.featureLevel) return succeed(null);
     if (level !== state.featureLevel + 1) return refuse('feature-level-skipped');
     const supports = (id: MemberId): boolean => {
       const max = id === status.id ? FEATURE_LEVEL_MAX : network.supportedLevels(id)?.max;
@@ -268,7 +268,8 @@ export class StorageNode {
     if (!status.configuration.members.every((member) => supports(member.id))) return refuse('feature-level-unsupported');
     return new Promise((resolve) => {
       serving.commands.proposeOperation({ type: 'raise-feature-level', level }, (outcome) => {
-        if (outcome.type === 'replied') resolve(succeed(null));
+        // A standby replies with an error, because it gets its level from the primary (rule S28).
+        if (outcome.type === 'replied' && outcome.reply.type !== 'error') resolve(succeed(null));
         else resolve(refuse(outcome.type === 'unknown' ? 'unknown' : 'not-leader'));
       });
     });

@@ -4,7 +4,6 @@ import type { Completeness, SiteAnswer, SiteRequest } from '../api/site-calls.ts
 import { revisionJumpOperations } from '../backup/offline-spaces.ts';
 import { dependenciesOf } from '../backup/sites/dependencies.ts';
 import { describeSite, layoutOf } from '../backup/sites/site-state.ts';
-import { FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { PrimarySite } from '../base/primary-site.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
@@ -35,7 +34,7 @@ export async function answerSiteCall(
     state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
     voters: votersOf(member),
     dataBytesMax,
-    featureLevelMax: FEATURE_LEVEL_MAX,
+    featureLevelMax: replica.commonFeatureLevel,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
     log: request.type === 'read' && request.after !== null ? logAfter(member, request.after) : undefined,
   });

@@ -43,8 +43,8 @@ export interface Budget {
   spendReplyBytes(bytes: number, elements?: number): boolean;
   /** The same for a lazy reply. Unless a client of this member reads it, it is encoded at once. */
   spendLazyBytes?(bytes: number): boolean;
-  /** See `SpaceWriter`. Missing if there is no limit. */
-  readonly copiedBytesMax?: number;
+  /** See `SpaceCopier`. Missing if there is no limit. */
+  readonly workingBytes?: number;
   /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY. */
   hasRoom(bytes: number): boolean;
   /** Call this before adding bytes that the client didn't send. */
@@ -117,18 +117,13 @@ export class CommandBudget implements Budget {
   }
 
   /** What the member can spare for this command. Outside of a member, that is what the data leaves. */
-  get #spareBytes(): number {
+  get workingBytes(): number {
     const bytes = this.#keyspace.pace.supervisor.commandBytes();
     return bytes < Infinity ? bytes : Math.max(COMMAND_BYTES_MIN, this.#freeBytes);
   }
 
-  /** They are read, stored and recorded. */
-  get copiedBytesMax(): number {
-    return this.#spareBytes / 3;
-  }
-
   get collectedItemsMax(): number {
-    return this.#spareBytes / REPLY_ELEMENT_BYTES;
+    return this.workingBytes / REPLY_ELEMENT_BYTES;
   }
 
   get replyElements(): number {
@@ -146,7 +141,7 @@ export class CommandBudget implements Budget {
     // Members of release 0.2.0 can't receive longer replies.
     const isFixed = bytesMax < REPLY_BYTES_MAX || this.#keyspace.featureLevel === 1;
     // It is copied once more while it is encoded.
-    this.#reply.reset(this.collectedItemsMax, Math.min(this.#spareBytes / 2, isFixed ? bytesMax : LONG_REPLY_BYTES_MAX));
+    this.#reply.reset(this.collectedItemsMax, Math.min(this.workingBytes / 2, isFixed ? bytesMax : LONG_REPLY_BYTES_MAX));
   }
 
   spendLazyBytes(bytes: number): boolean {
@@ -168,7 +163,7 @@ export class CommandBudget implements Budget {
   checkChanges(): void {
     const { recordedBytes } = this.#keyspace;
     // They are copied into the entry, and followers join its parts.
-    if (recordedBytes > UNCHECKED_BYTES && recordedBytes > this.#spareBytes / 2) this.stop ??= TOO_MANY_CHANGES;
+    if (recordedBytes > UNCHECKED_BYTES && recordedBytes > this.workingBytes / 2) this.stop ??= TOO_MANY_CHANGES;
   }
 
   hasRoom(bytes: number): boolean {
@@ -197,7 +192,7 @@ export class CommandBudget implements Budget {
   /** Messages stay in memory until the entry is committed, and are in the entry, too. */
   spendAnnouncedBytes(bytes: number): boolean {
     this.#announcedBytes += bytes + REPLY_ELEMENT_BYTES;
-    return this.#announcedBytes <= Math.max(UNCHECKED_BYTES, this.#spareBytes / 2);
+    return this.#announcedBytes <= Math.max(UNCHECKED_BYTES, this.workingBytes / 2);
   }
 
   spendFloatDigits(digits: number): boolean {
@@ -216,7 +211,7 @@ export class CommandBudget implements Budget {
   runScript(program: Program, host: ScriptHost, draw: () => number): Reply {
     const options = {
       stepsMax: Infinity,
-      bytesMax: Math.min(this.#spareBytes, SCRIPT_MEMORY_BYTES_MAX),
+      bytesMax: Math.min(this.workingBytes, SCRIPT_MEMORY_BYTES_MAX),
       seed: draw(),
     };
     host.shouldContinue = this.#mayContinue;

@@ -11,6 +11,7 @@ import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsO
 import { LastKey, RecordTree } from './record-tree.ts';
 import type { RecordLocation } from './record-tree.ts';
 import { LargeValue, valueBytes } from './value.ts';
+import type { StringValue } from './value.ts';
 import { ChangeWriter } from './changes/bytes.ts';
 import { EDIT } from './changes/kinds.ts';
 import type { ReplySink } from '../base/words.ts';
@@ -72,6 +73,14 @@ export class ElementTree {
     return place ? valueAt(place) : undefined;
   }
 
+  /** Like `get`, without copying a long value. Such a value never changes, so `set` can give it to another element. */
+  getStored(order: number, key: Buffer): StringValue | undefined {
+    const place = this.#tree.find(order, key);
+    if (!place) return undefined;
+    const outside = place.page.externalAt(place.at);
+    return outside instanceof LargeValue ? outside : valueAt(place);
+  }
+
   /** Like `get`, in place: replies with the value or with null. False, without a reply, if the value is too long. */
   writeValue(order: number, key: Buffer, start: number, end: number, out: ReplySink, bytesMax: number): boolean {
     if (!this.#tree.locate(order, key, start, end)) {
@@ -90,8 +99,8 @@ export class ElementTree {
   }
 
   /** True if the element is new. */
-  set(order: number, key: Buffer, value: Buffer = NO_BYTES): boolean {
-    this.#edit(EDIT.set, order)?.bytes(key).bytes(value);
+  set(order: number, key: Buffer, value: StringValue = NO_BYTES): boolean {
+    this.#edit(EDIT.set, order)?.bytes(key).bytes(valueBytes(value));
     const before = this.#tree.find(order, key);
     if (before) this.#bytes -= bytesAt(before);
     this.#tree.set(order, key, writeRecord(key, value), outsideOf(value));
@@ -174,14 +183,15 @@ export class ElementTree {
 }
 
 /** Writes a record into `scratchRecord`. Returns its length. */
-function writeRecord(key: Buffer, value: Buffer): number {
-  if (value.length > COMPACT_VALUE_BYTES_MAX) return beginRecord(OUTSIDE, key, 0);
+function writeRecord(key: Buffer, value: StringValue): number {
+  if (value instanceof LargeValue || value.length > COMPACT_VALUE_BYTES_MAX) return beginRecord(OUTSIDE, key, 0);
   const payloadStart = beginRecord(IN_RECORD, key, value.length);
   copyBytes(value, 0, scratchRecord, payloadStart, value.length);
   return payloadStart + value.length;
 }
 
-function outsideOf(value: Buffer): LargeValue | null {
+function outsideOf(value: StringValue): LargeValue | null {
+  if (value instanceof LargeValue) return value;
   return value.length <= COMPACT_VALUE_BYTES_MAX ? null : LargeValue.of(value, null);
 }
 

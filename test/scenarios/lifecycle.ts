@@ -165,17 +165,17 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
         await load.acknowledgeMore(50);
         await orders.patch({ version: VERSION });
         const back = await orders.ready(3, VERSION);
-        expect(back.status?.featureLevel).toBe(2);
+        expect(back.status?.featureLevel).toBe(3);
         await orders.patch({ version: NEXT_VERSION, update: { featureLevel: { soakSeconds: 5 } } });
         await orders.ready(3, NEXT_VERSION);
-        await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === 3 ? true : null));
+        await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === 4 ? true : null));
         for (const ordinal of [0, 1, 2]) {
           // Status has the leader's level. A follower applies that entry later.
           const status = await waitFor(`member ${ordinal} has applied the level`, async () => {
             const seen = await orders.nodeStatus(`orders-shard-0-${ordinal}`);
-            return seen.featureLevel === 2 ? null : seen;
+            return seen.featureLevel === 3 ? null : seen;
           });
-          expect(status).toMatchObject({ version: NEXT_VERSION, featureLevelMax: 3, featureLevel: 3 });
+          expect(status).toMatchObject({ version: NEXT_VERSION, featureLevelMax: 4, featureLevel: 4 });
         }
       });
     });

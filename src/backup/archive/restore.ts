@@ -146,7 +146,6 @@ function objectsOf({ spaces, nowMs }: Keyspace): SpaceWriter {
     table,
     timeMs: nowMs,
     hasRoom: () => true,
-    copiedBytesMax: Infinity,
     isShardOpen: () => true,
     isAnswered: false,
   };

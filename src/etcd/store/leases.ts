@@ -117,9 +117,9 @@ export function expire(store: Store, leadership: number): void {
 function removeSomeKeys(store: Store, lease: Lease): void {
   const { id } = lease;
   reschedule(store, { ...lease, ttlSeconds: 0 }, lease.deadlineMs);
-  let leftBytes = store.space.copiedBytesMax;
+  let leftBytes = store.space.workingBytes;
   for (let [key] = keysOf(store, id); key && leftBytes > 0; [key] = keysOf(store, id)) {
-    leftBytes -= store.get(key)?.value.length ?? 0;
+    leftBytes -= store.bytesToReplace(key);
     store.delete({ key, lease: id });
   }
   store.endRevision();

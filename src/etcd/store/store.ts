@@ -9,7 +9,7 @@
  * Each value is stored once, and a key without history takes a single row. A revision changes a key at most once (checks.ts).
  */
 import { present } from '../../base/assert.ts';
-import type { SpaceView, SpaceWriter, TableView } from '../../base/space.ts';
+import type { SpaceCopier, SpaceView, TableView } from '../../base/space.ts';
 import { EVENT_TYPE } from '../messages/messages.ts';
 import type { Event, KeyValue } from '../messages/messages.ts';
 import { NO_BYTES } from '../messages/schema.ts';
@@ -179,25 +179,30 @@ export class StoreView {
 }
 
 export class Store extends StoreView {
-  override readonly space: SpaceWriter;
+  override readonly space: SpaceCopier;
   /** Null until the first change of a revision. */
   #open: { readonly revision: number; changes: number } | null = null;
   #reservedBytes = 0;
 
-  constructor(space: SpaceWriter) {
+  constructor(space: SpaceCopier) {
     super(space);
     this.space = space;
   }
 
   /** Call this before keys are overwritten or deleted, which copies their values into the history. False if they don't fit. */
   reserveHistory(keys: Iterable<Buffer>): boolean {
-    const { copiedBytesMax } = this.space;
-    if (copiedBytesMax === Infinity) return true;
+    const { workingBytes } = this.space;
+    if (workingBytes === Infinity) return true;
     for (const key of keys) {
-      this.#reservedBytes += this.space.table('keys').get(key)?.length ?? 0;
-      if (this.#reservedBytes > copiedBytesMax) return false;
+      this.#reservedBytes += this.bytesToReplace(key);
+      if (this.#reservedBytes > workingBytes) return false;
     }
     return true;
+  }
+
+  /** The working memory that overwriting or deleting this key needs. */
+  bytesToReplace(key: Buffer): number {
+    return this.space.bytesToCopy({ table: 'keys', key });
   }
 
   setNumber(name: keyof typeof STATE_KEYS, value: number): void {
@@ -237,8 +242,7 @@ export class Store extends StoreView {
     const change = Buffer.allocUnsafe(1 + key.length);
     change.set(key, change.writeUInt8(type));
     this.space.table('changes').set(position, change);
-    const replaced = exists && this.space.table('keys').get(key);
-    if (replaced) this.space.table('replaced').set(replacedKey(key, revision), replaced);
+    if (exists) this.space.copyRow({ table: 'keys', key }, { table: 'replaced', key: replacedKey(key, revision) });
     return revision;
   }
 

@@ -28,7 +28,6 @@ import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Command } from '../../store/command.ts';
-import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
 import type { Leader, LeaderParts } from './leader.ts';
 import type { TimeAhead } from './log-time.ts';
 import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
@@ -239,14 +238,14 @@ export class CommandHandler implements ReplicaComponent {
     if (this.#undone.length > 0) this.#writes = [...this.#undone.splice(0), ...this.#writes];
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
     this.#term = status.term;
-    if (status.role === 'leader') this.#runWaiting(status);
+    if (status.role === 'leader') this.#runWaiting();
     else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
     else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');
   }
 
-  #runWaiting(status: CoreStatus): void {
+  #runWaiting(): void {
     const leader = this.#leader;
-    if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster(status);
+    if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster();
     if (!leader.isReady) return;
     const ahead = this.#replica.timeAhead();
     const { rejectsWrites } = this.#freeze;
@@ -282,10 +281,9 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
-  #beginCluster({ configuration }: CoreStatus): void {
-    const { network, state } = this.#replica;
-    const supported = configuration.members.map(({ id }) => network.supportedLevels(id)?.max ?? FEATURE_LEVEL_MAX);
-    const level = Math.min(this.#firstFeatureLevel, ...supported);
+  #beginCluster(): void {
+    const { commonFeatureLevel, state } = this.#replica;
+    const level = Math.min(this.#firstFeatureLevel, commonFeatureLevel);
     if (level > 1 && state.drafts.isEmpty)
       this.#leader.execute({ operation: { type: 'raise-feature-level', level }, done: () => undefined });
   }

@@ -15,6 +15,8 @@ export const SOAK_SECONDS = 3600;
 export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   const { leader, identity, configurationRecorded } = facts;
   if (leader === null || identity === null || !configurationRecorded || !isFullyScaled(facts)) return NOTHING;
+  // A standby gets its level from the primary's log (rule S28).
+  if (leader.status.isStandby === true) return NOTHING;
   if (outdatedMembers(facts)?.length !== 0) return NOTHING;
   const level = leader.status.featureLevel + 1;
   if (level > (facts.observation.otherShards?.featureLevelMax ?? level)) return NOTHING;

@@ -158,6 +158,13 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
       if (table.size !== size) keyspace.noteRow(space, name, key, value);
       return;
     }
+    case CHANGE.copyRow: {
+      const space = known(SPACE_NAMES[reader.number()]);
+      const from = { table: reader.text(), key: reader.bytes() };
+      const to = { table: reader.text(), key: reader.bytes() };
+      if (!keyspace.spaces.shareRow(space, from, to)) throw new MalformedBytesError('a change copies a row that does not exist');
+      return;
+    }
     case CHANGE.putScript: {
       const scriptKind = known(SCRIPT_KINDS[reader.byte()]);
       if (scriptKind === 'library') keyspace.pace.count(LIBRARY_ELEMENTS);

@@ -67,6 +67,8 @@ export const CHANGE = {
   clear: 41,
   /** Time, the two numbers of a link, and the two of a hash: what the state has after this entry (copy.ts). */
   resume: 42,
+  /** Space, and the table and key of two rows: the second gets the value of the first. From feature level 3 on. */
+  copyRow: 43,
 } as const;
 
 /** The edits of one tree, which end with `end`. */

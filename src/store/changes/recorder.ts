@@ -5,7 +5,7 @@ import { OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { writeReply } from '../../base/reply-codec.ts';
 import { SPACE_NAMES } from '../../base/space.ts';
-import type { SpaceName } from '../../base/space.ts';
+import type { RowName, SpaceName } from '../../base/space.ts';
 import type { Announcement, WaiterId } from '../announcement.ts';
 import { encodeBatch } from '../batch-codec.ts';
 import { Collection } from '../collection.ts';
@@ -125,6 +125,11 @@ export class ChangeRecorder {
     // Spaces may reuse their buffers.
     this.out.text(table).bytes(Buffer.from(key));
     if (value) this.out.bytes(Buffer.from(value));
+  }
+
+  copyRow(space: SpaceName, from: RowName, to: RowName): void {
+    this.record(CHANGE.copyRow, SPACE_NAMES.indexOf(space));
+    for (const { table, key } of [from, to]) this.out.text(table).bytes(Buffer.from(key));
   }
 
   text(kind: number, text: string): void {

@@ -4,7 +4,7 @@ import { assert } from '../../base/assert.ts';
 import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../base/space.ts';
-import type { Row, SpaceName, SpaceView, SpaceWriter, Table } from '../../base/space.ts';
+import type { Row, RowName, SpaceCopier, SpaceName, SpaceView, Table } from '../../base/space.ts';
 import type { Announcement } from '../announcement.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { SpaceOperation } from '../operation.ts';
@@ -13,14 +13,20 @@ import type { StateHash } from '../state-hash.ts';
 import type { Budget } from '../budget.ts';
 import type { ChangeRecorder } from '../changes/recorder.ts';
 import type { Catalog } from '../catalog.ts';
+import { LargeValue } from '../value.ts';
 
 /** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
+
+/** Below this feature level, the log has no `copyRow`, so a copied value is in memory three times: read, stored and recorded. */
+const SHARING_LEVEL = 3;
+const COPIES_WITHOUT_SHARING = 3;
 
 /** What an operation needs from the rest of the state. */
 interface ApplyContext {
   readonly catalog: Catalog;
   readonly nowMs: number;
+  readonly featureLevel: number;
   readonly hash: StateHash;
   readonly shard: ShardState | null;
   readonly hashesChanges: boolean;
@@ -73,11 +79,24 @@ export class Spaces {
     return tables;
   }
 
-  table(space: SpaceName, name: string): Table {
+  table(space: SpaceName, name: string): SpaceTable {
     const tables = this.#tablesOf(space);
     let table = tables.get(name);
     if (!table) tables.set(name, (table = new SpaceTable(this, space, name, new ElementTree())));
     return table;
+  }
+
+  /** Both rows share the bytes of a long value, and the log gets only their names. False if `from` doesn't exist. */
+  shareRow(space: SpaceName, from: RowName, to: RowName): boolean {
+    const value = this.table(space, from.table).tree.getStored(ORDER, from.key);
+    if (value === undefined) return false;
+    const { tree } = this.table(space, to.table);
+    const before = tree.bytes;
+    if (tree.set(ORDER, to.key, value)) this.onNewRow?.(space, to.table, to.key);
+    this.changes?.copyRow(space, from, to);
+    this.bytes += tree.bytes - before;
+    this.#changes += 1;
+    return true;
   }
 
   /** The view reflects later changes to this state. */
@@ -123,13 +142,13 @@ function checksumOf(bytes: Buffer, seed: number): number {
 
 /** A class, because V8 is slow to create an object literal that has a getter. */
 class View implements SpaceView {
-  readonly #spaces: Spaces;
-  readonly #space: SpaceName;
+  protected readonly spaces: Spaces;
+  protected readonly space: SpaceName;
   readonly #tables: ReadonlyMap<string, SpaceTable>;
 
   constructor(spaces: Spaces, space: SpaceName, tables: ReadonlyMap<string, SpaceTable>) {
-    this.#spaces = spaces;
-    this.#space = space;
+    this.spaces = spaces;
+    this.space = space;
     this.#tables = tables;
   }
 
@@ -139,12 +158,12 @@ class View implements SpaceView {
     return bytes;
   }
 
-  table(name: string): Table {
-    return this.#tables.get(name) ?? this.#spaces.table(this.#space, name);
+  table(name: string): SpaceTable {
+    return this.#tables.get(name) ?? this.spaces.table(this.space, name);
   }
 }
 
-class Writer extends View implements SpaceWriter {
+class Writer extends View implements SpaceCopier {
   readonly timeMs: number;
   readonly isAnswered: boolean;
   readonly #state: ApplyContext;
@@ -166,8 +185,28 @@ class Writer extends View implements SpaceWriter {
     return this.#state.budget.hasRoom(bytes);
   }
 
-  get copiedBytesMax(): number {
-    return this.#state.budget.copiedBytesMax ?? Infinity;
+  /** The entry that raises the level from 1 is still of format 2, whose hash covers every value. */
+  get #sharesRows(): boolean {
+    return this.#state.featureLevel >= SHARING_LEVEL && !this.#state.hashesChanges;
+  }
+
+  copyRow(from: RowName, to: RowName): void {
+    if (this.#sharesRows) this.spaces.shareRow(this.space, from, to);
+    else {
+      const value = this.table(from.table).get(from.key);
+      if (value) this.table(to.table).set(to.key, value);
+    }
+  }
+
+  bytesToCopy({ table, key }: RowName): number {
+    const value = this.table(table).tree.getStored(ORDER, key);
+    if (value === undefined) return 0;
+    if (!this.#sharesRows) return COPIES_WITHOUT_SHARING * value.length;
+    return value instanceof LargeValue ? 0 : value.length;
+  }
+
+  get workingBytes(): number {
+    return this.#state.budget.workingBytes ?? Infinity;
   }
 
   isShardOpen(shard: number): boolean {

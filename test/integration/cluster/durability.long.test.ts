@@ -314,15 +314,15 @@ describe('S16: a second version with the next feature level', () => {
         await eventually('it is ready', async () => (await cluster.status(rolled))?.ready ?? false);
       };
       const raise = async (): Promise<number> =>
-        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 3 })).status;
+        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 4 })).status;
       await roll(first, next);
       await roll(second, next);
       const client = connect(present(third, 'a member'));
       expect(await client.set('mixed', 'works')).toBe('OK');
       expect(await cluster.status(present(first, 'a member'))).toMatchObject({
         version: NEXT_VERSION,
-        featureLevelMax: 3,
-        featureLevel: 2,
+        featureLevelMax: 4,
+        featureLevel: 3,
       });
       expect(await raise()).toBe(409);
       await roll(second, program);
@@ -332,7 +332,7 @@ describe('S16: a second version with the next feature level', () => {
       await eventually('the level is raised', async () => (await raise()) === 200);
       await eventually('everybody has it', async () => {
         const statuses = await Promise.all(cluster.members.map((member) => cluster.status(member)));
-        return statuses.every((status) => status?.featureLevel === 3);
+        return statuses.every((status) => status?.featureLevel === 4);
       });
       await cluster.kill(present(first, 'a member'), 'SIGTERM');
       await cluster.start(present(first, 'a member'), program);

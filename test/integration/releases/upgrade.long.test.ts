@@ -154,4 +154,13 @@ describe.each(['0.2.0', '0.3.0'] as const)('from release %s', (release) => {
       });
       expect(await setLongKey()).toBe('integer');
     });
+
+  test('raising the feature level to 3 loses no write, and all members replay the log alike', () =>
+    underLoad(VERSION, async () => {
+      const raise = async () => cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 3 });
+      await eventually('the level is raised', async () => (await raise()).status === 200);
+      await writeMore(await cluster.leader());
+      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+    }));
 });

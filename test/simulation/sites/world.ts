@@ -136,7 +136,7 @@ export class Site {
 
   async addShard(shard: number): Promise<void> {
     const machines = await this.#startShard(shard);
-    const hasLevel = ({ node }: Machine): boolean => node?.serving?.replica.state.featureLevel === 2;
+    const hasLevel = ({ node }: Machine): boolean => node?.serving?.replica.state.featureLevel === build.FEATURE_LEVEL_MAX;
     await this.#world.until('the shard has its feature level', () => machines.every(hasLevel));
     this.machines = [...this.machines, ...machines];
   }

@@ -20,3 +20,10 @@ test('S16: a level that a member does not support is rejected, and the active le
     expect(group.servingOf(member).replica.state.featureLevel).toBe(featureLevel);
   }
 });
+
+test('S16: a request for a level that the cluster has passed succeeds, and lowers nothing', async () => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'a leader');
+  expect(await leader.node?.raiseFeatureLevel(2)).toMatchObject({ ok: true });
+  expect(group.servingOf(leader).replica.state.featureLevel).toBe(FEATURE_LEVEL_MAX);
+});

@@ -67,6 +67,8 @@ export class Driver {
   dataBytesMax = Number.MAX_SAFE_INTEGER;
   /** At level 1: whether a client gets the replies. */
   isAnswered = true;
+  /** From level 2 on: what `apply` has last logged. */
+  lastPayloads: readonly Buffer[] = [];
 
   constructor(state = stateAt(2), timeMs = 1_700_000_000_000, index = 0) {
     this.state = state;
@@ -87,7 +89,8 @@ export class Driver {
       hasTick: operations.some(({ type }) => type === 'tick'),
     });
     const replies = operations.map((operation) => show(state.drafts.run(operation)));
-    for (const payload of state.drafts.seal(Infinity).payloads) state.apply(this.index, payload);
+    this.lastPayloads = state.drafts.seal(Infinity).payloads;
+    for (const payload of this.lastPayloads) state.apply(this.index, payload);
     return replies;
   }
 

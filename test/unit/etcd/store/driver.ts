@@ -1,13 +1,18 @@
 /** Applies operations of the etcd API to a real state machine. */
+import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { decode, encode } from '../../../../src/etcd/messages/protobuf.ts';
 import type { Draft } from '../../../../src/etcd/messages/schema.ts';
 import { WRITE_RESPONSE_BYTES_MAX } from '../../../../src/etcd/store/limits.ts';
 import { Operation, Outcome } from '../../../../src/etcd/store/machine.ts';
 import { StoreView } from '../../../../src/etcd/store/store.ts';
-import { Driver, restore, snapshotOf } from '../../store/driver.ts';
+import { Driver, restore, snapshotOf, stateAt } from '../../store/driver.ts';
 
 export class EtcdDriver {
-  driver = new Driver();
+  driver: Driver;
+
+  constructor(featureLevel = FEATURE_LEVEL_MAX) {
+    this.driver = new Driver(stateAt(featureLevel));
+  }
 
   get store(): StoreView {
     return new StoreView(this.driver.state.spaces.view('etcd'));

@@ -237,6 +237,14 @@ describe('S16: the feature level', () => {
     expect(stepsOf(rolling({ outdated: [2], nodes: all }))).toEqual([`evict-pod ${nameOf(2)} pod-2`]);
   });
 
+  test('S28: does not rise on a standby, which gets its level from the primary', () => {
+    const nodes = { 0: able(0, 2), 1: able(1, 2), 2: able(2, 2) };
+    const primary = leaderOf({ ordinal: 0, members: voters(3) });
+    const leader = { ...primary, status: { ...primary.status, isStandby: true } };
+    expect(stepsOf({ ...rolling({ outdated: [], nodes, spec }), leader })).toEqual([]);
+    expect(gatesOf({ ...rolling({ outdated: [], nodes }), leader })).toEqual([]);
+  });
+
   test('waits for the soak time of the update, and for as long as the spec says', () => {
     const nodes = { 0: able(0, 2), 1: able(1, 2), 2: able(2, 2) };
     const after = (seconds: number, hold: boolean) => {
