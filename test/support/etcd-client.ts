@@ -5,6 +5,7 @@ import type { ConnectionOptions } from 'node:tls';
 import * as api from '../../src/etcd/messages/messages.ts';
 import { decode, encode } from '../../src/etcd/messages/protobuf.ts';
 import type { Draft, MessageType } from '../../src/etcd/messages/schema.ts';
+import { ReceivedBytes } from './received-bytes.ts';
 
 export class GrpcCall<Request extends object, Response extends object> {
   readonly stream: ClientHttp2Stream;
@@ -16,13 +17,14 @@ export class GrpcCall<Request extends object, Response extends object> {
   constructor(stream: ClientHttp2Stream, request: MessageType<Request>, response: MessageType<Response>) {
     this.stream = stream;
     this.#request = request;
-    let [received, status] = [Buffer.alloc(0), 'the connection was lost'];
+    const received = new ReceivedBytes();
+    let status = 'the connection was lost';
     stream.on('data', (bytes: Buffer) => {
-      received = Buffer.concat([received, bytes]);
-      while (received.length >= 5 && received.length >= 5 + received.readUInt32BE(1)) {
-        const end = 5 + received.readUInt32BE(1);
-        this.responses.push(decode(response, received.subarray(5, end)));
-        received = received.subarray(end);
+      received.add(bytes);
+      while (received.unread.length >= 5 && received.unread.length >= 5 + received.unread.readUInt32BE(1)) {
+        const end = 5 + received.unread.readUInt32BE(1);
+        this.responses.push(decode(response, received.unread.subarray(5, end)));
+        received.skip(end);
       }
     });
     const onHeaders = (headers: IncomingHttpHeaders): void => {

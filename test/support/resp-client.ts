@@ -6,6 +6,7 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { startTls } from '../../src/net/tls/connect.ts';
+import { ReceivedBytes } from './received-bytes.ts';
 
 /** Longer replies are treated as invalid. */
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;
@@ -47,7 +48,7 @@ export class RespClient {
   readonly #socket: Socket;
   readonly #commandTimeoutMs: number;
   readonly #pending: Pending[] = [];
-  #unread: Buffer = Buffer.alloc(0);
+  readonly #received = new ReceivedBytes();
   #closedBecause: string | null = null;
 
   private constructor(socket: Socket, commandTimeoutMs: number) {
@@ -114,18 +115,18 @@ export class RespClient {
   }
 
   #read(chunk: Buffer): void {
-    this.#unread = this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk]);
-    if (this.#unread.length > REPLY_BYTES_MAX) {
+    this.#received.add(chunk);
+    if (this.#received.unread.length > REPLY_BYTES_MAX) {
       this.#close('the reply is too long');
       return;
     }
     // Packets for a deleted pod may leave the machine and be answered by an HTTP proxy.
-    if (this.#unread.toString('latin1', 0, 5) === 'HTTP/') {
+    if (this.#received.unread.toString('latin1', 0, 5) === 'HTTP/') {
       this.#close('something else answered in HTTP');
       return;
     }
-    for (let decoded = decodeReply(this.#unread, 0); decoded !== null; decoded = decodeReply(this.#unread, 0)) {
-      this.#unread = this.#unread.subarray(decoded.end);
+    for (let decoded = decodeReply(this.#received.unread, 0); decoded !== null; decoded = decodeReply(this.#received.unread, 0)) {
+      this.#received.skip(decoded.end);
       const pending = this.#pending.shift();
       if (pending === undefined) {
         this.#close('a reply without a request');

@@ -55,7 +55,7 @@ export async function measureLargeValues(run: Run): Promise<void> {
   run.report(table([`${CLIENTS} clients of a full leader`, 'Peak of the leader, MiB', 'Peak of a follower, MiB'], summary));
 }
 
-async function measure(run: Run, { valueBytes, step }: Case, loadMs: number): Promise<Result> {
+async function measure(run: Run, { name, valueBytes, step }: Case, loadMs: number): Promise<Result> {
   const { clientPort, memory, stop } = await startMembers(run);
   const address = { host: '127.0.0.1', port: clientPort, password: PASSWORD, commandTimeoutMs: 120_000 };
   const clients = await Promise.all(Array.from({ length: CLIENTS }, () => RespClient.connect(address)));
@@ -65,17 +65,19 @@ async function measure(run: Run, { valueBytes, step }: Case, loadMs: number): Pr
   for (let bytes = 0; bytes < LIST_BYTES; bytes += valueBytes) await loader.ask('RPUSH', 'list', value);
   const endMs = performance.now() + loadMs;
   const errors = new Set<string>();
-  let [times, failed] = [0, 0];
-  // Near its memory limit, a member rejects writes, and disconnects clients that read slowly.
+  let [times, failed, unanswered] = [0, 0, 0];
+  // Near its memory limit, a member may reject writes. These clients read at once, so each command must get a reply.
   const repeat = async (client: RespClient): Promise<void> => {
     for (; client.isOpen && performance.now() < endMs; times += 1)
       await step(client, keys, value).catch((error: unknown) => {
         errors.add(oneLine(errorMessage(error)));
         failed += 1;
+        if (!client.isOpen) unanswered += 1;
       });
     client.close();
   };
   await Promise.all(clients.map(repeat));
+  if (unanswered > 0) run.fail(`${name}: ${unanswered} of ${CLIENTS} clients got no reply (${[...errors].join('; ')})`);
   const peaks = memory('VmHWM');
   await stop();
   return { peaks, times, failed, errors };

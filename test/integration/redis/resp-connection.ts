@@ -1,6 +1,7 @@
 /** A connection that exposes replies byte for byte; client libraries would hide the differences that we compare. */
 import { connect as connectSocket } from 'node:net';
 import type { Socket } from 'node:net';
+import { ReceivedBytes } from '../../support/received-bytes.ts';
 
 export type Value =
   | { readonly type: 'simple' | 'error' | 'bulk' | 'verbatim' | 'double' | 'other'; readonly text: string }
@@ -85,7 +86,7 @@ export function encodeCommand(words: readonly (string | Buffer)[]): Buffer {
 export class RespConnection {
   readonly #socket: Socket;
   readonly closed: Promise<void>;
-  #received: Buffer = Buffer.alloc(0);
+  readonly #received = new ReceivedBytes();
   #isClosed = false;
   #timedOut = false;
   #wake: (() => void) | null = null;
@@ -93,7 +94,7 @@ export class RespConnection {
   private constructor(socket: Socket) {
     this.#socket = socket;
     socket.on('data', (bytes: Buffer) => {
-      this.#received = this.#received.length === 0 ? bytes : Buffer.concat([this.#received, bytes]);
+      this.#received.add(bytes);
       this.#wake?.();
     });
     socket.on('error', () => socket.destroy());
@@ -150,14 +151,14 @@ export class RespConnection {
 
   async #nextReply(): Promise<RawReply> {
     for (;;) {
-      const read = readRawReply(this.#received);
+      const read = readRawReply(this.#received.unread);
       if (read) {
-        this.#received = this.#received.subarray(read.length);
+        this.#received.skip(read.length);
         return read.reply;
       }
       if (this.#timedOut)
         throw new Error(
-          `no reply within ${REPLY_TIMEOUT_MS} ms; so far ${JSON.stringify(this.#received.toString('latin1', 0, 100))}`,
+          `no reply within ${REPLY_TIMEOUT_MS} ms; so far ${JSON.stringify(this.#received.unread.toString('latin1', 0, 100))}`,
         );
       if (this.#isClosed) throw new Error('the connection was closed before a reply');
       await new Promise<void>((resolve) => {
