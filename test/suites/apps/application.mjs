@@ -37,9 +37,19 @@ export class Jobs {
     this.#runs.set(id, (this.#runs.get(id) ?? 0) + 1);
   }
 
-  /** Waits up to two minutes until `sent` jobs have run. */
-  async count(unit, sent) {
-    for (let second = 0; second < 120 && this.#runs.size < sent; second += 1) await sleep(1000);
+  /** How many of the first `sent` jobs are missing in the gaps that touch one of these numbers. */
+  missingAround(numbers, sent) {
+    const missing = new Set();
+    for (const number of numbers) {
+      for (let id = number; id >= 1 && !this.#runs.has(id); id -= 1) missing.add(id);
+      for (let id = number + 1; id <= sent && !this.#runs.has(id); id += 1) missing.add(id);
+    }
+    return missing.size;
+  }
+
+  /** Waits until `sent` jobs have run. */
+  async count(unit, sent, secondsMax = 120) {
+    for (let second = 0; second < secondsMax && this.#runs.size < sent; second += 1) await sleep(1000);
     await sleep(2000);
     const repeated = [...this.#runs.values()].filter((times) => times > 1).length;
     return { unit, sent, lost: sent - this.#runs.size, repeated };

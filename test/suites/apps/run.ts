@@ -23,6 +23,8 @@ interface Count {
   readonly unit: string;
   readonly sent: number;
   readonly lost: number;
+  /** Set if the application can tell which losses it has to expect. */
+  readonly lostMax?: number;
   /** How many ran more than once. */
   readonly repeated: number;
 }
@@ -45,7 +47,6 @@ const applications: Readonly<Record<string, readonly [string, ...string[]]>> = {
 const LOST_PER_KILL_MAX: Readonly<Record<string, number>> = {
   'Celery: tasks': 1,
   'Sidekiq: jobs': 1,
-  'socket.io: messages, pub/sub adapter': 10,
 };
 /** Queues run a job at least once, but these must never exceed their limit. */
 const MUST_NOT_REPEAT = new Set(['Redlock', 'rate-limiter-flexible']);
@@ -58,11 +59,11 @@ export async function main(run: Run): Promise<void> {
   run.defer(() => service.close());
   const rows: Row[] = [];
   for (const [name, command] of selected) {
-    for (const { unit, sent, lost, repeated } of await runApplication(command, server, service)) {
+    for (const { unit, sent, lost, repeated, ...count } of await runApplication(command, server, service)) {
       rows.push([name, unit, sent, lost, repeated]);
       console.log(rows.at(-1)?.join(' | '));
       const counted = `${name}: ${unit}`;
-      const lostMax = times * (LOST_PER_KILL_MAX[counted] ?? 0);
+      const lostMax = count.lostMax ?? times * (LOST_PER_KILL_MAX[counted] ?? 0);
       if (sent === 0 || lost > lostMax || (repeated > 0 && MUST_NOT_REPEAT.has(name))) run.fail(counted);
     }
   }

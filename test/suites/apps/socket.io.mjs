@@ -9,8 +9,13 @@ import { io } from 'socket.io-client';
 import { connection, Jobs, report, sendJobs } from './application.mjs';
 
 const PORTS = process.env.PORTS.split(',').map(Number);
+const PUBSUB = 'messages, pub/sub adapter';
+/** The number of the latest message, and what it was each time that a subscriber lost its connection. */
+let latest = 0;
+const disconnects = [];
+const subscriber = (port) => connect(port).on('close', () => disconnects.push(latest));
 const adapters = {
-  'messages, pub/sub adapter': (port) => createAdapter(connect(port), connect(port), { key: 'pubsub' }),
+  [PUBSUB]: (port) => createAdapter(connect(port), subscriber(port), { key: 'pubsub' }),
   'messages, streams adapter': (port) => createStreamsAdapter(connect(port)),
 };
 
@@ -38,11 +43,17 @@ for (const [unit, adapter] of Object.entries(adapters)) {
   await checkServers(near.server);
   pairs.push({ unit, near, messages });
 }
-const sent = await sendJobs((number) => pairs.forEach(({ near }) => near.server.emit('news', number)));
+const sent = await sendJobs((number) => {
+  latest = number;
+  for (const { near } of pairs) near.server.emit('news', number);
+});
 const counts = [];
 for (const { unit, near, messages } of pairs) {
   await checkServers(near.server);
-  counts.push(await messages.count(unit, sent));
+  // Pub/sub keeps nothing for a subscriber that is away, on Redis too. How long that takes depends on the machine.
+  if (unit === PUBSUB)
+    counts.push({ ...(await messages.count(unit, sent, 0)), lostMax: messages.missingAround(disconnects, sent) });
+  else counts.push(await messages.count(unit, sent));
 }
 report(counts);
 
