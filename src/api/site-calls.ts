@@ -128,6 +128,8 @@ const greeting = z.object({
   wants: z.enum(['nothing', 'switchover', 'promotion']),
   /** Null unless it is a standby that follows. */
   lagMs: count.nullable(),
+  /** The highest level that the members of all its shards support. Absent while a shard doesn't answer, and up to 0.3.0. */
+  featureLevelMax: count.optional(),
 });
 export type Greeting = DeepReadonly<z.output<typeof greeting>>;
 
@@ -216,6 +218,8 @@ export const linkReport = z.object({
   lagBytes: count.optional(),
   throughMs: count.optional(),
   lostAfterMs: count.optional(),
+  /** On a primary: the `featureLevelMax` of the other site's last answer. */
+  peerFeatureLevelMax: count.optional(),
   /** On a primary whose standby follows: the shards that it follows. */
   followedShards: byShard(shardNumber).optional(),
   /** On a standby that follows: its shards that neither site uses. */

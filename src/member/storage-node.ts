@@ -269,7 +269,8 @@ export class StorageNode {
     return new Promise((resolve) => {
       serving.commands.proposeOperation({ type: 'raise-feature-level', level }, (outcome) => {
         // A standby replies with an error, because it gets its level from the primary (rule S28).
-        if (outcome.type === 'replied' && outcome.reply.type !== 'error') resolve(succeed(null));
+        if (outcome.type === 'replied')
+          resolve(outcome.reply.type === 'error' ? refuse('feature-level-unsupported') : succeed(null));
         else resolve(refuse(outcome.type === 'unknown' ? 'unknown' : 'not-leader'));
       });
     });

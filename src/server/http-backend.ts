@@ -87,7 +87,8 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'snapshot-failed': 'the member failed to write a snapshot to its disk; see its log and its free disk space',
   'standby-copying': 'this standby has not finished copying the data of the primary site; try again when it has',
   'transfer-failed': 'the other member did not become the leader in time',
-  'feature-level-unsupported': 'a member does not support this feature level or is not connected (S16)',
+  'feature-level-unsupported':
+    'a member does not support this feature level or is not connected, or this site is a standby (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',

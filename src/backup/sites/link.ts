@@ -77,6 +77,8 @@ export class Link {
   #heard: { readonly greeting: Greeting; readonly atMs: number } | null = null;
   /** What the other site has answered last; null if it didn't. */
   #theirs: ShardStates | null = null;
+  #featureLevelMax: number | undefined;
+  #peerFeatureLevelMax: number | undefined;
   #download: Download | null = null;
   #hasDownloadFailed = false;
   #copy: ReadyCopy | null = null;
@@ -135,7 +137,8 @@ export class Link {
     const theirs = facts.state === 'Connected' ? this.#theirs : null;
     if (facts.role === 'Primary') {
       const followed = theirs && { followedShards: followedShards(states, theirs) };
-      return { ...facts, ...followed, lagMs: this.#recentGreeting()?.lagMs ?? undefined, lostAfterMs: state.record?.lostAfterMs };
+      const peer = { lagMs: this.#recentGreeting()?.lagMs ?? undefined, peerFeatureLevelMax: this.#peerFeatureLevelMax };
+      return { ...facts, ...followed, ...peer, lostAfterMs: state.record?.lostAfterMs };
     }
     const mismatch = mismatchIn(states);
     if (mismatch !== null) return mismatchReport(facts, mismatch);
@@ -234,6 +237,8 @@ export class Link {
       });
     const answers = new Map([[0, first], ...[...further].sort(([left], [right]) => left - right)]);
     const states = new Map([...answers].map(([shard, { state }]) => [shard, state]));
+    const levels = [...answers.values()].map(({ featureLevelMax }) => featureLevelMax);
+    this.#featureLevelMax = failures.size > 0 ? undefined : Math.min(...levels);
     return { first, answers, states, failures, atMs: clock.monotonicMs() };
   }
 
@@ -301,11 +306,13 @@ export class Link {
       const pages = new Map(answer.shards?.map(({ shard, page }) => [shard, page]));
       if (after && answer.page) pages.set(0, answer.page);
       this.#theirs = statesIn(answer.greeting);
+      this.#peerFeatureLevelMax = answer.greeting.featureLevelMax;
       return { peer: answer.greeting, pages, silentMs: answer.silentMs };
     } catch (error) {
       // A primary is also fenced if only the other site can connect.
       const heard = roleOfSite(states) === 'Primary' ? this.#recentGreeting() : null;
       this.#theirs = heard && statesIn(heard);
+      this.#peerFeatureLevelMax = heard?.featureLevelMax;
       return { peer: heard ?? `cannot read the other site (spec.sites.peer): ${errorMessage(error)}`, pages: new Map() };
     }
   }
@@ -391,7 +398,8 @@ export class Link {
     const isFollowing = this.#troubleSinceMs === null && !isPrimary(state) && mismatchIn(states) === null;
     const shards = [...states].flatMap(([shard, each]) => (shard === 0 ? [] : { shard, state: each }));
     const wants = wishOf(site, this.#ordersFor(state));
-    return { site, state, ...(shards.length > 0 && { shards }), wants, lagMs: isFollowing ? this.#lagMs(states) : null };
+    const lagMs = isFollowing ? this.#lagMs(states) : null;
+    return { site, state, ...(shards.length > 0 && { shards }), wants, lagMs, featureLevelMax: this.#featureLevelMax };
   }
 
   #recentGreeting(): Greeting | null {

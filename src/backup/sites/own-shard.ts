@@ -38,8 +38,10 @@ export class OwnShard {
   /** What the other site is told. Null until a leader has answered. */
   get state(): SiteAnswer['state'] | null {
     const state = this.#seen?.state;
-    // Pages can reach beyond this state, and release 0.3.0 relies on the obstacle to reject them.
-    return state ? { ...state, obstacle: this.#latest?.answer.state.obstacle ?? state.obstacle } : null;
+    if (!state) return null;
+    // Pages can reach beyond this state, and a standby relies on the obstacle and the level to reject those that it can't apply.
+    const { obstacle, featureLevel } = this.#latest?.answer.state ?? state;
+    return { ...state, obstacle: obstacle ?? state.obstacle, featureLevel };
   }
 
   get isBuffering(): boolean {

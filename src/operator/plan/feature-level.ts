@@ -11,6 +11,8 @@ import { isFullyScaled, outdatedMembers } from './outdated.ts';
 
 /** Default time to notice that a new version does not work. */
 export const SOAK_SECONDS = 3600;
+/** Every version that can be a site supports this level. */
+const SITES_LEVEL = 2;
 
 export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   const { leader, identity, configurationRecorded } = facts;
@@ -27,7 +29,7 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   });
   if (!canAll) return NOTHING;
   // Shard 0 waits for the whole cluster, and the others follow it.
-  const soak = facts.shard.number === 0 ? soakGate(facts, level, nowMs) : null;
+  const soak = facts.shard.number === 0 ? (soakGate(facts, level, nowMs) ?? otherSiteGate(facts, level)) : null;
   if (soak !== null) return proposal({ blockedBy: [soak] });
   const because = `every member supports feature level ${level}, and every pod is updated`;
   return proposal({
@@ -45,10 +47,21 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
 
 /**
  * A further shard starts with the level of shard 0, so that a cluster that can still be rolled back stays so. While that level is unknown,
- * it starts with the lowest one, and follows shard 0 later without a soak time.
+ * it starts with the lowest one, and follows shard 0 later without a soak time. For the same reason, a standby starts with the lowest level
+ * that its primary can have.
  */
-export function initialFeatureLevel({ shard, observation }: Facts): number | undefined {
-  return shard.number === 0 ? undefined : Math.max(1, observation.otherShards?.featureLevelMax ?? 1);
+export function initialFeatureLevel({ cluster, shard, observation }: Facts): number | undefined {
+  if (shard.number > 0) return Math.max(1, observation.otherShards?.featureLevelMax ?? 1);
+  const { sites } = cluster.spec;
+  return sites?.primary === sites?.self ? undefined : SITES_LEVEL;
+}
+
+/** A standby without the level would stop following. One that only reads the archive can't be asked. */
+function otherSiteGate({ cluster, observation: { link } }: Facts, level: number): Gate | null {
+  const supported = link?.ok ? link.value.peerFeatureLevelMax : undefined;
+  if (cluster.spec.sites?.peer.address === undefined || level <= (supported ?? SITES_LEVEL)) return null;
+  const message = `The other site has not reported that it supports feature level ${level}.`;
+  return gate('FeatureLevelSoak', null, message, 'Upgrade the other site, and check that status.sites.state is Connected.');
 }
 
 /** Null if the level may rise. */

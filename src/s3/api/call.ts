@@ -92,7 +92,7 @@ export async function write({ copies }: Call, operation: ObjectOperation): Promi
   return accepted(await copies.space.write(operation));
 }
 
-/** At feature level 1, members of release 0.2.0 may have to apply an operation (rule S16). The level never falls. */
+/** At feature level 1, members of release 0.2.0 may have to apply an operation (rule S16). The level never returns to 1. */
 export async function isAtLevel2({ copies }: Call): Promise<boolean> {
   const isRaised = (): boolean => (copies.node.serving?.replica.state.featureLevel ?? 1) >= 2;
   return isRaised() || copies.space.read(isRaised);

@@ -261,3 +261,34 @@ test('a shard that needed a copy before its promotion follows without one after 
   }
   expect(follower.position).toEqual({ stateHash: 'hash-1' });
 });
+
+test('S16: the links tell each other which level their members support, and the primary reports it', async () => {
+  const state = { ...stateAt(9), cluster: EAST };
+  const post = async () => ({ state, dataBytesMax: 1000, featureLevelMax: 3, confirmed: { index: 1, timeMs: 1 } });
+  let told: number | undefined;
+  let featureLevelMax: number | undefined = 4;
+  const read: Peer['read'] = async ({ greeting }) => {
+    told = greeting.featureLevelMax;
+    return { greeting: { site: 'west', state: stateAt(9), wants: 'nothing', lagMs: 0, featureLevelMax }, page: null };
+  };
+  const say = (): void => undefined;
+  const aborter = new AbortController();
+  const link = new Link({
+    site: 'east',
+    own: new OwnSite([{ post, snapshot: unused, chunk: unused }], clock),
+    peer: { isDirect: true, pollMs: 10, read, copy: unused },
+    clock,
+    random: new SeededRandom(1),
+    log: { debug: say, info: say, warn: say, error: say },
+  });
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it reports the level', () => link.report(null).peerFeatureLevelMax === 4);
+    expect(told).toBe(3);
+    featureLevelMax = undefined;
+    await eventually('it notices a rollback', () => link.report(null).peerFeatureLevelMax === undefined);
+  } finally {
+    aborter.abort();
+    await running;
+  }
+});

@@ -27,15 +27,16 @@ test('a link that is behind its own leader serves what it has, and sends no stan
   expect(() => own.pageAfter({ stateHash: 'hash-6' })).toThrow('still reading');
 });
 
-test('a link that is behind its own leader reports an obstacle before it serves the entries with it', async () => {
+test('a link that is behind its own leader reports an obstacle or a new level before their entries', async () => {
   const lost = (): Promise<never> => Promise.reject(new Error('no more answers'));
   const [first, second] = [answerAfter(0), answerAfter(1)];
   const answers = [
     { ...first, log: { ...first.log!, lastIndex: 1 } },
-    { ...second, state: { ...second.state, obstacle: 'it has S3 buckets' } },
+    { ...second, state: { ...second.state, obstacle: 'it has S3 buckets', featureLevel: 3 } },
   ];
   const own = new OwnShard([{ post: async () => answers.shift() ?? lost(), snapshot: lost, chunk: lost }], systemClock);
   await own.update(true);
   await expect(own.update(true)).rejects.toThrow('no more answers');
   expect([own.pageAfter({ stateHash: 'hash-1' })?.end.index, own.state?.obstacle]).toEqual([2, 'it has S3 buckets']);
+  expect(own.state?.featureLevel).toBe(3);
 });

@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../../src/api/storage-cluster.ts';
+import { factsOf } from '../../../../src/operator/plan/facts.ts';
+import { initialFeatureLevel } from '../../../../src/operator/plan/feature-level.ts';
 import type { MemberObservation, Observation, PodObservation } from '../../../../src/operator/plan/observation.ts';
 import {
   answered,
@@ -243,6 +245,31 @@ describe('S16: the feature level', () => {
     const leader = { ...primary, status: { ...primary.status, isStandby: true } };
     expect(stepsOf({ ...rolling({ outdated: [], nodes, spec }), leader })).toEqual([]);
     expect(gatesOf({ ...rolling({ outdated: [], nodes }), leader })).toEqual([]);
+  });
+
+  const sites = { self: 'east', primary: 'east', peer: { address: 'west:7948' }, keySecret: 'key' };
+
+  test.each([
+    [1, undefined, ['raise-feature-level 2']],
+    [2, undefined, []],
+    [2, 2, []],
+    [2, 3, ['raise-feature-level 3']],
+  ])('S28: a primary at level %i whose standby supports %s plans %j', (featureLevel, peerFeatureLevelMax, steps) => {
+    const nodes = { 0: able(0, 3), 1: able(1, 3), 2: able(2, 3) };
+    const leader = leaderOf({ ordinal: 0, members: voters(3) });
+    const observation: Observation = {
+      ...rolling({ outdated: [], nodes, spec: { ...spec, sites } }),
+      leader: { ...leader, status: { ...leader.status, featureLevel } },
+      link: { ok: true, value: { role: 'Primary', state: 'Connected', peerFeatureLevelMax } },
+    };
+    expect(stepsOf(observation).filter((step) => step.startsWith('raise'))).toEqual(steps);
+    expect(gatesOf(observation)).toEqual(steps.length === 0 ? ['FeatureLevelSoak'] : []);
+  });
+
+  test('S28: a new standby starts at level 2, so that it can be rolled back together with its primary', () => {
+    const levelOf = (self: string) =>
+      initialFeatureLevel(factsOf(rolling({ outdated: [], spec: { sites: { ...sites, self } } })));
+    expect(['east', 'west'].map(levelOf)).toEqual([undefined, 2]);
   });
 
   test('waits for the soak time of the update, and for as long as the spec says', () => {
