@@ -91,7 +91,7 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 
 # What each benchmark and each suite needs. Their data needs a real disk, which /tmp often isn't.
 bench.speed = build go
-bench.redis = $(bench.speed)
+bench.redis = $(bench.speed) redis
 bench.protocols = $(bench.speed)
 bench.restore = build
 bench.standby = build

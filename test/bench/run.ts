@@ -45,8 +45,8 @@ const JOBS: Readonly<Record<string, Job>> = {
 };
 
 const OLD_NAMES: OldNames = {
-  redis: { job: 'speed' },
-  protocols: { job: 'speed', variables: { SAMPLE: 'protocols' } },
+  redis: { job: 'speed', variables: { VALKEY_SERVER: 'redis-server', WAITAOF: 'no' } },
+  protocols: { job: 'speed', variables: { SAMPLE: 'protocols', KILLS: '20' } },
   keyspace: { job: 'memory', variables: { ONLY: 'keyspace' } },
   'large-values': { job: 'memory', variables: { ONLY: 'large-values' } },
   growth: { job: 'operator', variables: { SIZES: '1,10,100,1000,500x1' } },
