@@ -45,5 +45,5 @@ export const PARTS: readonly Part[] = [
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },
-  { name: 'soak', kind: 'suite', command: 'suite NAME=soak' },
+  { name: 'soak', kind: 'suite', command: 'suite NAME=soak SOAK_MINUTES=10' },
 ];
