@@ -19,7 +19,7 @@ const limits = z.strictObject({
   clientUnreadBytesMax: wholeNumber(1).describe('bytes of replies that one client has not read'),
   unreadBytesMax: wholeNumber(1).describe('bytes of replies that all clients together have not read'),
   uncommittedBytesMax: wholeNumber(1).describe('bytes of writes that are not committed yet'),
-  entryBytesMax: wholeNumber(1).describe('bytes of one log entry, unless a single command is larger'),
+  entryBytesMax: wholeNumber(1).describe('bytes above which a log entry is split into parts'),
   requestsMax: wholeNumber(1).describe('commands that have no reply yet'),
   requestBytesMax: wholeNumber(1).describe('bytes of the commands that have no reply yet'),
   dataBytesMax: wholeNumber(1).describe('bytes of keys and values'),
