@@ -98,7 +98,7 @@ describe('kubectl', () => {
     follow.stdout.on('data', (chunk: Buffer) => (said += chunk.toString()));
     const ended = new Promise((resolve) => follow.once('close', resolve));
     await eventually('the last line so far', () => said.includes('\n'), 30_000);
-    await kubectl('delete', 'pod', 'orders-shard-0-2', '--wait=true');
+    await kubectl('delete', 'pod', 'orders-shard-0-2', '--wait=false');
     await ended;
     expect(said).toContain('"event":"stopped"');
     await kubectl('wait', 'stc/orders', '--for=condition=Ready', '--timeout=90s');

@@ -145,7 +145,7 @@ export function operations(kubernetes: Kubernetes, { writesMin }: OperationsOpti
         const machine = present(down.node, 'the node that it runs on');
         await kubernetes.cordon(machine);
         try {
-          await stock.kubectl('delete', 'pod', down.name, '--wait=true');
+          await stock.deletePod(down.name);
           const { uid } = (await statefulSet()).metadata;
           const pods = await waitFor('its pod is recreated', async () => {
             const uids = await podUids();

@@ -90,6 +90,15 @@ export class TestCluster {
     return waitFor('a leader in status', async () => (await this.get()).status?.leader ?? null);
   }
 
+  /** Resolves when the pod is gone. kubectl's own wait never ends if the StatefulSet replaces the pod between its first two calls. */
+  async deletePod(name: string): Promise<void> {
+    const { metadata } = await this.object<{ readonly metadata: { readonly uid: string } }>('pod', name);
+    await this.kubectl('delete', 'pod', name, '--wait=false');
+    await waitFor(`${name} is gone`, async () =>
+      (await this.kubectl('get', 'pods', '--output=json')).includes(metadata.uid) ? null : true,
+    );
+  }
+
   async password(): Promise<string> {
     const { data } = await this.object<{ readonly data: { readonly password: string } }>('secret', `${this.name}-client`);
     return Buffer.from(data.password, 'base64').toString('utf8');

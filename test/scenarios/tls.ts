@@ -68,7 +68,7 @@ function testTls(kubernetes: Kubernetes): void {
   });
 
   test('a member that restarts afterwards connects to the others', async () => {
-    await orders.kubectl('delete', 'pod', await orders.leader());
+    await orders.deletePod(await orders.leader());
     await waitFor('its new pod', async () => ((await orders.uids('pods')).some((uid) => !pods.includes(uid)) ? true : null));
     await orders.ready(3);
     await loaded.verify();

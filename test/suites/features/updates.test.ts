@@ -110,7 +110,7 @@ describe('paused and manual updates', () => {
     await paper.patch({ update: { strategy: 'OnDelete' } });
     await untilCondition('Updated', 'False AwaitingPodDeletion');
     expect(await podUids()).toEqual(before);
-    await paper.kubectl('delete', 'pod', 'paper-shard-0-1', '--wait=true');
+    await paper.deletePod('paper-shard-0-1');
     await waitFor('one pod uses the new template', async () => {
       const { status } = await paper.get();
       return status?.updatedReplicas === 1 && status.ready === '3/3' ? true : null;
