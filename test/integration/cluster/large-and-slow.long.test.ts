@@ -168,7 +168,7 @@ test('a long reply shows the data as it was when its command ran', async () => {
 
 test('only a streamed reply may have any number of elements', async () => {
   const client = await clientOf(leader);
-  const [element, length] = ['x'.repeat(1000), 60_000];
+  const [element, length] = ['x'.repeat(1000), 100_000];
   const some = Array.from({ length: length / 20 }, () => element);
   for (let round = 0; round < 20; round += 1) await client.ask('RPUSH', 'long', ...some);
   const expected = `*${length}\r\n${bulk(element).repeat(length)}`;
