@@ -74,7 +74,7 @@ test('a read cannot return more elements than fit into memory, with or without a
   driver.dataBytesMax = 200_000_000;
   driver.line('SADD s a');
   driver.line('HSET h a b');
-  for (let part = 0; part < 6; part += 1) driver.run('RPUSH', 'l', ...Array<string>(90_000).fill('1'));
+  for (let part = 0; part < 8; part += 1) driver.run('RPUSH', 'l', ...Array<string>(90_000).fill('1'));
   driver.dataBytesMax = driver.state.dataBytes;
   for (const line of [
     'SRANDMEMBER s -1100000',
