@@ -223,12 +223,22 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     'return ageMs >= 0 && ageMs < OBSERVED_AT_REFRESH_MS;',
     'return ageMs >= 0 && ageMs < OBSERVED_AT_REFRESH_MS / 1_000;',
   ),
-  one(
-    'O23',
-    'src/operator/main.ts',
-    'await this.#reconciler.reconcile({ namespace, name }, signal);',
-    'await this.#reconciler.reconcile({ namespace, name }, new AbortController().signal ?? signal);',
-  ),
+  {
+    id: 'O23',
+    edits: [
+      {
+        file: 'src/operator/main.ts',
+        find: 'await this.#reconciler.reconcile({ namespace, name }, signal);',
+        replace: 'await this.#reconciler.reconcile({ namespace, name }, new AbortController().signal ?? signal);',
+      },
+      // This second guard would refuse the writes of that pass.
+      {
+        file: 'src/operator/main.ts',
+        find: 'new WritesInFlight(clock, () => this.isLeader)',
+        replace: 'new WritesInFlight(clock, () => true)',
+      },
+    ],
+  },
   one(
     'O24',
     execute,

@@ -275,7 +275,7 @@ export class CallChecker implements Tap {
   #checkLease({ process }: Call, act: Action): void {
     if (act.type === 'lease' || act.type === 'event') return;
     const holder = textOf(this.#world.at(LEASE, 'spec.holderIdentity'));
-    this.#note(checkLease({ writer: process.identity, holder, awakeForMs: this.#world.nowMs - process.wokeAtMs }));
+    this.#note(checkLease({ writer: process.identity, holder }));
   }
 
   #memberOfClaim(claim: string): string | null {

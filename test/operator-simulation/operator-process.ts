@@ -36,8 +36,6 @@ export class OperatorProcess {
   readonly #onEnd: (() => void)[] = [];
   #isAlive = true;
   #isSuspended = false;
-  /** When it last resumed. Answers that it then receives belong to requests from before. */
-  wokeAtMs = -Infinity;
   /** By cluster: when its current pass began. */
   readonly passBeganAtMs = new Map<string, number>();
   /** Of the cluster under test. */
@@ -134,7 +132,6 @@ export class OperatorProcess {
   /** Resumes the process. Timers and answers that became due in the meantime are handled at once, in order. */
   wake(): void {
     this.#isSuspended = false;
-    this.wokeAtMs = this.#options.scheduler.nowMs;
     for (const act of this.#backlog.splice(0)) this.deliver(act);
   }
 

@@ -31,13 +31,11 @@ describe('S20: an idle cluster', () => {
 
 describe('the lease', () => {
   test('an operator without it must not write', () => {
-    expect(checkLease({ writer: 'one', holder: 'two', awakeForMs: Infinity })).toMatch(/two holds the lease/);
-    expect(checkLease({ writer: 'one', holder: 'two', awakeForMs: 60 })).toMatch(/two holds the lease/);
+    expect(checkLease({ writer: 'one', holder: 'two' })).toMatch(/two holds the lease/);
   });
 
-  test('its holder may write, and so may an operator that has just resumed', () => {
-    expect(checkLease({ writer: 'one', holder: 'one', awakeForMs: Infinity })).toBeNull();
-    expect(checkLease({ writer: 'one', holder: 'two', awakeForMs: 2 })).toBeNull();
+  test('its holder may write', () => {
+    expect(checkLease({ writer: 'one', holder: 'one' })).toBeNull();
   });
 });
 

@@ -46,19 +46,11 @@ function isLook({ type, fields }: RestWrite): boolean {
 export interface LeaseSight {
   readonly writer: string;
   readonly holder: string;
-  /** How long ago the writer was last resumed after a suspension. Infinity if it never was. */
-  readonly awakeForMs: number;
 }
 
-/**
- * A process that resumes first handles overdue timers, and then knows that it has lost the Lease. Calls that it sends before that are
- * tolerated.
- */
-const WAKING_MS = 3;
-
 /** With two operators, only the holder of the Lease may write anything else. */
-export function checkLease({ writer, holder, awakeForMs }: LeaseSight): string | null {
-  return writer === holder || awakeForMs < WAKING_MS ? null : `${writer} writes, although ${holder} holds the lease`;
+export function checkLease({ writer, holder }: LeaseSight): string | null {
+  return writer === holder ? null : `${writer} writes, although ${holder} holds the lease`;
 }
 
 /**
