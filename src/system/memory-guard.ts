@@ -170,6 +170,15 @@ export class MemoryGuard {
     this.#uncountedBytes = null;
     const isInTheWay = copiesBytes >= this.#garbageBytes / 2 && (budget.isShort || budget.claims.waiting > 0);
     if (isInTheWay && this.#clock.monotonicMs() - this.#collectedAtMs >= MEASURE_MS) this.#collectAll();
+    else if (this.#isTight) this.#collectUnexplained(budget);
+  }
+
+  /** What ended clients have held becomes garbage without any growth, and copies can grow by as much as the rest shrinks. */
+  #collectUnexplained(budget: MemoryBudget): void {
+    const bytesMax = budget.bytesOf('copies') + this.#garbageBytes * TIGHT_GARBAGE_SHARE;
+    if (this.#uncounted(budget) <= bytesMax) return;
+    this.#memory.collect('minor');
+    if (this.#uncounted(budget) > bytesMax) this.#collectAll();
   }
 
   #uncounted(budget: MemoryBudget): number {

@@ -63,7 +63,7 @@ function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void, isMemo
 }
 
 const NO_MEMORY = new ArrayBuffer(0);
-const SLAB_BYTES_MAX = 4096;
+export const SLAB_BYTES_MAX = 4096;
 
 /**
  * Copies the input of one connection. Short copies share an allocation, but never with another connection: otherwise a client that

@@ -102,6 +102,11 @@ export class MemoryBudget implements MemoryShares {
     return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
   }
 
+  /** Whether the process has taken so much more than was planned that the pool has lost half of its size. */
+  get isNearLimit(): boolean {
+    return 2 * this.untouchedBytes < -this.poolBytes / 2;
+  }
+
   /** 1, unless the process is about to reach its limit. Then it falls to a quarter, and so does what clients and the log may always keep. */
   get keptShare(): number {
     return Math.min(1, (2 * this.usableBytes) / this.poolBytes);

@@ -24,7 +24,7 @@ const TOLERATED_MS = 1000;
 const CLIENTS_SHARE = 1 / 4;
 const HOLDER_BYTES_MIN = 64 * 1024;
 
-/** The share of the pool that may be written in a second while a transfer overdraws it, and when that has not helped. */
+/** The share of the pool that may be written in a second while it is overdrawn, and when that has not helped a transfer. */
 const SLOWED_SHARE = 1 / 16;
 const STALLED_SHARE = 1 / 128;
 /** A short write can copy a whole page. So with this share in copies, writes wait for the transfer, unless it seems to hang. */
@@ -71,7 +71,8 @@ export class Holders {
     const { poolBytes, marginBytes, usableBytes } = this.#budget;
     const excess = Math.max(excessBytes, this.#budget.excessBytes);
     const sinceMs = excess > 0 ? this.#transferSinceMs : null;
-    if (sinceMs === null) return Infinity;
+    // Until its commit, a write also keeps the data that it replaces or evicts.
+    if (sinceMs === null) return excess > 0 && this.#budget.isNearLimit ? poolBytes * SLOWED_SHARE : Infinity;
     const mustHold =
       this.#budget.excessBytes > 2 * marginBytes &&
       this.#budget.bytesOf('copies') > Math.min(HELD_COPIES_SHARE * poolBytes, usableBytes);

@@ -223,7 +223,10 @@ export class EtcdServer {
       received = Buffer.concat([received, bytes]);
       if (received.length < HTTP2_START.length) return;
       socket.off('data', onData).pause().unshift(received);
-      if (received.subarray(0, HTTP2_START.length).equals(HTTP2_START)) this.#startHttp2(connection);
+      const isHttp2 = received.subarray(0, HTTP2_START.length).equals(HTTP2_START);
+      // The other listeners would keep it for as long as the connection lasts.
+      received = Buffer.alloc(0);
+      if (isHttp2) this.#startHttp2(connection);
       else this.#http.emit('connection', socket.resume());
     };
     socket.on('data', onData);

@@ -111,9 +111,15 @@ export class TlsGate {
     const key = addressesOf(socket);
     if (socket.remotePort === undefined) return void socket.destroy();
     let received = Buffer.alloc(0);
+    let hasSent = false;
     const close = (): void => void socket.destroy();
-    const stopReading = (): void => socket.off('data', onData).off('end', close).pause().unshift(received);
+    const stopReading = (): void => {
+      socket.off('data', onData).off('end', close).pause().unshift(received);
+      // The remaining listeners would keep it for as long as the connection lasts.
+      received = Buffer.alloc(0);
+    };
     const onData = (bytes: Buffer): void => {
+      hasSent = true;
       received = Buffer.concat([received, bytes]);
       const greeting = greetingOf(received);
       if (greeting === 'incomplete') return;
@@ -124,7 +130,7 @@ export class TlsGate {
     };
     const giveUp = (): void => {
       this.#stopWaiting(key, socket);
-      if (received.length > 0 || !this.#policy.acceptsPlainText) return void socket.destroy();
+      if (hasSent || !this.#policy.acceptsPlainText) return void socket.destroy();
       // TLS clients send first, but a connection pool may keep a plain connection idle.
       stopReading();
       this.#passPlainText(key, socket);

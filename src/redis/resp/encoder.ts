@@ -6,6 +6,7 @@ import { assertNever } from '../../base/assert.ts';
 import { copyBytes, SHARED_BYTES_MIN } from '../../base/bytes.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
 import { decimalText, doubleText } from '../../base/double-text.ts';
 import { bytesIn, isPaired, itemsOf } from '../../base/reply.ts';
 import type { LazyReply, Reply } from '../../base/reply.ts';
@@ -346,6 +347,7 @@ export class ReplyEncoder implements ReplySink {
   #grow(needed: number): void {
     const length = this.#length;
     const block = length === 0 && needed <= BLOCK_BYTES ? (this.#blocks?.take() ?? null) : null;
+    if (!block) willAllocate(needed);
     const grown = block ?? Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2, this.#expectedBytes, CAPACITY_MIN));
     if (length > 0) this.#buffer.copy(grown, 0, 0, length);
     if (this.#buffer !== EMPTY) this.#dropBuffer();

@@ -143,7 +143,11 @@ export class RespParser {
     this.#isIncomplete = false;
     for (;;) {
       const command = this.#refusal === null ? this.#advance() : null;
-      if (command !== null) return command;
+      if (command !== null) {
+        // The session may not ask again for a long time.
+        if (this.#at === this.#chunk.length) this.#useUp();
+        return command;
+      }
       if (this.#wantedBytes > 0 || !this.#beginNext()) return null;
     }
   }

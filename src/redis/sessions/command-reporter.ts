@@ -13,10 +13,12 @@ import type { CommandRun } from './command-runs.ts';
 /** @param bytes the size of the reply */
 export type ReplyReport = (reply: Reply, isRefused: boolean, bytes: number) => void;
 
+const NO_WORDS: CommandArguments = [];
+
 export class CommandReporter {
   readonly #client: ClientState;
   readonly #registry: ClientRegistry;
-  #words: CommandArguments = [];
+  #words = NO_WORDS;
 
   constructor(client: ClientState, registry: ClientRegistry) {
     this.#client = client;
@@ -46,6 +48,11 @@ export class CommandReporter {
   prepared(command: Command, mustWait: boolean): void {
     this.#registry.commands.note(command, this.#client);
     if (mustWait && this.#registry.monitors.size === 0) this.#words = summaryOf(this.#words);
+  }
+
+  /** No command waits to begin. An idle connection must not keep its last one, whose memory nothing counts (rule S17). */
+  forgetCommand(): void {
+    this.#words = NO_WORDS;
   }
 
   /** The current command ran. */
@@ -128,6 +135,6 @@ export class CommandReporter {
 }
 
 /** Whether a command takes long because it waits for something, not because it is slow. */
-function mayBlock(name: string): boolean {
+export function mayBlock(name: string): boolean {
   return name === 'wait' || name === 'waitaof' || commandTable.get(name)?.flags.includes('blocking') === true;
 }

@@ -1,4 +1,6 @@
 import { Command } from '../../store/command.ts';
+import type { CommandArguments } from '../../store/command.ts';
+import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
 import { copyBytes } from '../../store/record.ts';
 import { BufferView } from '../../base/bytes.ts';
 
@@ -22,9 +24,26 @@ export function packCommand(original: Command): () => Command {
  * collection, and the words would stay in memory until then.
  */
 function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
+  const bytes = Buffer.allocUnsafe(lengthOf(words));
+  const lengths = pack(words, bytes);
+  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
+}
+
+/** For a command that may wait for ever. Its words would keep all input that arrived with them, which nothing counts (rule S17). */
+export function withoutOtherInput(words: Buffer[]): Buffer[] {
+  if (words.every(({ buffer }) => buffer.byteLength <= SLAB_BYTES_MAX)) return words;
+  const bytes = Buffer.allocUnsafeSlow(lengthOf(words));
+  return wordsIn(bytes, pack(words, bytes));
+}
+
+function lengthOf(words: CommandArguments): number {
   let length = 0;
   for (const word of words) length += word.length;
-  const bytes = Buffer.allocUnsafe(length);
+  return length;
+}
+
+/** Returns the length of each word. */
+function pack(words: CommandArguments, bytes: Buffer): Uint32Array {
   const lengths = new Uint32Array(words.length);
   let [at, end] = [0, 0];
   // Saves a native call for each short word, which `Buffer.concat` would make.
@@ -33,7 +52,7 @@ function unpackerOf({ definition, arguments: words, database }: Command): () => 
     lengths[at++] = word.length;
     end += word.length;
   }
-  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
+  return lengths;
 }
 
 function wordsIn({ buffer, byteOffset }: Buffer, lengths: Uint32Array): Buffer[] {

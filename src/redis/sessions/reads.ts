@@ -93,8 +93,10 @@ export class SessionReads {
 
   #replyBytesMax(isReserved: boolean): number {
     if (this.#isClosed || this.#postponed.length > 0) return 0;
-    const { unread } = this.#environment.registry;
+    const { unread, memory } = this.#environment.registry;
     if (isReserved || this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
+    // One confirmation releases all reads of a pipeline, which would add their replies in one step.
+    if (this.isBehind && memory.isShort) return 0;
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(0, Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
   }

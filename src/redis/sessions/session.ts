@@ -17,13 +17,13 @@ import type { Outcome, OutcomeCallback, CommandFacts } from '../../member/calls/
 import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
-import { CommandReporter } from './command-reporter.ts';
+import { CommandReporter, mayBlock } from './command-reporter.ts';
 import { wrongArity } from '../server-commands/local-command.ts';
 import type { AskOthers, LocalContext, SessionEnvironment } from '../server-commands/local-command.ts';
 import { catalogue, sessionCommand } from '../server-commands/local-commands.ts';
 import type { SessionCommand } from '../server-commands/local-commands.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
-import { keepCommand } from './packed-command.ts';
+import { keepCommand, withoutOtherInput } from './packed-command.ts';
 import { HELD_BYTES_MAX, PipelineWindow, phaseOf, SHORT_HELD_BYTES_MAX } from './pipeline-window.ts';
 import type { Phase } from './pipeline-window.ts';
 import { ReplyQueue } from './reply-queue.ts';
@@ -261,6 +261,7 @@ export class ClientSession {
     if (this.#waits.isWaiting && !this.wantsInput) this.#waits.endBlocking();
     this.#reads.resume();
     this.#advancing = false;
+    if (this.#held === null && !this.#isPaused) this.#reporter.forgetCommand();
     if (!this.#disconnected)
       this.#room.count(this.#parser.heldBytes + (this.#held?.bytes ?? 0) + this.client.queuedBytes + this.#window.messageBytes);
     this.#countOutput();
@@ -287,6 +288,7 @@ export class ClientSession {
     this.#cancelPause?.();
     this.client.tracker?.stop();
     this.#parser.close();
+    this.#reporter.forgetCommand();
     this.#room.count(0);
     this.#replies.discard();
     this.#direct.discardReplies();
@@ -405,14 +407,15 @@ export class ClientSession {
     this.#answer(reply);
   }
 
-  #execute(words: Words): void {
+  #execute(received: Words): void {
     const { client } = this;
-    const first = words[0];
+    const first = received[0];
     assert(first !== undefined, 'a command has a name');
-    const bytes = commandBytes(words);
-    const expectedMs = Math.max(words.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
+    const bytes = commandBytes(received);
+    const expectedMs = Math.max(received.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
     if (expectedMs >= BUSY_NOTICE_MS) this.#environment.expectWork?.(expectedMs);
     const name = commandNameOf(first);
+    const words = mayBlock(name) ? withoutOtherInput(received) : received;
     const { pause } = this.#environment.registry;
     if (
       pause.mode !== null &&

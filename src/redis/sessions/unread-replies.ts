@@ -25,7 +25,7 @@ const WAIT_MS_MAX = 10_000;
 const SCARCE_FRACTION = 2 / 3;
 const SCARCE_CLIENT_BYTES = 16 * 1024;
 
-/** Replies always get this share of the memory pool. */
+/** Replies get this share of the memory pool, unless the process is about to reach its limit. */
 const GRANTED_SHARE = 1 / 3;
 
 interface Waiting {
@@ -74,7 +74,7 @@ export class UnreadReplies {
     memory.add('replies', unreadBytes - this.#countedBytes);
     this.#countedBytes = unreadBytes;
     const freeBytes = unreadBytes + memory.freeBytes + memory.bytesOf('reserved');
-    const bytesMax = Math.min(this.#configuredBytes, Math.max(GRANTED_SHARE * memory.poolBytes, freeBytes));
+    const bytesMax = Math.min(this.#configuredBytes, Math.max(GRANTED_SHARE * memory.keptShare * memory.poolBytes, freeBytes));
     this.#bytesMax = bytesMax;
     this.#longReplyTotalMax = Math.max(bytesMax * COPIES_FRACTION, bytesMax - 2 * REPLY_BYTES_MAX);
   }

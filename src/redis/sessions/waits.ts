@@ -33,6 +33,9 @@ function parseWait(words: readonly Buffer[]): WaitArguments | Reply {
   return timeoutMs < 0 ? errorReply('ERR timeout is negative') : { replicas: count, timeoutMs, reply };
 }
 
+/** A function that is created in a method would keep that method's command in memory. */
+const nothing = (): void => undefined;
+
 export class SessionWaits {
   readonly #client: ClientState;
   readonly #service: CommandService;
@@ -45,7 +48,7 @@ export class SessionWaits {
   /** Cancels a WAIT. */
   #cancel: () => void = () => undefined;
   /** Shortens the current wait. */
-  #hurry: () => void = () => undefined;
+  #hurry = nothing;
 
   constructor(client: ClientState, service: CommandService, calls: OrderedCalls) {
     this.#client = client;
@@ -136,13 +139,14 @@ export class SessionWaits {
     client.unblock = (reply) => service.stopWaiting(reply);
     // A client that closed its sending side may be gone, and must not get an element.
     this.#hurry = () => {
-      this.#hurry = () => undefined;
+      this.#hurry = nothing;
       service.stopWaiting('timeout');
     };
     const finish = (outcome: Outcome): void => {
       client.isBlocked = false;
       client.blockedCommand = null;
       client.unblock = null;
+      this.#hurry = nothing;
       done(outcome);
     };
     // XREAD counts as blocked only once it has run. Whoever sees that can rely on its `$` being earlier than their next entry.

@@ -43,7 +43,7 @@ function otherInterfaces(cluster: LocalCluster): Record<string, Workload> {
     },
     'large ranges of etcd': async (episode) => {
       const etcd = new EtcdClient(memberFor(episode).etcdPort);
-      await etcd.logIn('root', PASSWORD).catch(() => null);
+      await etcd.logIn('default', PASSWORD).catch(() => null);
       for (let key = 0; key < 4; key += 1) await etcd.put(`soak/${key}`, 'e'.repeat(MIB / 2)).catch(() => null);
       await repeat(episode, 40, () => etcd.range('soak/', 'soak0'));
       etcd.session.destroy();

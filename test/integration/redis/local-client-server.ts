@@ -17,7 +17,7 @@ export interface LocalClientServer {
 }
 
 export async function startClientServer(
-  given: Partial<Pick<ClientServerOptions, 'passwords' | 'clock'>> & {
+  given: Partial<Pick<ClientServerOptions, 'passwords' | 'clock' | 'tlsGate'>> & {
     limits?: Partial<ClientServerOptions['limits']>;
     featureLevel?: number;
   } = {},
@@ -31,6 +31,7 @@ export async function startClientServer(
     connect: () => service,
     clock: given.clock ?? systemClock,
     passwords: given.passwords ?? (() => null),
+    tlsGate: given.tlsGate,
     limits: {
       clientsMax: 1000,
       clientUnreadBytesMax: 64 * MIB,

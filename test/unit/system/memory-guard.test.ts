@@ -64,6 +64,25 @@ test('S17: what survives a collection without being counted is charged as copies
   expect(budget.bytesOf('copies')).toBe(0);
 });
 
+test('S17: near the limit, what ended clients have held is collected, although nothing grows', async () => {
+  const { memory, budget, after } = guarded();
+  budget.dataBytes = SHARES.dataBytesMax;
+  budget.add('replies', 20 * MIB);
+  await after({ live: SHARES.dataBytesMax + 32 * MIB, gaps: 150 * MIB });
+  budget.add('replies', -20 * MIB);
+  await after({ live: SHARES.dataBytesMax + 12 * MIB, garbage: 20 * MIB });
+  expect([memory.garbage, budget.bytesOf('copies')]).toEqual([0, 0]);
+});
+
+test('S17: near the limit, copies are measured again if ending a reader has not freed them', async () => {
+  const { budget, after } = guarded();
+  budget.dataBytes = SHARES.dataBytesMax;
+  budget.holders.addCopy({ kind: 'transfer' });
+  budget.holders.addCopy({ kind: 'reader', end: () => undefined });
+  await after({ live: SHARES.dataBytesMax + 102 * MIB, gaps: 100 * MIB });
+  expect([budget.holders.ended, budget.bytesOf('copies')]).toEqual([1, 90 * MIB]);
+});
+
 test('S17: a collection needs no option on the command line', async () => {
   const garbage = new WeakRef({});
   await new Promise((resolve) => setImmediate(resolve));

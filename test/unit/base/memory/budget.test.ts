@@ -182,6 +182,16 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
   });
 
+  test('slows writes without a transfer only if the process is near its limit', () => {
+    const { budget } = withClients();
+    budget.set('log', 90 * MIB);
+    expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
+    budget.untouchedBytes = -40 * MIB;
+    expect(budget.holders.writeBytesPerSecondMax()).toBe(7.5 * MIB);
+    budget.set('log', 10 * MIB);
+    expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
+  });
+
   test('slows writes for a transfer, and ends readers that keep old data', async () => {
     const { budget, leftAfter } = withClients();
     const ended: string[] = [];

@@ -2,6 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
 import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/sessions/unread-replies.ts';
+import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import { arrayReply, bulkReply } from '../../../../src/base/reply.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { Conversation, replied } from './scripted-service.ts';
@@ -101,6 +102,18 @@ test('after a read that has to wait, later reads of its client wait, too, and ru
   client.service.end('read GET b', long);
   client.service.end('read GET c', replied(bulkReply('new')));
   expect(client.heard().at(-1)).toBe('new');
+});
+
+test('while memory is short, the reads of a pipeline stop once their client is behind', () => {
+  const time = new VirtualTime();
+  const memory = new MemoryBudget({ dataBytesMax: 0, poolBytes: 100 * MIB }, time);
+  memory.set('copies', 90 * MIB);
+  const client = new Conversation({ registry: new ClientRegistry(time, 64 * MIB, 0, memory) });
+  client.warmUp();
+  client.say(...Array.from({ length: 50 }, () => 'GET a'));
+  get(client, 200_000);
+  expect(Math.round(client.session.client.unreadBytes() / 200_000)).toBe(6);
+  expect(client.disconnected).toBeNull();
 });
 
 test('the long reply of a write cannot wait, so the client with the longest reply is disconnected', () => {
