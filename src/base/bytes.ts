@@ -11,6 +11,13 @@ export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
+/** For bytes that are kept for long. A short copy by `Buffer.from` would keep all 64 KiB of Node's pool in memory (rule S17). */
+export function ownCopy(bytes: Uint8Array): Buffer<ArrayBuffer> {
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return copy;
+}
+
 type ViewClass = new (memory: ArrayBufferLike, byteOffset: number, length: number) => Buffer;
 
 /**

@@ -137,6 +137,7 @@ export class MemoryGuard {
     this.#isTight = untouchedBytes < -this.#garbageBytes / 2;
     if (budget) {
       budget.untouchedBytes = untouchedBytes;
+      budget.isNearLimit = untouchedBytes < -this.#garbageBytes;
       this.#measureCopies(budget);
       budget.holders.relieve();
     }

@@ -46,6 +46,8 @@ export class MemoryBudget implements MemoryShares {
    * Negative if gaps have taken more than was planned for them. The pool shrinks by twice as much.
    */
   untouchedBytes = Infinity;
+  /** Whether the process has also taken half of the room that is left for garbage. */
+  isNearLimit = false;
   /** The least that another member could spare for a write. It has to apply each one, too. */
   othersSpareBytes = Infinity;
   /** How fast clients may write until the transfers of all members fit into their memory again. */
@@ -100,11 +102,6 @@ export class MemoryBudget implements MemoryShares {
     // Gaps take shorter buffers, so half of the pool stays until the process is about to reach its limit.
     const leastBytes = Math.max(LAST_SHARE * poolBytes, poolBytes / 2 + Math.min(0, 2 * untouchedBytes + poolBytes));
     return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
-  }
-
-  /** Whether the process has taken so much more than was planned that the pool has lost half of its size. */
-  get isNearLimit(): boolean {
-    return 2 * this.untouchedBytes < -this.poolBytes / 2;
   }
 
   /** 1, unless the process is about to reach its limit. Then it falls to a quarter, and so does what clients and the log may always keep. */

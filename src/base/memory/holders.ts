@@ -29,7 +29,7 @@ const SLOWED_SHARE = 1 / 16;
 const STALLED_SHARE = 1 / 128;
 /** A short write can copy a whole page. So with this share in copies, writes wait for the transfer, unless it seems to hang. */
 const HELD_COPIES_SHARE = 1 / 2;
-const HELD_TRANSFER_MS_MAX = { usual: 60_000, nearLimit: 300_000 } as const;
+const HELD_TRANSFER_MS_MAX = { usual: 60_000, atLimit: 300_000 } as const;
 
 export class Holders {
   /** Since the start of the process. */
@@ -76,7 +76,7 @@ export class Holders {
     const mustHold =
       this.#budget.excessBytes > 2 * marginBytes &&
       this.#budget.bytesOf('copies') > Math.min(HELD_COPIES_SHARE * poolBytes, usableBytes);
-    const heldMsMax = HELD_TRANSFER_MS_MAX[this.#budget.keptShare < 1 ? 'nearLimit' : 'usual'];
+    const heldMsMax = HELD_TRANSFER_MS_MAX[this.#budget.keptShare < 1 ? 'atLimit' : 'usual'];
     if (mustHold && this.#clock.monotonicMs() - sinceMs < heldMsMax) return 0;
     return poolBytes * (excess <= marginBytes ? SLOWED_SHARE : STALLED_SHARE);
   }

@@ -13,6 +13,9 @@ import type { Call, Method } from './method.ts';
 
 /** etcd's Go client matches this exact text. */
 const DENIED = `rpc error: code = PermissionDenied desc = ${PERMISSION_DENIED.message}`;
+const NO_MEMORY = 'quorate: this member has no memory for more watches';
+/** The objects of an open call. */
+const STREAM_BYTES = 8 * 1024;
 
 export class WatchService {
   readonly method: Method;
@@ -26,6 +29,8 @@ export class WatchService {
   /** After each step, the watches pause for as long as it took. So they can't take more than half of the member's time. */
   #pausedUntilMs = 0;
   #notifiedAtMs = 0;
+  /** What the memory budget was last told. */
+  #countedBytes = 0;
 
   constructor(backend: Backend, access: Access) {
     this.#backend = backend;
@@ -46,11 +51,19 @@ export class WatchService {
       const stream = this.#streamOf(call);
       if (createRequest && !this.#access.allows(call.client.user, 'get', rangeOf(createRequest)))
         this.watches.reject(store, stream, DENIED);
+      else if (createRequest && !this.#backend.node.memory.hasRoomToKeep(0)) this.watches.reject(store, stream, NO_MEMORY);
       else if (createRequest) this.watches.create(store, stream, createRequest);
       else if (cancelRequest) this.watches.cancel(store, stream, cancelRequest.watchId);
       else if (progressRequest) this.watches.requestProgress(stream);
+      this.#countMemory();
       this.#schedule();
     });
+  }
+
+  #countMemory(): void {
+    const bytes = this.watches.memoryBytes + this.#streams.size * STREAM_BYTES;
+    this.#backend.node.memory.add('connections', bytes - this.#countedBytes);
+    this.#countedBytes = bytes;
   }
 
   #streamOf(call: Call<WatchResponse>): WatchStream {
@@ -72,6 +85,7 @@ export class WatchService {
     const stream = this.#streams.get(call);
     if (stream) this.watches.close(stream);
     this.#streams.delete(call);
+    this.#countMemory();
   }
 
   /** A member that halts or reopens its data ends its streams. Their clients continue on another member. */
@@ -114,6 +128,7 @@ export class WatchService {
   /** Call regularly. @throws SecretError */
   check(nowMs: number): void {
     this.onChange();
+    this.#countMemory();
     const store = this.#currentStore();
     if (!store || nowMs - this.#notifiedAtMs < PROGRESS_INTERVAL_MS) return;
     this.#notifiedAtMs = nowMs;

@@ -5,6 +5,7 @@
  * Watches that are up to date share one pass over the new changes. The others read the history on their own until they have
  * caught up, or until a compaction overtakes them.
  */
+import { ownCopy } from '../../base/bytes.ts';
 import { EVENT_TYPE, WATCH_FILTER } from '../messages/messages.ts';
 import type { Event, WatchCreateRequest, WatchResponse } from '../messages/messages.ts';
 import type { Draft } from '../messages/schema.ts';
@@ -18,6 +19,8 @@ import type { Change, StoreView } from './store.ts';
 export const WATCHES_MAX = 100_000;
 /** The keys and range ends of all watches. */
 export const WATCH_BYTES_MAX = 16 * 1024 * 1024;
+/** The objects of a watch. */
+const WATCH_OVERHEAD_BYTES = 1024;
 
 /** A pass over the history stops after the revision in which it reaches one of these limits. */
 const PASS_CHANGES = 1000;
@@ -76,6 +79,10 @@ export class Watches {
     return this.#size;
   }
 
+  get memoryBytes(): number {
+    return 2 * this.#bytes + this.#size * WATCH_OVERHEAD_BYTES;
+  }
+
   get slowCount(): number {
     return this.#behind.size;
   }
@@ -93,7 +100,8 @@ export class Watches {
     };
     const { revision } = store;
     const { watchId, startRevision } = request;
-    const range = rangeOf({ key: key.length > 0 ? Buffer.from(key) : Buffer.alloc(1), rangeEnd: Buffer.from(rangeEnd) });
+    const { from, to, isSingle } = rangeOf({ key: key.length > 0 ? key : Buffer.alloc(1), rangeEnd });
+    const range = { from: ownCopy(from), to: to && ownCopy(to), isSingle };
     const problem = this.#problemOf(stream, range, watchId, startRevision);
     if (problem !== null) {
       this.reject(store, stream, problem);

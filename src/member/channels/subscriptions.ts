@@ -1,4 +1,5 @@
 /** The channels and patterns that clients of this member have subscribed to. */
+import { ownCopy } from '../../base/bytes.ts';
 import { Glob, globBytes } from '../../base/glob.ts';
 import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -95,10 +96,7 @@ export class Subscriptions {
     const topics = this.#topics[kind];
     let topic = topics.get(text);
     if (!topic) {
-      // Not from the shared pool: a short name would keep the garbage around it in memory.
-      const own = Buffer.alloc(name.length);
-      name.copy(own);
-      topic = { name: own, glob: kind === 'pattern' ? new Glob(text) : null, subscribers: new Set() };
+      topic = { name: ownCopy(name), glob: kind === 'pattern' ? new Glob(text) : null, subscribers: new Set() };
       topics.set(text, topic);
       this.#count(topicBytes(kind, text));
     }

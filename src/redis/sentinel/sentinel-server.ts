@@ -1,6 +1,7 @@
 /** The TCP server for Sentinel clients. They need no password, so each may only use a little memory and time (rule S19). */
 import { createServer } from 'node:net';
 import type { Server, Socket } from 'node:net';
+import { connectionBytes } from '../../net/connection-memory.ts';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { seenFrom } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
@@ -113,7 +114,9 @@ export class SentinelServer {
       socket.destroySoon();
       return;
     }
-    const [oldest] = this.#connections.size >= node.config.limits.clientsMax ? this.#connections.keys() : [];
+    const bytes = connectionBytes(socket);
+    const isFull = this.#connections.size >= node.config.limits.clientsMax || !node.memory.hasRoomToKeep(bytes);
+    const [oldest] = isFull ? this.#connections.keys() : [];
     // Otherwise, idle connections could lock out all clients. Those that lose theirs connect again.
     if (oldest) this.#connections.delete(oldest.destroy());
     const localHost = localHostOf(socket);
@@ -129,7 +132,11 @@ export class SentinelServer {
     const connection = new Connection(socket, session, shown);
     this.#connections.set(socket, connection);
     socket.on('data', () => this.#connections.delete(socket) && this.#connections.set(socket, connection));
-    socket.on('close', () => this.#connections.delete(socket));
+    node.memory.add('connections', bytes);
+    socket.on('close', () => {
+      node.memory.add('connections', -bytes);
+      this.#connections.delete(socket);
+    });
   }
 
   /** Clients split messages at spaces, so a name with one could forge an address. */

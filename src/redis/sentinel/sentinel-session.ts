@@ -2,6 +2,7 @@
  * One connection to the port for Sentinel clients. It only tells addresses, so it needs no password and accepts any: an application keeps
  * the one that its sentinels had. Only SENTINEL FAILOVER needs valid credentials.
  */
+import { ownCopy } from '../../base/bytes.ts';
 import { matchesGlob } from '../../base/glob.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -108,7 +109,7 @@ export class SentinelSession {
   #keepCredentials(given: readonly Buffer[]): Reply {
     const [first, second] = given;
     if (!first || given.length > 2) return SYNTAX_ERROR;
-    this.#credentials = { user: second ? first.toString() : DEFAULT_USER, password: Buffer.from(second ?? first) };
+    this.#credentials = { user: second ? first.toString() : DEFAULT_USER, password: ownCopy(second ?? first) };
     return OK;
   }
 

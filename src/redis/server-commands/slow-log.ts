@@ -1,4 +1,5 @@
 /** SLOWLOG and COMMANDLOG: the latest commands of this member that took long from their arrival to their reply, or were large. */
+import { ownCopy } from '../../base/bytes.ts';
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { present } from '../../base/assert.ts';
@@ -40,12 +41,12 @@ interface SlowRun extends Omit<SlowCommand, 'words'> {
 /** Copies what the slow log shows of a command, so that its other bytes can be released. */
 export function summaryOf(words: CommandArguments): CommandArguments {
   const shown = withoutSecrets(words.length > SHOWN_WORDS_MAX ? words.slice(0, SHOWN_WORDS_MAX - 1) : words).map((word) => {
-    if (word.length <= SHOWN_WORD_BYTES_MAX) return Buffer.from(word);
+    if (word.length <= SHOWN_WORD_BYTES_MAX) return word;
     const more = `... (${word.length - SHOWN_WORD_BYTES_MAX} more bytes)`;
     return Buffer.concat([word.subarray(0, SHOWN_WORD_BYTES_MAX), Buffer.from(more)]);
   });
   if (words.length > SHOWN_WORDS_MAX) shown.push(Buffer.from(`... (${words.length - SHOWN_WORDS_MAX + 1} more arguments)`));
-  return shown;
+  return shown.map(ownCopy);
 }
 
 /** A short command is kept as it is, and with it the one or two chunks of input that it came in. */

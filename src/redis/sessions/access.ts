@@ -59,6 +59,11 @@ export class SessionAccess {
     return errorReply(`NOPERM this user has no permissions to ${denied}`);
   }
 
+  /** No command waits to begin. */
+  forgetCommand(): void {
+    this.#last = null;
+  }
+
   #review(): void {
     const { client, environment } = this.#context;
     const before = client.user;

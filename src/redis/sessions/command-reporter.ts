@@ -50,7 +50,7 @@ export class CommandReporter {
     if (mustWait && this.#registry.monitors.size === 0) this.#words = summaryOf(this.#words);
   }
 
-  /** No command waits to begin. An idle connection must not keep its last one, whose memory nothing counts (rule S17). */
+  /** No command waits to begin. */
   forgetCommand(): void {
     this.#words = NO_WORDS;
   }

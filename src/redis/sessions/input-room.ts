@@ -9,6 +9,7 @@ export class InputRoom implements CommandRoom {
   readonly #budget: MemoryBudget;
   readonly #claim: Claim;
   #countedBytes = 0;
+  #settingsBytes = 0;
 
   /** @param resume called when a long command needn't wait any longer */
   constructor(budget: MemoryBudget, resume: () => void) {
@@ -31,7 +32,7 @@ export class InputRoom implements CommandRoom {
 
   /** What the connection holds without having asked for it. */
   get countedBytes(): number {
-    return this.#countedBytes;
+    return this.#countedBytes + this.#settingsBytes;
   }
 
   reserve(bytes: number): Verdict {
@@ -47,5 +48,11 @@ export class InputRoom implements CommandRoom {
     const bytes = Math.max(0, heldBytes - this.#claim.bytes);
     if (bytes !== this.#countedBytes) this.#budget.add('requests', bytes - this.#countedBytes);
     this.#countedBytes = bytes;
+  }
+
+  /** @param bytes of the connection's names and tracked prefixes */
+  countSettings(bytes: number): void {
+    if (bytes !== this.#settingsBytes) this.#budget.add('connections', bytes - this.#settingsBytes);
+    this.#settingsBytes = bytes;
   }
 }

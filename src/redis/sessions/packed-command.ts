@@ -24,12 +24,12 @@ export function packCommand(original: Command): () => Command {
  * collection, and the words would stay in memory until then.
  */
 function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
-  const bytes = Buffer.allocUnsafe(lengthOf(words));
+  const bytes = Buffer.allocUnsafeSlow(lengthOf(words));
   const lengths = pack(words, bytes);
   return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
 }
 
-/** For a command that may wait for ever. Its words would keep all input that arrived with them, which nothing counts (rule S17). */
+/** For a command that may wait or stay queued for ever. Its words would keep all input that arrived with them, which nothing counts (rule S17). */
 export function withoutOtherInput(words: Buffer[]): Buffer[] {
   if (words.every(({ buffer }) => buffer.byteLength <= SLAB_BYTES_MAX)) return words;
   const bytes = Buffer.allocUnsafeSlow(lengthOf(words));

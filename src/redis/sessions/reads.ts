@@ -17,7 +17,7 @@ const UNREAD_BYTES_SOFT_MAX = 1024 * 1024;
 interface PostponedRead {
   readonly command: () => Command;
   readonly done: OutcomeCallback;
-  readonly isReserved: boolean;
+  readonly reservedBytes: number;
   readonly beforeRun: (() => void) | undefined;
 }
 
@@ -42,8 +42,8 @@ export class SessionReads {
     return this.#client.unreadBytes() >= Math.min(UNREAD_BYTES_SOFT_MAX, this.#environment.limits.clientUnreadBytesMax / 4);
   }
 
-  /** @param isReserved whether there is room for the reply, because the session has waited for it before the command started */
-  read(command: Command, done: OutcomeCallback, isReserved: boolean, beforeRun?: () => void): void {
+  /** @param reservedBytes the room for the reply that the session has waited for before the command started, and that `done` releases */
+  read(command: Command, done: OutcomeCallback, reservedBytes: number, beforeRun?: () => void): void {
     this.#open += 1;
     const { service } = this.#environment;
     service.read(
@@ -53,15 +53,21 @@ export class SessionReads {
         if (this.#hasRoom) this.#useRoom();
         const isCrowded = outcome.type === 'refused' && outcome.code === CROWDED;
         if (isCrowded || (outcome.type === 'replied' && this.#postponed.length > 0))
-          this.#postponed.push({ command: keepCommand(command, command.onCall === null), done, isReserved, beforeRun });
+          this.#postpone({ command: keepCommand(command, command.onCall === null), done, reservedBytes, beforeRun });
         else done(outcome);
         this.resume();
       },
       () => {
         beforeRun?.();
-        return this.#replyBytesMax(isReserved);
+        return this.#replyBytesMax(reservedBytes > 0);
       },
     );
+  }
+
+  /** It gives its room back meanwhile. Otherwise it could wait for that very room, or keep it after the connection has closed. */
+  #postpone(read: PostponedRead): void {
+    this.#environment.registry.unread.release(read.reservedBytes);
+    this.#postponed.push(read);
   }
 
   /** Call when the client has read replies. */
@@ -74,8 +80,10 @@ export class SessionReads {
       if (this.#isClosed) return;
       this.#hasRoom = true;
       unread.reserve(REPLY_BYTES_MAX);
-      for (const { command, done, isReserved, beforeRun } of this.#postponed.splice(0))
-        this.read(command(), done, isReserved, beforeRun);
+      for (const { command, done, reservedBytes, beforeRun } of this.#postponed.splice(0)) {
+        unread.reserve(reservedBytes);
+        this.read(command(), done, reservedBytes, beforeRun);
+      }
     });
   }
 
@@ -94,9 +102,9 @@ export class SessionReads {
   #replyBytesMax(isReserved: boolean): number {
     if (this.#isClosed || this.#postponed.length > 0) return 0;
     const { unread, memory } = this.#environment.registry;
-    if (isReserved || this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
     // One confirmation releases all reads of a pipeline, which would add their replies in one step.
-    if (this.isBehind && memory.isShort) return 0;
+    if (this.isBehind && memory.isShort && !this.#hasRoom) return 0;
+    if (isReserved || this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(0, Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
   }

@@ -122,8 +122,8 @@ export class ClientSession {
   #advancing = false;
   /** The current command gets no reply (CLIENT REPLY). */
   #isSilent = false;
-  /** Ends the wait for the end of CLIENT PAUSE. */
-  #cancelPause: (() => void) | null = null;
+  /** A command that waits for the end of CLIENT PAUSE. */
+  #suspended: { readonly bytes: number; readonly cancel: () => void } | null = null;
   /** Set while the commands start that have waited for a read that then failed. The reads among them have waited long enough. */
   #sharedRefusal: Reply | null = null;
 
@@ -261,11 +261,25 @@ export class ClientSession {
     if (this.#waits.isWaiting && !this.wantsInput) this.#waits.endBlocking();
     this.#reads.resume();
     this.#advancing = false;
-    if (this.#held === null && !this.#isPaused) this.#reporter.forgetCommand();
-    if (!this.#disconnected)
-      this.#room.count(this.#parser.heldBytes + (this.#held?.bytes ?? 0) + this.client.queuedBytes + this.#window.messageBytes);
+    if (this.#held === null && !this.#isPaused) this.#forgetCommand();
+    if (!this.#disconnected) this.#countInput();
     this.#countOutput();
     this.#signal();
+  }
+
+  /** An idle connection must not keep its last command, whose memory nothing counts (rule S17). */
+  #forgetCommand(): void {
+    this.#reporter.forgetCommand();
+    this.#access.forgetCommand();
+  }
+
+  #countInput(): void {
+    const { queuedBytes, name, libraryName, libraryVersion, tracker } = this.client;
+    // The parsed start of a chunk stays in memory with its rest.
+    const inputBytes = this.#parser.heldBytes + this.#parser.offset;
+    const waitingBytes = (this.#held?.bytes ?? 0) + (this.#suspended?.bytes ?? 0);
+    this.#room.count(inputBytes + waitingBytes + queuedBytes + this.#window.messageBytes);
+    this.#room.countSettings(name.length + libraryName.length + libraryVersion.length + (tracker?.prefixBytes ?? 0));
   }
 
   #countOutput(): void {
@@ -285,11 +299,12 @@ export class ClientSession {
     this.#disconnected = true;
     this.#ending = true;
     this.#held = null;
-    this.#cancelPause?.();
+    this.#suspended?.cancel();
+    this.#suspended = null;
     this.client.tracker?.stop();
     this.#parser.close();
-    this.#reporter.forgetCommand();
     this.#room.count(0);
+    this.#room.countSettings(0);
     this.#replies.discard();
     this.#direct.discardReplies();
     this.#shared.countOf(0);
@@ -422,7 +437,7 @@ export class ClientSession {
       client.authenticated &&
       pause.holds(name, words, name === 'exec' && this.#transactions.hasWrites)
     ) {
-      this.#cancelPause = pause.whenOver(this.#pauseBefore(() => this.#execute(words)));
+      this.#suspend(words, bytes);
       return;
     }
     this.#reporter.arrived(name, words, bytes);
@@ -433,9 +448,17 @@ export class ClientSession {
     let refusal = client.protocol === 2 && this.#channels.isSubscribed ? refusalWhileSubscribed(name) : null;
     if (client.user) refusal ??= this.#access.refusal(client.user, name, words);
     if (refusal) this.#reject(refusal, catalogue.has(name) ? name : null);
-    else if (command) this.#executeOwn(command, words);
+    else if (command) this.#executeOwn(command, this.#transactions.isOpen ? withoutOtherInput(words) : words);
     else if (notRedis.has(name)) this.#cutOff('not-redis');
     else this.#executeData(words, bytes);
+  }
+
+  #suspend(words: Words, bytes: number): void {
+    const proceed = this.#pauseBefore(() => {
+      this.#suspended = null;
+      this.#execute(words);
+    });
+    this.#suspended = { bytes, cancel: this.#environment.registry.pause.whenOver(proceed) };
   }
 
   #cutOff(reason: DisconnectReason): void {
@@ -562,7 +585,7 @@ export class ClientSession {
     const remember = tracker?.track([command], this.#replies.newest);
     if (!isWrite && !this.#window.hasWrites) {
       const isShared = isFirst && this.#inPlace.shouldWait();
-      this.#reads.read(command, isShared ? this.#sharingConfirmation(command, done) : done, copiedBytes > 0, remember);
+      this.#reads.read(command, isShared ? this.#sharingConfirmation(command, done) : done, copiedBytes, remember);
       return;
     }
     remember?.();

@@ -1,4 +1,5 @@
 /** The commands queued between MULTI and EXEC, and the watched keys (rule S14). */
+import { ownCopy } from '../../base/bytes.ts';
 import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import type { Command, CommandArguments } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
@@ -122,7 +123,7 @@ export class Transaction {
     this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
     const database = name === 'select' ? parseDatabase(words[1], facts) : null;
     if (typeof database === 'number') this.database = database;
-    const kept = words.map((word) => Buffer.from(word));
+    const kept = words.map(ownCopy);
     return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
   }
 
@@ -197,7 +198,7 @@ export class WatchSet {
   add({ bytes, database, position }: Key, modRevision: number): void {
     const name = `${database} ${bytes.toString('latin1')}`;
     if (this.#keys.has(name)) return;
-    this.#keys.set(name, { key: new Key(Buffer.from(bytes), database, position), modRevision });
+    this.#keys.set(name, { key: new Key(ownCopy(bytes), database, position), modRevision });
     this.#bytes += bytes.length;
   }
 

@@ -39,6 +39,7 @@ function readNamesOf(command: Command): readonly string[] {
 
 export class Tracker {
   options: TrackingOptions;
+  prefixBytes = 0;
   /** Set by CLIENT CACHING: the next command or transaction is the exception to OPTIN or OPTOUT. */
   isException = false;
   /** The target of the redirection is gone. */

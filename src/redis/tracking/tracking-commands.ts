@@ -87,6 +87,7 @@ function switchTracking(context: LocalContext, words: readonly Buffer[], isElsew
   const tracker = (client.tracker ??= new Tracker(context, registry.trackingWith(service.subscriptions), options));
   if (options.redirect !== tracker.options.redirect) registry.redirects.remove(tracker);
   [tracker.options, tracker.isBroken] = [options, false];
+  tracker.prefixBytes = options.prefixes.reduce((sum, { length }) => sum + length, 0);
   if (isElsewhere && options.redirect !== null) registry.redirects.add(tracker, options.redirect, service);
   return OK;
 }

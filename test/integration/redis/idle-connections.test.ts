@@ -8,6 +8,7 @@ import { LoadClient } from '../../support/soak/load-client.ts';
 import type { Words } from '../../support/soak/load-client.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
+import { declaredUsers } from '../../support/users.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
 
@@ -42,17 +43,21 @@ function connect(): LoadClient {
   return client;
 }
 
-function bufferBytes(): number {
+function uncountedBytes(): number {
   processMemory().collect('major');
-  return process.memoryUsage().arrayBuffers;
+  return process.memoryUsage().arrayBuffers - local.server.registry.memory.bytesOf('requests');
 }
 
 async function expectLittleKept(use: (client: LoadClient) => Promise<unknown>): Promise<void> {
   await use(connect());
-  const beforeBytes = bufferBytes();
-  for (let count = 0; count < CONNECTIONS; count += 1) await use(connect());
+  const beforeBytes = uncountedBytes();
+  for (let count = 0; count < CONNECTIONS; count += 1) {
+    await use(connect());
+    // Other work uses up Node's pool, whose buffer any short copy would keep.
+    for (let bytes = 0; bytes <= Buffer.poolSize; bytes += KIB) Buffer.allocUnsafe(KIB);
+  }
   expect(local.server.count).toBe(CONNECTIONS + 1);
-  expect((bufferBytes() - beforeBytes) / CONNECTIONS).toBeLessThan(10 * KIB);
+  expect((uncountedBytes() - beforeBytes) / CONNECTIONS).toBeLessThan(10 * KIB);
 }
 
 test.each<[string, Words[]]>([
@@ -60,6 +65,8 @@ test.each<[string, Words[]]>([
   ['a long command of the server', [['ECHO', LONG]]],
   ['a long command that was rejected', [['GET', LONG, LONG]]],
   ['a short command behind a write', [WRITE, ['PING']]],
+  ['the input around WATCH', [WRITE, ['WATCH', 'key']]],
+  ['the input around queued commands', [WRITE, ['MULTI'], ['SELECT', 0], ['SET', 'key', 'value']]],
   ['a transaction', [['MULTI'], ['SET', 'key', LONG], ['EXEC']]],
   [
     'a blocking command that has ended',
@@ -70,9 +77,48 @@ test.each<[string, Words[]]>([
   ],
 ])('S17: an idle connection keeps nothing of %s', (_, commands) => expectLittleKept((client) => client.run(commands)));
 
-test('S17: a blocked command keeps nothing of the write that arrived with it', () =>
+test.each<[string, Words[]]>([
+  ['alone', []],
+  ['with a command behind it', [['PING']]],
+])('S17: a blocked command %s keeps no uncounted input', (_, later) =>
   expectLittleKept(async (client) => {
-    client.send([WRITE, ['BLPOP', 'never', 0]]);
+    client.send([WRITE, ['BLPOP', 'never', 0], ...later]);
     const blocked = (): number => local.server.registry.all().filter(({ isBlocked }) => isBlocked).length;
     await eventually('the client is blocked', () => blocked() === clients.length);
+  }),
+);
+
+test('S17: a named user keeps nothing of its last command', async () => {
+  local.server.registry.setUsers(declaredUsers('app on >other ~* +@all'));
+  await expectLittleKept((client) =>
+    client.run([
+      ['AUTH', 'app', 'other'],
+      ['ECHO', LONG],
+    ]),
+  );
+  expect(local.server.registry.all().map(({ user }) => user?.name)).toEqual(clients.map(() => 'app'));
+});
+
+test('S17: a command is counted while CLIENT PAUSE holds it, and not kept afterwards', () =>
+  expectLittleKept(async (client) => {
+    const { pause, memory } = local.server.registry;
+    pause.begin('write', 60_000);
+    const answered = client.run([['SET', 'key', LONG]]);
+    await eventually('it is counted', () => memory.bytesOf('reserved') === 0 && memory.bytesOf('requests') > LONG.length);
+    pause.end();
+    await answered;
   }));
+
+test('S17: names and tracked prefixes count as long as their connection lasts', async () => {
+  const { memory } = local.server.registry;
+  const client = connect();
+  await client.run([['PING']]);
+  const beforeBytes = memory.bytesOf('connections');
+  await client.run([
+    ['CLIENT', 'SETNAME', 'n'.repeat(50_000)],
+    ['CLIENT', 'TRACKING', 'ON', 'BCAST', 'PREFIX', 'p'.repeat(1000)],
+  ]);
+  expect(memory.bytesOf('connections') - beforeBytes).toBe(51_000);
+  client.socket.destroy();
+  await eventually('nothing is counted', () => memory.bytesOf('connections') === 0);
+});

@@ -186,7 +186,7 @@ describe('S17: an overdrawn budget', () => {
     const { budget } = withClients();
     budget.set('log', 90 * MIB);
     expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
-    budget.untouchedBytes = -40 * MIB;
+    budget.isNearLimit = true;
     expect(budget.holders.writeBytesPerSecondMax()).toBe(7.5 * MIB);
     budget.set('log', 10 * MIB);
     expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);

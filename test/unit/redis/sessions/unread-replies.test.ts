@@ -1,5 +1,5 @@
 /** S17: the total size of replies that clients have not read is limited. */
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
 import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/sessions/unread-replies.ts';
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
@@ -104,16 +104,47 @@ test('after a read that has to wait, later reads of its client wait, too, and ru
   expect(client.heard().at(-1)).toBe('new');
 });
 
-test('while memory is short, the reads of a pipeline stop once their client is behind', () => {
+test.each(['GET a', 'MGET a b'])('while memory is short, a pipeline of %s stops once its client is behind', (command) => {
   const time = new VirtualTime();
   const memory = new MemoryBudget({ dataBytesMax: 0, poolBytes: 100 * MIB }, time);
   memory.set('copies', 90 * MIB);
   const client = new Conversation({ registry: new ClientRegistry(time, 64 * MIB, 0, memory) });
   client.warmUp();
-  client.say(...Array.from({ length: 50 }, () => 'GET a'));
-  get(client, 200_000);
+  client.say(...Array.from({ length: 50 }, () => command));
+  while (client.service.open.length > 0) client.service.end(`read ${command}`, replied(bulkReply('x'.repeat(200_000))));
   expect(Math.round(client.session.client.unreadBytes() / 200_000)).toBe(6);
   expect(client.disconnected).toBeNull();
+});
+
+describe('reads of many keys behind a read that has to wait', () => {
+  const MGET = `MGET${' k'.repeat(100)}`;
+
+  function runOpen({ service }: Conversation): void {
+    for (let [read] = service.open; read; [read] = service.open)
+      service.end(read.text, replied(bulkReply(read.text === 'read GET a' ? 'x'.repeat(3 * MIB) : 'values')));
+  }
+
+  function withPipeline() {
+    const [client, other] = clientsWithRoomFor(64 * MIB).clients;
+    client.warmUp();
+    client.say('GET a', 'GET a', ...Array.from({ length: 100 }, () => MGET));
+    runOpen(client);
+    return { client, other };
+  }
+
+  test('do not wait for the room that they have reserved themselves', () => {
+    const { client } = withPipeline();
+    expect(firstLine(client)).toBe(`$${3 * MIB}`);
+    runOpen(client);
+    expect(client.heard().filter((line) => line === 'values')).toHaveLength(100);
+  });
+
+  test('leave no room reserved if their connection closes', () => {
+    const { client, other } = withPipeline();
+    client.session.disconnect();
+    get(other, 3 * MIB);
+    expect(firstLine(other)).toBe(`$${3 * MIB}`);
+  });
 });
 
 test('the long reply of a write cannot wait, so the client with the longest reply is disconnected', () => {
