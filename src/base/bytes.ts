@@ -18,6 +18,17 @@ export function ownCopy(bytes: Uint8Array): Buffer<ArrayBuffer> {
   return copy;
 }
 
+/** The same in one allocation, which has an overhead of hundreds of bytes. */
+export function ownCopies(all: readonly Buffer[]): Buffer[] {
+  const memory = Buffer.allocUnsafeSlow(all.reduce((sum, { length }) => sum + length, 0));
+  let end = 0;
+  return all.map((bytes) => {
+    copyBytes(bytes, 0, memory, end, bytes.length);
+    end += bytes.length;
+    return memory.subarray(end - bytes.length, end);
+  });
+}
+
 type ViewClass = new (memory: ArrayBufferLike, byteOffset: number, length: number) => Buffer;
 
 /**

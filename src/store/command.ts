@@ -1,5 +1,5 @@
 /** The parts of a command: its definition in the command table, its parsed arguments, and the action that runs it. */
-import { ownCopy } from '../base/bytes.ts';
+import { ownCopies } from '../base/bytes.ts';
 import { assert, present } from '../base/assert.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Announcement } from './announcement.ts';
@@ -264,7 +264,7 @@ export class Command {
 
   /** A copy that doesn't refer to the entry's bytes, for a command that has to wait. */
   kept(): Command {
-    const words = this.arguments.map(ownCopy);
+    const words = ownCopies(this.arguments);
     return Command.arrived(this.definition, words, this.database);
   }
 

@@ -1,4 +1,5 @@
 /** XREAD and XREADGROUP. */
+import { ownCopy } from '../../base/bytes.ts';
 import { arrayReply, bulkReply, errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../../store/arguments.ts';
@@ -143,7 +144,8 @@ function parseReadIds(
     if (text === '>' && !isGroup) return NEW_OF_XREAD;
     const id = text === '$' ? LAST : text === '>' ? NEW : isLatest ? LATEST : parseId(bytes);
     if (!id) return INVALID_ID;
-    ids.push(id);
+    // The command may block for ever.
+    ids.push(Buffer.isBuffer(id) ? ownCopy(id) : id);
   }
   return ids;
 }

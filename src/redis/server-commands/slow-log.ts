@@ -1,5 +1,5 @@
 /** SLOWLOG and COMMANDLOG: the latest commands of this member that took long from their arrival to their reply, or were large. */
-import { ownCopy } from '../../base/bytes.ts';
+import { ownCopies } from '../../base/bytes.ts';
 import { CONSOLE_CLIENT_NAME } from '../../api/constants.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { present } from '../../base/assert.ts';
@@ -46,7 +46,7 @@ export function summaryOf(words: CommandArguments): CommandArguments {
     return Buffer.concat([word.subarray(0, SHOWN_WORD_BYTES_MAX), Buffer.from(more)]);
   });
   if (words.length > SHOWN_WORDS_MAX) shown.push(Buffer.from(`... (${words.length - SHOWN_WORDS_MAX + 1} more arguments)`));
-  return shown.map(ownCopy);
+  return ownCopies(shown);
 }
 
 /** A short command is kept as it is, and with it the one or two chunks of input that it came in. */

@@ -1,8 +1,7 @@
 import { Command } from '../../store/command.ts';
-import type { CommandArguments } from '../../store/command.ts';
-import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
 import { copyBytes } from '../../store/record.ts';
-import { BufferView } from '../../base/bytes.ts';
+import { BufferView, ownCopies } from '../../base/bytes.ts';
+import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
 
 /**
  * Returns a function that returns the command. If it has to wait, only its bytes are kept until then: a command with thousands of
@@ -10,6 +9,11 @@ import { BufferView } from '../../base/bytes.ts';
  */
 export function keepCommand(command: Command, mustWait: boolean): () => Command {
   return mustWait ? unpackerOf(command) : () => command;
+}
+
+/** For a command that may wait or stay queued for ever. Its words would keep all input that arrived with them, uncounted (rule S17). */
+export function withoutOtherInput(words: Buffer[]): Buffer[] {
+  return words.every(({ buffer }) => buffer.byteLength <= SLAB_BYTES_MAX) ? words : ownCopies(words);
 }
 
 /** Copies the bytes of a command. The returned function restores it on the first call. */
@@ -24,26 +28,9 @@ export function packCommand(original: Command): () => Command {
  * collection, and the words would stay in memory until then.
  */
 function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
-  const bytes = Buffer.allocUnsafeSlow(lengthOf(words));
-  const lengths = pack(words, bytes);
-  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
-}
-
-/** For a command that may wait or stay queued for ever. Its words would keep all input that arrived with them, which nothing counts (rule S17). */
-export function withoutOtherInput(words: Buffer[]): Buffer[] {
-  if (words.every(({ buffer }) => buffer.byteLength <= SLAB_BYTES_MAX)) return words;
-  const bytes = Buffer.allocUnsafeSlow(lengthOf(words));
-  return wordsIn(bytes, pack(words, bytes));
-}
-
-function lengthOf(words: CommandArguments): number {
   let length = 0;
   for (const word of words) length += word.length;
-  return length;
-}
-
-/** Returns the length of each word. */
-function pack(words: CommandArguments, bytes: Buffer): Uint32Array {
+  const bytes = Buffer.allocUnsafeSlow(length);
   const lengths = new Uint32Array(words.length);
   let [at, end] = [0, 0];
   // Saves a native call for each short word, which `Buffer.concat` would make.
@@ -52,7 +39,7 @@ function pack(words: CommandArguments, bytes: Buffer): Uint32Array {
     lengths[at++] = word.length;
     end += word.length;
   }
-  return lengths;
+  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
 }
 
 function wordsIn({ buffer, byteOffset }: Buffer, lengths: Uint32Array): Buffer[] {

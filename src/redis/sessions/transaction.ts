@@ -1,5 +1,5 @@
 /** The commands queued between MULTI and EXEC, and the watched keys (rule S14). */
-import { ownCopy } from '../../base/bytes.ts';
+import { ownCopies, ownCopy } from '../../base/bytes.ts';
 import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import type { Command, CommandArguments } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
@@ -123,7 +123,7 @@ export class Transaction {
     this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
     const database = name === 'select' ? parseDatabase(words[1], facts) : null;
     if (typeof database === 'number') this.database = database;
-    const kept = words.map(ownCopy);
+    const kept = ownCopies(words);
     return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
   }
 

@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { parseTlsFiles } from '../../../src/net/tls/files.ts';
 import { TlsGate } from '../../../src/net/tls/gate.ts';
+import { prepareCommand } from '../../../src/redis/command-table.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { processMemory } from '../../../src/system/memory-guard.ts';
 import { LoadClient } from '../../support/soak/load-client.ts';
@@ -48,13 +49,17 @@ function uncountedBytes(): number {
   return process.memoryUsage().arrayBuffers - local.server.registry.memory.bytesOf('requests');
 }
 
+/** As other work would. A short copy keeps the whole buffer that Node's pool had at the time. */
+function useUpPool(): void {
+  for (let bytes = 0; bytes <= Buffer.poolSize; bytes += KIB) Buffer.allocUnsafe(KIB);
+}
+
 async function expectLittleKept(use: (client: LoadClient) => Promise<unknown>): Promise<void> {
   await use(connect());
   const beforeBytes = uncountedBytes();
   for (let count = 0; count < CONNECTIONS; count += 1) {
     await use(connect());
-    // Other work uses up Node's pool, whose buffer any short copy would keep.
-    for (let bytes = 0; bytes <= Buffer.poolSize; bytes += KIB) Buffer.allocUnsafe(KIB);
+    useUpPool();
   }
   expect(local.server.count).toBe(CONNECTIONS + 1);
   expect((uncountedBytes() - beforeBytes) / CONNECTIONS).toBeLessThan(10 * KIB);
@@ -87,6 +92,18 @@ test.each<[string, Words[]]>([
     await eventually('the client is blocked', () => blocked() === clients.length);
   }),
 );
+
+test("S17: the ID of a blocking XREAD doesn't keep Node's pool", () => {
+  const words = 'XREAD BLOCK 0 STREAMS events 5-1'.split(' ').map((word) => Buffer.from(word));
+  const before = uncountedBytes();
+  const actions = Array.from({ length: CONNECTIONS }, () => {
+    useUpPool();
+    const command = prepareCommand(words, 2, 0);
+    return command.type === 'command' ? command.action : null;
+  });
+  expect((uncountedBytes() - before) / CONNECTIONS).toBeLessThan(10 * KIB);
+  expect(new Set(actions.map((action) => action?.type))).toEqual(new Set(['read']));
+});
 
 test('S17: a named user keeps nothing of its last command', async () => {
   local.server.registry.setUsers(declaredUsers('app on >other ~* +@all'));
