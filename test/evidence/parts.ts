@@ -12,7 +12,7 @@ export interface Part {
 }
 
 export const PARTS: readonly Part[] = [
-  { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=3' },
+  { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
   {
     name: 'failover',
     kind: 'benchmark',
@@ -28,6 +28,8 @@ export const PARTS: readonly Part[] = [
   { name: 'operator', kind: 'benchmark', command: 'bench NAME=operator SIZES=1,30,100x1' },
   { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed,memory', needsRoot: true },
   { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=memory,throughput GIB=3' },
+  // Many of its tests have time limits or races that only an idle machine meets.
+  { name: 'bullmq-tests', kind: 'benchmark', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },
   { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
   { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
   { name: 'faults', kind: 'simulation', command: 'sim NAME=store SEEDS=100' },
@@ -41,7 +43,6 @@ export const PARTS: readonly Part[] = [
   { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
   { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
   { name: 'files', kind: 'suite', command: 'suite NAME=juicefs', folders: ['PJDFSTEST_SOURCE'], needsRoot: true },
-  { name: 'bullmq-tests', kind: 'suite', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },

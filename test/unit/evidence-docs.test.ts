@@ -48,6 +48,12 @@ test('the page says if the parts ran with different product code', () => {
   expect(figures()['run']).toContain('with 2 versions of the product code');
 });
 
+test('the duration counts the time that simulations and suites share only once', () => {
+  const minutes = { speed: 10, corpus: 20, faults: 20, clients: 30 };
+  for (const [name, each] of Object.entries(minutes)) store(name, 'failed', '', { seconds: 60 * each });
+  expect(figures()['run']).toContain('| 50 minutes: 10 for the parts that run alone, and 40 for the others |');
+});
+
 test('a report that lacks a figure is an error', () => {
   const report = new Report('| a | b |\n|---|---|\n| x \\| y | 12345 |');
   expect(report.row('a', 'x \\| y')('b')).toBe('12,345');

@@ -1,8 +1,10 @@
 /** The results that the docs show: those that `make evidence-docs` has copied into the repository. */
 import { present } from '../../../src/base/assert.ts';
 import { PARTS } from '../../../test/evidence/parts.ts';
+import type { Part } from '../../../test/evidence/parts.ts';
 import { PUBLISHED, Results } from '../../../test/evidence/results.ts';
 import type { Result } from '../../../test/evidence/results.ts';
+import { sum } from '../../../test/support/report.ts';
 import { table } from '../markdown.ts';
 import { Report } from './report.ts';
 
@@ -38,6 +40,15 @@ export class Published {
     return `${this.text(name, (report) => `${describe(report).trimEnd()}\n\nRerun: \`make evidence PART=${name}\``)}\n`;
   }
 
+  /** The benchmarks run alone, and then the simulations beside the suites (test/evidence/run-parts.ts). */
+  #duration(): string {
+    const minutesOf = (kind: Part['kind']): number =>
+      Math.round(sum(PARTS.filter((part) => part.kind === kind).map(({ name }) => this.#resultOf(name)?.seconds ?? 0)) / 60);
+    const alone = minutesOf('benchmark');
+    const together = Math.max(minutesOf('suite'), minutesOf('simulation'));
+    return `${alone + together} minutes: ${alone} for the parts that run alone, and ${together} for the others`;
+  }
+
   /** When and where the parts ran. */
   provenance(): string {
     const all = PARTS.map(({ name }) => ({ name, result: this.#resultOf(name) }));
@@ -55,6 +66,7 @@ export class Published {
         ['Passed', `${ran.filter(({ outcome }) => outcome === 'passed').length} of ${PARTS.length} parts`],
         ['Failed', namesOf('failed')],
         ['Not run', namesOf('not run')],
+        ['Duration', this.#duration()],
         ['Date', valuesOf('date').join(', ')],
         ['Commits', `${valuesOf('commit').join(', ')}; ${sameness}`],
         ['Machine', valuesOf('machine').join('; ')],

@@ -59,10 +59,12 @@ export function speedTables(report: Report): string {
   });
   const alone = numberIn(report.row(RATES, LONE_WRITER)(OTHERS[0]));
   const head = ['Case', 'Per second', ...OTHERS.map((other) => `÷ ${other}`), 'Latency: p50, p99', "CPU time, and Valkey's"];
+  const [rounds, seconds] = report.match(/median of (\d+) rounds of (\d+) s/);
   const [syncMs] = report.match(/Time to sync 4 KiB to disk \| (\S+ ms)/);
   return `![${CHART_TEXT}](${basename(CHART)})
 
 ${table(head, rows)}
+Each figure is the median of ${rounds} rounds of ${seconds} seconds, and ± is the largest deviation.
 The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${spreadOf(report, OTHERS)}%. The disk synced 4 KiB in ${syncMs}.
 With one connection, Valkey with \`WAITAOF\` reached ${alone} writes per second: without further writes, its replicas report their syncs only once a second.`;
 }
@@ -80,7 +82,7 @@ export function protocolTable(report: Report): string {
   ]);
   const [distant] = casesOf(report).filter((name) => name.startsWith('SET with 30 ms'));
   return `${table(["Operations per second ÷ Raft's", ...Object.keys(columns)], rows)}
-Rounds deviated by up to ${spreadOf(report, ['Quorate', ...Object.values(columns)])}%. With 30 ms between members, Raft reached ${numberIn(report.row(RATES, distant)('Quorate')).toLocaleString('en')} \`SET\`s per second.`;
+The ${report.match(/median of (\d+) rounds/)[0]} rounds deviated by up to ${spreadOf(report, ['Quorate', ...Object.values(columns)])}%. With 30 ms between members, Raft reached ${numberIn(report.row(RATES, distant)('Quorate')).toLocaleString('en')} \`SET\`s per second.`;
 }
 
 export function speedSummary(report: Report): string {
