@@ -13,8 +13,10 @@ const JOBS: Readonly<Record<string, readonly string[]>> = {
   bench: ['test/bench', 'test/support/conda-programs.sh'],
   suite: ['test/suites'],
   sim: SIMULATORS,
-  mutants: [...SIMULATORS, 'test/mutants', ':!test/mutants/detectors.jsonl'],
+  mutants: [...SIMULATORS, 'test/mutants'],
 };
+/** These change no result. Git's own exclusions can't be used: after a nested folder, `:!*.md` excludes every file. */
+const IGNORED = /\.md$|\/detectors\.jsonl$/;
 
 function withoutComments(path: string): string | Buffer {
   const content = readFileSync(path);
@@ -22,8 +24,9 @@ function withoutComments(path: string): string | Buffer {
 }
 
 function digestOf(patterns: readonly string[]): string {
-  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...patterns, ':!*.md'];
-  const paths = execFileSync('git', words, { encoding: 'utf8' }).split('\0').filter(existsSync).sort();
+  const words = ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--', ...patterns];
+  const listed = execFileSync('git', words, { encoding: 'utf8' }).split('\0');
+  const paths = listed.filter((path) => existsSync(path) && !IGNORED.test(path)).sort();
   return digest(paths.flatMap((path) => [`${path}\0`, withoutComments(path)]));
 }
 

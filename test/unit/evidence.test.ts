@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { digestOfTests } from '../evidence/digests.ts';
 import { environmentOfParts } from '../evidence/environment.ts';
 import { PARTS } from '../evidence/parts.ts';
 import type { Part } from '../evidence/parts.ts';
@@ -53,8 +54,13 @@ test('a result counts only for its product, its tests, its machine and its comma
   expect(await run({}, {}, [{ name: 'a', kind: 'simulation', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
   expect(await run({}, { product: 'two' })).toBe('abc');
   expect(await run({}, { product: 'two', machine: 'there' })).toBe('abc');
-  const digestOfTests = ({ name }: Part) => (name === 'b' ? 'second' : 'first');
-  expect(await run({}, { product: 'two', machine: 'there', digestOfTests })).toBe('b');
+  const changed = ({ name }: Part) => (name === 'b' ? 'second' : 'first');
+  expect(await run({}, { product: 'two', machine: 'there', digestOfTests: changed })).toBe('b');
+});
+
+test('jobs with different code have different digests', () => {
+  const digests = ['bench', 'suite', 'sim', 'mutants'].map((command) => digestOfTests({ name: 'a', kind: 'suite', command }));
+  expect(new Set(digests).size).toBe(4);
 });
 
 test('benchmarks run first and alone, and simulations beside the suites', async () => {
