@@ -1,11 +1,14 @@
 #!/usr/bin/env bash
-# Installs a server that Debian lacks from conda-forge, unless it is already there. Prints the folder of its programs.
+# Installs programs that Debian lacks from conda-forge, unless they are already there. Prints their folder.
 set -euo pipefail
 case "${1:-}" in
   valkey) package=valkey-server=9.1 ;;
   redis) package=redis-server=8.8 ;;
   etcd) package=etcd ;;
-  *) echo 'usage: conda-programs.sh valkey|redis|etcd' >&2; exit 2 ;;
+  kubernetes) package=kubernetes-server=1.34.3 ;;
+  kubectl) package=kubernetes-client=1.34.3 ;;
+  helm) package=kubernetes-helm=3.19.0 ;;
+  *) echo 'usage: conda-programs.sh valkey|redis|etcd|kubernetes|kubectl|helm' >&2; exit 2 ;;
 esac
 folder="${XDG_CACHE_HOME:-$HOME/.cache}/quorate/$package"
 folder="${folder//=/-}"

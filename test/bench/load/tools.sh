@@ -8,6 +8,8 @@ if ! printf '%s\n' go1.21 "$go" | sort --version-sort --check=quiet; then
   echo "the load generator needs Go 1.21 or later to compile (got $go)" >&2
   exit 1
 fi
+# As in the releases of etcd.
+export CGO_ENABLED=0
 mkdir -p "$folder"
 [ -x "$folder/etcd" ] || echo 'compiling etcd into .cache, which takes a few minutes' >&2
 go build -buildvcs=false -o "$folder/load" . >&2

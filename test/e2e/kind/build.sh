@@ -1,8 +1,8 @@
 #!/bin/bash
 # Builds what a kind cluster needs where no image can be pulled: a node image, a base image with Node.js, and the programs kind,
-# kubectl, helm and etcd in $bin. Everything comes from Go modules and Debian packages; root is needed. The first run takes 10 to
-# 17 minutes on two cores, most of it compiling Kubernetes. Each step is cached and repeated only if its inputs change, so a later
-# run takes a second. The output of the steps is in $cache/build.log. The last line printed is the name of the node image.
+# kubectl, helm and etcd in $bin. Everything comes from Go modules and the packages of Debian and conda-forge; root is needed.
+# Each step is cached and repeated only if its inputs change, so a later run takes a second.
+# The output of the steps is in $cache/build.log. The last line printed is the name of the node image.
 set -euo pipefail
 # shellcheck source=common.sh
 . "$(dirname "$0")/common.sh"
@@ -12,7 +12,7 @@ log=$cache/build.log && : >"$log"
 export CGO_ENABLED=0 GOFLAGS=-buildvcs=false
 
 made_from() { [ -x "$bin/$1" ] && [ "$(cat "$bin/.$1" 2>/dev/null)" = "$2" ]; } # PROGRAM SOURCE
-# Runs a command into the log, and prints a line every minute, because 15 minutes without output look like a hang.
+# Runs a command into the log, and prints a line every minute, because minutes without output look like a hang.
 logged() {
   local started=$SECONDS minutes=0 pid
   "$@" >>"$log" 2>&1 9>&- &
@@ -29,18 +29,23 @@ logged() {
   tail -20 "$log" >&2
   exit 1
 }
-compile() { # DIRECTORY [LDFLAGS]
+compile() { # DIRECTORY
   local source
-  source=$({ cat "$here/cmd/$1"/*; echo "${2:-}"; go version; } | sha256sum)
+  source=$({ cat "$here/cmd/$1"/*; go version; } | sha256sum)
   made_from "$1" "$source" && return
   say "compiling $1" >&2
-  cd "$here/cmd/$1" && logged go build -trimpath -ldflags "-s -w ${2:-}" -o "$bin/$1.part" . && cd - >/dev/null
+  cd "$here/cmd/$1" && logged go build -trimpath -ldflags "-s -w" -o "$bin/$1.part" . && cd - >/dev/null
   mv "$bin/$1.part" "$bin/$1" && echo "$source" >"$bin/.$1"
 }
 fetch_tool() { # MODULE@VERSION NAME
   made_from "$2" "$1" && return
   say "compiling $2" >&2
   GOBIN=$bin logged go install -trimpath -ldflags "-s -w" "$1" && echo "$1" >"$bin/.$2"
+}
+from_conda() { # PACKAGE PROGRAM…
+  local folder name
+  folder=$("$root/test/support/conda-programs.sh" "$1")
+  for name in "${@:2}"; do ln -sf "$folder/$name" "$bin/$name"; done
 }
 bootstrap() { # TAG PACKAGES
   [ "$(docker image inspect -f '{{index .Config.Labels "packages"}}' "$1" 2>/dev/null)" = "$2" ] && return
@@ -58,26 +63,25 @@ slim_packages=ca-certificates,iptables,nftables,conntrack,kmod,iproute2
 node_packages=systemd,systemd-sysv,dbus,containerd,runc,containernetworking-plugins,iptables,nftables,conntrack,ipset,ethtool,socat,iproute2,kmod,jq,procps,ca-certificates,e2fsprogs,curl
 
 programs() {
-  local version=k8s.io/component-base/version
-  compile kubebox "-X $version.gitVersion=$kubernetes_version -X $version.gitMajor=1 -X $version.gitMinor=34"
-  ln -sf kubebox "$bin/kubectl" && ln -sf kubebox "$bin/etcd" && ln -sf kubebox "$bin/kubeadm"
+  from_conda kubernetes kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubeadm kubelet
+  from_conda kubectl kubectl
+  from_conda helm helm
+  compile etcd
   compile coredns
   compile pause
   fetch_tool "sigs.k8s.io/kind@$kind_version" kind
-  fetch_tool "helm.sh/helm/v3/cmd/helm@$helm_version" helm
   fetch_tool "github.com/rancher/local-path-provisioner@$provisioner_version" local-path-provisioner
 }
 
 # Builds the images that kubeadm and kind expect inside a node, under the expected names, and prints the names.
 control_plane_images() {
   say "building the images of the control plane" >&2
-  component kubernetes && ln "$bin/kubebox" "$work/kubernetes/"
-  cat >"$work/kubernetes/Dockerfile" <<'DOCKERFILE'
-FROM kind-node/slim:local
-COPY kubebox /usr/local/bin/
-RUN for name in kube-apiserver kube-controller-manager kube-scheduler kube-proxy etcd; do ln -s kubebox /usr/local/bin/$name; done
-DOCKERFILE
-  image kind-node/kubernetes:local "$work/kubernetes"
+  local name
+  for name in kube-apiserver kube-controller-manager kube-scheduler kube-proxy etcd; do
+    component $name && cp "$bin/$name" "$work/$name/"
+    printf 'FROM kind-node/slim:local\nCOPY %s /usr/local/bin/\n' $name >"$work/$name/Dockerfile"
+    image kind-node/$name:local "$work/$name"
+  done
   component coredns && ln "$bin/coredns" "$work/coredns/"
   printf 'FROM scratch\nCOPY coredns /\nENTRYPOINT ["/coredns"]\n' >"$work/coredns/Dockerfile"
   image kind-node/coredns:local "$work/coredns"
@@ -88,12 +92,10 @@ DOCKERFILE
   printf 'FROM kind-node/slim:local\nCOPY local-path-provisioner /usr/local/bin/\n' >"$work/provisioner/Dockerfile"
   image kind.local/provisioner:1 "$work/provisioner"
   echo registry.k8s.io/pause:3.10 kind.local/provisioner:1
-  local name
   for name in $("$bin/kubeadm" config images list --kubernetes-version $kubernetes_version 2>/dev/null); do
     case $name in
-      */coredns:*) docker tag kind-node/coredns:local "$name" ;;
       */pause:*) docker tag registry.k8s.io/pause:3.10 "$name" ;;
-      *) docker tag kind-node/kubernetes:local "$name" ;;
+      *) docker tag "kind-node/$(basename "${name%:*}"):local" "$name" ;;
     esac
     echo "$name"
   done
@@ -105,7 +107,7 @@ node_image() { # TAG
   local images
   images=$(control_plane_images)
   say "building the node image" >&2
-  component node && cp "$here"/node/* "$work/node/" && ln "$bin/kubebox" "$work/node/" && echo $kubernetes_version >"$work/node/version"
+  component node && cp "$here"/node/* "$bin"/kube{let,adm,ctl} "$work/node/" && echo $kubernetes_version >"$work/node/version"
   image kind-node/empty:local "$work/node"
   # shellcheck disable=SC2086
   docker save -o "$work/images.tar" $images
@@ -139,12 +141,13 @@ DOCKERFILE
   image $local_base_image "$work/nodejs"
 }
 
-command -v go >/dev/null || { echo "Go is needed to compile Kubernetes, or a machine where kind can pull its images" >&2; exit 1; }
+command -v go >/dev/null || { echo "Go is needed to compile etcd and CoreDNS, or a machine where kind can pull its images" >&2; exit 1; }
 "$here/engine.sh" 9>&-
 command -v mmdebstrap >/dev/null || { apt-get update -qq; DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends mmdebstrap >/dev/null; }
 programs
+kubernetes_version=$("$bin/kubeadm" version --output short)
 # The image's name contains a hash of its sources, so that two checkouts never use each other's image.
-recipe=$(cat "$here"/node/* "$here/build.sh" "$bin/.kubebox" "$bin/.coredns" | sha256sum | cut -c1-12)
+recipe=$(cat "$here"/node/* "$here/build.sh" "$bin/.etcd" "$bin/.coredns" | sha256sum | cut -c1-12)
 tag=kind-node:$kubernetes_version-$recipe
 have_image "$tag" || node_image "$tag"
 have_image $local_base_image || base_image

@@ -2,9 +2,7 @@
 # shellcheck shell=bash disable=SC2034
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../../.." && pwd)
-kubernetes_version=v1.34.4
 kind_version=v0.33.0
-helm_version=v3.19.0
 provisioner_version=v0.0.30
 stock_node_image=kindest/node:v1.34.0
 stock_base_image=$(sed -n 's/^ARG NODE_IMAGE=//p' "$root/Dockerfile")

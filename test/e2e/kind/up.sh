@@ -1,7 +1,7 @@
 #!/bin/bash
 # up.sh NAME WORKERS: creates a kind cluster with one control plane and WORKERS workers. Its kubeconfig is $cache/NAME.kubeconfig.
 # KIND_NODE_IMAGE sets the node image. By default, kind's own image is used if `docker`, `kind`, `kubectl` and `helm` are installed and the
-# image can be pulled. Otherwise, build.sh builds everything from Go modules and Debian packages.
+# image can be pulled. Otherwise, build.sh builds everything from Go modules and the packages of Debian and conda-forge.
 # If the cluster already exists and responds, it is kept, unless FRESH=yes. If kind fails to create it, the script tries once more.
 # The API server writes an audit log to /var/log/kubernetes/audit.log on the control plane, as configured in audit-policy.yaml.
 set -euo pipefail

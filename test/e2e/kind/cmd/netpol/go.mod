@@ -61,10 +61,3 @@ require (
 	sigs.k8s.io/structured-merge-diff/v6 v6.3.0 // indirect
 	sigs.k8s.io/yaml v1.6.0 // indirect
 )
-
-// The same versions as in ../kubebox, so that Go can reuse its compiled client-go.
-replace (
-	github.com/davecgh/go-spew => github.com/davecgh/go-spew v1.1.1
-	github.com/go-openapi/jsonreference => github.com/go-openapi/jsonreference v0.20.2
-	github.com/pmezard/go-difflib => github.com/pmezard/go-difflib v1.0.0
-)
