@@ -64,8 +64,8 @@ export interface Forecast extends Setup {
 export const ISOLATED = { writesMs: 750, readsMs: 1_000 };
 
 /**
- * Processing time of the members, without disks and network latency, measured with all members and clients on two CPU cores
- * (docs/how-it-works/performance.md).
+ * Processing time of the members, without disks and network latency, estimated for members and clients that share two CPU cores
+ * (docs/how-it-works/models.md).
  */
 const MEASURED = {
   /** Of a single `SET` and a single `GET` on an idle cluster. */
