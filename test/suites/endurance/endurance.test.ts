@@ -47,6 +47,11 @@ async function term(): Promise<number> {
   return present((await ledger.get()).status?.term, 'a term in status');
 }
 
+/** Right after a kill, the status still describes the time before it, especially if the operator ran on the same node. */
+async function untilTermAbove(before: number): Promise<void> {
+  await waitFor('the status shows an election', async () => ((await term()) > before ? true : null), 300_000);
+}
+
 /** Runs one disruption under its own load and checks it immediately. The first lost write ends the run, and the error names the round. */
 async function round(scenario: string, number: number, disrupt: (load: Workload) => Promise<void>): Promise<void> {
   const termBefore = await term();
@@ -87,8 +92,10 @@ describe('under load, no acknowledged write is lost, and every history is linear
   test(`killing the leader's pod, ${counts.leaderKills} times`, async () => {
     for (let number = 1; number <= counts.leaderKills; number += 1) {
       await round('leader-kill', number, async (load) => {
+        const before = await term();
         await ledger.kubectl('delete', 'pod', await ledger.leader(), '--grace-period=0', '--force');
         await load.acknowledgeMore(50);
+        await untilTermAbove(before);
         await ledger.ready(3);
       });
     }
@@ -123,12 +130,14 @@ describe('under load, no acknowledged write is lost, and every history is linear
     for (let number = 1; number <= counts.nodeKills; number += 1) {
       await round('node-kill', number, async (load) => {
         const node = await nodeToKill();
+        const before = await term();
         await command('docker', 'kill', node);
         try {
           await load.acknowledgeMore(100, 120_000);
         } finally {
           await command('docker', 'start', node);
         }
+        await untilTermAbove(before);
         await kubectl('wait', '--for=condition=Ready', `node/${node}`, '--timeout=180s');
         await ledger.ready(3, undefined, 300_000);
       });

@@ -30,7 +30,7 @@ export function describeRounds(rounds: readonly Round[]): string {
     ];
     return `| ${cells.join(' | ')} |`;
   };
-  return `Each disruption runs on a kind cluster with three workers, while four writers write without pauses and the
+  return `Each disruption runs on a kind cluster with three workers, while four writers each write up to 50 values a second and the
 history of four other clients is recorded. A round counts only if every acknowledged value exists afterwards and the history is
 linearizable; the first failed round ends the run. The gap is the longest time without any acknowledged write in a round. Elections is the
 number of new terms. The cluster and its clients share the cores of one machine, so compare the ratios, not the absolute numbers.
