@@ -36,7 +36,7 @@ export const PARTS: readonly Part[] = [
   { name: 'operator-crashes', kind: 'simulation', command: 'sim NAME=operator SAMPLE=4 FAULTS=2' },
   { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
-  { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1' },
+  { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1 TYPES=3' },
   { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3', folders: ['REDIS_SOURCE'] },
   { name: 'clients', kind: 'suite', command: 'suite NAME=clients TIMES=2' },
   { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },

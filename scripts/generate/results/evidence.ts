@@ -53,8 +53,8 @@ const SIMULATIONS: readonly Summary[] = [
     'fault-pairs',
     'Every pair of fault types',
     filled(
-      /of (\d+) fault types, (\d+) simulations, (\d+) failed; (\S+) simulated hours/,
-      '$2 runs with $1 types, $3 failed; $4 simulated hours',
+      /groups of (\d+), all pairs of (\d+) fault types, (\d+) simulations, (\d+) failed; (\S+) simulated hours/,
+      '$3 runs, each with $1 of the $2 types, $4 failed; $5 simulated hours',
     ),
   ],
   ['corpus', 'Plans that once failed', filled(/(\d+ of \d+) pass with the fix/, '$1 pass with their fix, and fail without it')],
@@ -129,7 +129,8 @@ function sites(report: Report): string {
 function soak(report: Report): string {
   const cells = report.row('minutes');
   return `In ${cells('minutes')} minutes, no member restarted, no write got \`OOM\`, and none of ${cells('short writes')} short writes was lost. They waited ${cells('median wait, ms')} ms in
-the median, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB.`;
+the median, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB. That includes the files of Node.js,
+which processes share, and which don't all count towards the limit of a pod.`;
 }
 
 function clients(report: Report): string {

@@ -63,7 +63,12 @@ async function runJest({ id, edits }: Mutant, selection: readonly string[]): Pro
   const editsFile = `${FOLDER}/${id}.json`;
   writeFileSync(editsFile, JSON.stringify(edits));
   const words = ['node_modules/jest/bin/jest.js', ...selection, '--selectProjects', 'unit', '-w', '1', '--bail'];
-  const env = { ...process.env, NODE_OPTIONS: '--experimental-vm-modules', QUORATE_MUTANT_EDITS: editsFile };
+  const env = {
+    ...process.env,
+    NODE_OPTIONS: '--experimental-vm-modules',
+    NODE_COMPILE_CACHE: resolve('node_modules/.cache/v8'),
+    QUORATE_MUTANT_EDITS: editsFile,
+  };
   const child = spawn(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'pipe'] });
   const [output] = await Promise.all([text(child.stderr), once(child, 'close')]);
   if (child.exitCode === 0) return null;
