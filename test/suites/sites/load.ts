@@ -9,6 +9,7 @@ const OBJECT_BYTES = 100_000;
 const CALL_MS = 5000;
 const PAUSE_MS = { key: 10, object: 300 } as const;
 const READS_AT_ONCE = 500;
+const READ_ATTEMPTS_MAX = 3;
 
 export interface Write {
   readonly kind: keyof typeof PAUSE_MS;
@@ -60,12 +61,24 @@ export class Load {
   }
 }
 
+/** A member holds a read only for a short time, which a busy machine can exceed. A slot that stays unavailable still fails the run. */
+async function read(client: RespClient, key: string, attempt = 1): ReturnType<RespClient['ask']> {
+  const startMs = Date.now();
+  try {
+    return await client.ask('GET', key);
+  } catch (error) {
+    if (attempt === READ_ATTEMPTS_MAX || !String(error).includes('-LOADING')) throw error;
+    console.log(`reading ${key} again after ${Date.now() - startMs} ms: ${String(error)}`);
+    return read(client, key, attempt + 1);
+  }
+}
+
 /** @throws if the site has a key that was counted twice, or an object with the wrong content */
 export async function missingIn({ redis, s3 }: Endpoints, writes: readonly Write[]): Promise<readonly Write[]> {
   const client = await RespClient.connect({ ...redis, commandTimeoutMs: 60_000 });
   const exists = async ({ kind, name }: Write): Promise<boolean> => {
     if (kind === 'key') {
-      const reply = await client.ask('GET', name);
+      const reply = await read(client, name);
       if (reply.type === 'bulk' && reply.bytes.toString() !== '1') throw new Error(`${name} is ${reply.bytes.toString()}`);
       return reply.type === 'bulk';
     }
