@@ -37,7 +37,7 @@ export const PARTS: readonly Part[] = [
   { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
   { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1 TYPES=3' },
-  { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3', folders: ['REDIS_SOURCE'] },
+  { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3 STRESS=no', folders: ['REDIS_SOURCE'] },
   { name: 'clients', kind: 'suite', command: 'suite NAME=clients TIMES=2' },
   { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },
   { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },

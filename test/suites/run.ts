@@ -9,7 +9,7 @@ function onKind(project: string): Job['load'] {
 
 const JOBS: Readonly<Record<string, Job>> = {
   redis: {
-    about: "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 ONLY=scan,type/list TEST='title of a test'",
+    about: "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 STRESS=no ONLY=scan,type/list TEST='a title'",
     load: () => import('./redis/run.ts'),
   },
   bullmq: {

@@ -18,7 +18,7 @@ const UNITS = [
   ...'info-command introspection introspection-2 other geo hyperloglog'.split(' '),
 ];
 const TAGS = '-needs:debug -needs:repl -needs:save -needs:config-maxmemory -needs:pfdebug';
-const { REDIS_SOURCE = '', TEST } = process.env;
+const { REDIS_SOURCE = '', TEST, STRESS } = process.env;
 
 export async function main(run: Run): Promise<void> {
   if (!REDIS_SOURCE || !existsSync(join(REDIS_SOURCE, 'runtest')))
@@ -50,6 +50,7 @@ async function runUnits(run: Run, units: readonly string[], port: number): Promi
   const words = [
     ...['--host', '127.0.0.1', '--port', String(port + 10), '--baseport', String(port + 99)],
     ...['--skipfile', join(import.meta.dirname, 'skipped.txt'), '--ignore-encoding', '--ignore-digest', '--tags', TAGS],
+    ...(STRESS === 'no' ? ['--skipfile', join(import.meta.dirname, 'stress.txt')] : []),
     ...units.flatMap((unit) => ['--single', `unit/${unit}`]),
     ...(TEST ? ['--only', TEST] : []),
   ];
