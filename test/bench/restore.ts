@@ -1,6 +1,6 @@
 /**
  * Restores an archive in a folder into an empty member, at two sizes. `quorate archive seed` and the member are real processes. The archive
- * has a backup, and a log with a tenth as much. The time runs from the start of the command until the member has synced its data.
+ * has a backup, and a log with the last tenth of the data. The time runs from the start of the command until the member has synced its data.
  * Sizes count the bytes of keys and values.
  */
 import { spawn } from 'node:child_process';

@@ -10,8 +10,8 @@ const PRODUCT = ['src', 'charts', 'crds', 'Dockerfile', 'package-lock.json', 'sc
 const SIMULATORS = ['test/simulation', 'test/operator-simulation'];
 /** The code of the jobs, by their target in the Makefile. */
 const JOBS: Readonly<Record<string, readonly string[]>> = {
-  bench: ['test/bench', 'test/support/conda-programs.sh'],
-  suite: ['test/suites'],
+  bench: ['test/bench', 'test/support'],
+  suite: ['test/suites', 'test/scenarios', 'test/e2e', 'test/support'],
   sim: SIMULATORS,
   mutants: [...SIMULATORS, 'test/mutants'],
 };

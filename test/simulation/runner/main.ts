@@ -10,7 +10,7 @@ await runNamed('sim', {
     about: 'moving slots, with a fault at every step: ONLY=^random EVERY=10 SEEDS=1 FIRST=1 TRACE=yes',
     load: () => import('./shards.ts'),
   },
-  pairs: { about: 'every pair of fault types: SEEDS=5 for each pair, TYPES=2 in each run', load: () => import('./pairs.ts') },
+  pairs: { about: 'every pair of fault types: SEEDS=5 for each group of TYPES=2', load: () => import('./pairs.ts') },
   corpus: { about: 'past failures, with and without their fix: ONLY=4,82', load: () => import('./corpus.ts') },
   operator: {
     about: 'the operator, killed before and after each of its writes: SCENARIO=NAME SAMPLE=2 FAULTS=20 FIRST=1',

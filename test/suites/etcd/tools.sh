@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Installs Patroni and PostgreSQL, and puts the other programs of `make suite NAME=etcd` into .cache, unless they are already there.
+# Installs Patroni and PostgreSQL, and puts the other programs of `make suite NAME=etcd` into .cache.
 # Prints their folder. Kubernetes and etcd have the versions of the kind cluster.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-bin=$PWD/.cache/etcd-suite/bin
+bin=$PWD/.cache/etcd-suite
 export CGO_ENABLED=0 GOFLAGS='-buildvcs=false -trimpath'
 
 if ! command -v patroni >/dev/null || ! compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; then
@@ -16,7 +16,7 @@ mkdir -p "$bin"
 kubernetes=$(test/support/conda-programs.sh kubernetes)
 kubectl=$(test/support/conda-programs.sh kubectl)
 ln -sf "$kubernetes/kube-apiserver" "$kubectl/kubectl" "$bin"
-compile() { [ -x "$bin/$1" ] || go build -C test/e2e/kind/cmd/etcd -ldflags '-s -w' -o "$bin/$1" "$2" >&2; } # PROGRAM PACKAGE
+compile() { go build -C test/e2e/kind/cmd/etcd -ldflags '-s -w' -o "$bin/$1" "$2" >&2; } # PROGRAM PACKAGE
 compile etcd .
 compile etcdctl go.etcd.io/etcd/etcdctl/v3
 compile benchmark go.etcd.io/etcd/v3/tools/benchmark
