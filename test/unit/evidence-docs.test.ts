@@ -51,7 +51,9 @@ test('the page says if the parts ran with different product code', () => {
 test('the duration counts the time that simulations and suites share only once', () => {
   const minutes = { speed: 10, corpus: 20, faults: 20, clients: 30 };
   for (const [name, each] of Object.entries(minutes)) store(name, 'failed', '', { seconds: 60 * each });
-  expect(figures()['run']).toContain('| 50 minutes: 10 for the parts that run alone, and 40 for the others |');
+  expect(figures()['run']).toContain(
+    '| Duration without those | 50 minutes: 10 for the parts that run alone, and 40 for the others |',
+  );
 });
 
 test('a report that lacks a figure is an error', () => {

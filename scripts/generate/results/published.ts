@@ -66,7 +66,7 @@ export class Published {
         ['Passed', `${ran.filter(({ outcome }) => outcome === 'passed').length} of ${PARTS.length} parts`],
         ['Failed', namesOf('failed')],
         ['Not run', namesOf('not run')],
-        ['Duration', this.#duration()],
+        [ran.length === PARTS.length ? 'Duration' : 'Duration without those', this.#duration()],
         ['Date', valuesOf('date').join(', ')],
         ['Commits', `${valuesOf('commit').join(', ')}; ${sameness}`],
         ['Machine', valuesOf('machine').join('; ')],
