@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -24,6 +24,7 @@ import { writeTlsFiles } from './tls.ts';
 export const PASSWORD = 'a password';
 export const TOKEN = 'an admin token';
 
+const LOG_LINES_SHOWN = 10;
 const PORTS_PER_MEMBER = 9;
 
 export interface LocalMember {
@@ -178,14 +179,22 @@ export class LocalCluster {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, ...(memoryLimit === undefined ? {} : { ...MALLOC_TUNABLES, ...environmentOfMemory(memoryLimit) }) },
     });
-    const log = createWriteStream(join(this.folder, `${member.name}.log`), { flags: 'a' });
+    const logFile = join(this.folder, `${member.name}.log`);
+    const log = createWriteStream(logFile, { flags: 'a' });
     child.stdout.pipe(log, { end: false });
     child.stderr.pipe(log, { end: false });
     this.#processes.set(member.name, child);
     child.once('exit', () => {
       if (this.#processes.get(member.name) === child) this.#processes.delete(member.name);
     });
-    await eventually(`${member.name} answers`, async () => (await this.status(member)) !== null);
+    try {
+      await eventually(`${member.name} answers`, async () => (await this.status(member)) !== null);
+    } catch (cause) {
+      // `stop` deletes the log.
+      const state = child.exitCode ?? child.signalCode ?? 'none';
+      const lastLines = readFileSync(logFile, 'utf8').split('\n').slice(-LOG_LINES_SHOWN).join('\n');
+      throw new Error(`${member.name} didn't start (exit status: ${state}); its log ends with:\n${lastLines}`, { cause });
+    }
   }
 
   isRunning(member: LocalMember): boolean {
