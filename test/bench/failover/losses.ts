@@ -63,10 +63,13 @@ async function connect(system: System, member: Member): Promise<Connection> {
 }
 
 /** Writes 1, 2, 3 and so on until a write fails. Returns the last value that was acknowledged. */
-async function countUp(connection: Connection, key: string): Promise<number> {
+async function countUp(connection: Connection, key: string, onAcknowledged: () => void): Promise<number> {
   let value = 0;
   try {
-    for (; ; value += 1) await connection.write(key, value + 1);
+    for (; ; value += 1) {
+      await connection.write(key, value + 1);
+      onAcknowledged();
+    }
   } catch {
     return value;
   } finally {
@@ -94,14 +97,16 @@ export async function countLosses(system: System, outageMs: number): Promise<Los
     const keys = Array.from({ length: CLIENTS }, (_, at) => `client-${at}`);
     const clients = await Promise.all(keys.map(async (key) => ({ key, connection: await connect(system, leader) })));
     await Promise.all(clients.map(({ key, connection }) => connection.write(key, 0)));
-    const counting = Promise.all(clients.map(({ key, connection }) => countUp(connection, key)));
+    let hasAcknowledged = false;
+    const counting = Promise.all(clients.map(({ key, connection }) => countUp(connection, key, () => (hasAcknowledged = true))));
+    // With `WAITAOF`, this can take a second: while all clients wait, Valkey's replicas report their syncs only that often.
+    await eventually(`${system.name} acknowledges a write`, () => hasAcknowledged);
     await sleep(LOAD_MS);
     if (outageMs > 0) system.setOutage(true);
     await sleep(outageMs);
     process.kill(leader.processId, 'SIGKILL');
     const acknowledged = await counting;
     if (outageMs > 0) system.setOutage(false);
-    if (sum(acknowledged) === 0) throw new Error(`${system.name} acknowledged no write`);
     const stored = await readAll(system, await system.failOver(survivors), keys);
     const lost = acknowledged.map((value, at) => Math.max(0, value - (stored[at] ?? 0)));
     return { acknowledged: sum(acknowledged), lost: sum(lost) };
