@@ -79,7 +79,7 @@ export const bootstrapRequest = z.object({
     .refine((members) => new Set(members.map(({ id }) => id)).size === members.length, 'IDs must be unique')
     .refine((members) => new Set(members.map((member) => member.name)).size === members.length, 'names must be unique'),
   protocol,
-  /** The feature level to start with (S16). A new shard gets that of its cluster. If absent, the cluster starts with level 3. */
+  /** The feature level to start with (S16). A new shard gets that of its cluster. If absent, it is `NEW_CLUSTER_FEATURE_LEVEL`. */
   featureLevel: z.int().positive().optional(),
 });
 export type BootstrapRequest = DeepReadonly<z.output<typeof bootstrapRequest>>;

@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { present } from '../../src/base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../../src/base/build.ts';
 import { compareCheckers, deleteHistories, storeHistory, storedHistories } from '../support/history/porcupine.ts';
 import { Workload } from '../support/history/workload.ts';
 import { summarize, verifyWorkload } from '../support/history/verification.ts';
@@ -165,17 +166,18 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
         await load.acknowledgeMore(50);
         await orders.patch({ version: VERSION });
         const back = await orders.ready(3, VERSION);
-        expect(back.status?.featureLevel).toBe(3);
+        expect(back.status?.featureLevel).toBe(FEATURE_LEVEL_MAX);
+        const next = FEATURE_LEVEL_MAX + 1;
         await orders.patch({ version: NEXT_VERSION, update: { featureLevel: { soakSeconds: 5 } } });
         await orders.ready(3, NEXT_VERSION);
-        await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === 4 ? true : null));
+        await waitFor('the level is raised', async () => ((await orders.get()).status?.featureLevel === next ? true : null));
         for (const ordinal of [0, 1, 2]) {
           // Status has the leader's level. A follower applies that entry later.
           const status = await waitFor(`member ${ordinal} has applied the level`, async () => {
             const seen = await orders.nodeStatus(`orders-shard-0-${ordinal}`);
-            return seen.featureLevel === 3 ? null : seen;
+            return seen.featureLevel === FEATURE_LEVEL_MAX ? null : seen;
           });
-          expect(status).toMatchObject({ version: NEXT_VERSION, featureLevelMax: 4, featureLevel: 4 });
+          expect(status).toMatchObject({ version: NEXT_VERSION, featureLevelMax: next, featureLevel: next });
         }
       });
     });

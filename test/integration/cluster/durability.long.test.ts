@@ -8,6 +8,7 @@ import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
 import { dataBytesMaxOfMemory, MEMORY_LIMIT_MIN } from '../../../src/api/sizing.ts';
 import { present } from '../../../src/base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../../../src/base/build.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalClusterOptions, LocalMember } from '../../support/local-cluster.ts';
 import { compareCheckers } from '../../support/history/porcupine.ts';
@@ -314,15 +315,15 @@ describe('S16: a second version with the next feature level', () => {
         await eventually('it is ready', async () => (await cluster.status(rolled))?.ready ?? false);
       };
       const raise = async (): Promise<number> =>
-        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 4 })).status;
+        (await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: FEATURE_LEVEL_MAX + 1 })).status;
       await roll(first, next);
       await roll(second, next);
       const client = connect(present(third, 'a member'));
       expect(await client.set('mixed', 'works')).toBe('OK');
       expect(await cluster.status(present(first, 'a member'))).toMatchObject({
         version: NEXT_VERSION,
-        featureLevelMax: 4,
-        featureLevel: 3,
+        featureLevelMax: FEATURE_LEVEL_MAX + 1,
+        featureLevel: FEATURE_LEVEL_MAX,
       });
       expect(await raise()).toBe(409);
       await roll(second, program);
@@ -332,7 +333,7 @@ describe('S16: a second version with the next feature level', () => {
       await eventually('the level is raised', async () => (await raise()) === 200);
       await eventually('everybody has it', async () => {
         const statuses = await Promise.all(cluster.members.map((member) => cluster.status(member)));
-        return statuses.every((status) => status?.featureLevel === 4);
+        return statuses.every((status) => status?.featureLevel === FEATURE_LEVEL_MAX + 1);
       });
       await cluster.kill(present(first, 'a member'), 'SIGTERM');
       await cluster.start(present(first, 'a member'), program);
