@@ -55,7 +55,7 @@ export function textOf(reply: RespReply | undefined): string {
   return reply.type === 'bulk' ? reply.bytes.toString('latin1') : describeReply(reply);
 }
 
-function shortened(text: string): string {
+export function shortened(text: string): string {
   return text.length <= 400 ? text : `${text.length} bytes, ${createHash('sha256').update(text).digest('hex')}`;
 }
 
@@ -67,7 +67,7 @@ export async function readRedis(member: LocalMember, databases: readonly number[
       await client.ask('SELECT', database);
       const names = itemsOf(await client.ask('KEYS', '*')).map(textOf);
       const read = async (name: string): Promise<void> => {
-        contents[`redis ${database} ${name}`] = shortened(await readKey(client, Buffer.from(name, 'latin1')));
+        contents[`redis ${database} ${shortened(name)}`] = shortened(await readKey(client, Buffer.from(name, 'latin1')));
       };
       await Promise.all(names.filter((name) => !name.startsWith(UNCERTAIN)).map(read));
     }
@@ -115,7 +115,7 @@ async function fieldDeadlines(client: RespClient, key: Buffer, fields: readonly 
 export async function readScripts(member: LocalMember): Promise<Contents> {
   const client = await connectTo(member);
   try {
-    const [library] = itemsOf(await client.ask('FUNCTION', 'LIST', 'WITHCODE'));
+    const [library] = itemsOf(await client.ask('FUNCTION', 'LIST', 'LIBRARYNAME', 'orders', 'WITHCODE'));
     return {
       'redis script': textOf(await client.ask('SCRIPT', 'EXISTS', LOADED_SHA)),
       'redis library': shortened(textOf(itemsOf(library).at(-1))),
@@ -126,7 +126,7 @@ export async function readScripts(member: LocalMember): Promise<Contents> {
   }
 }
 
-async function s3(member: LocalMember, ...request: Parameters<S3Client['ask']>): ReturnType<S3Client['ask']> {
+export async function s3(member: LocalMember, ...request: Parameters<S3Client['ask']>): ReturnType<S3Client['ask']> {
   const response = await new S3Client(member).ask(...request);
   assert(response.status < 300, `${request[0]}: ${response.outcome}`);
   return response;
@@ -190,11 +190,15 @@ interface EtcdReply {
   readonly token?: string;
   readonly ID?: string;
   readonly kvs?: readonly { readonly key: string }[];
-  readonly leases?: readonly object[];
+  readonly leases?: readonly { readonly ID: string }[];
+  readonly grantedTTL?: string;
+  readonly keys?: readonly string[];
 }
 
 /** Uses the JSON gateway, which expects buffers in base64. */
-async function etcd({ etcdPort }: LocalMember): Promise<(path: string, fields: Record<string, unknown>) => Promise<EtcdReply>> {
+export async function etcd({
+  etcdPort,
+}: LocalMember): Promise<(path: string, fields: Record<string, unknown>) => Promise<EtcdReply>> {
   const headers: Record<string, string> = { 'content-type': 'application/json' };
   const call = async (path: string, fields: Record<string, unknown>): Promise<EtcdReply> => {
     const encoded = Object.entries(fields).map(([name, value]) => [
@@ -225,20 +229,14 @@ export async function readEtcd(member: LocalMember): Promise<Contents> {
   const call = await etcd(member);
   const { kvs = [] } = await call('kv/range', { key: Buffer.of(0), range_end: Buffer.of(0) });
   const { leases = [] } = await call('lease/leases', {});
-  const rows = kvs.map((row) => [`etcd ${Buffer.from(row.key, 'base64').toString()}`, JSON.stringify(row)] as const);
+  const rows = kvs.map((row) => [`etcd ${shortened(atob(row.key))}`, shortened(JSON.stringify(row))] as const);
   return Object.fromEntries([...rows, ['etcd leases', JSON.stringify(leases)] as const]);
 }
 
-/** What a snapshot file and a standby hold. */
+/** What a snapshot file holds. */
 export async function readAllButS3(member: LocalMember): Promise<Contents> {
   const parts = await Promise.all([readRedis(member, [0, 3]), readScripts(member), readEtcd(member)]);
   return Object.fromEntries(parts.flatMap((part) => Object.entries(part)));
-}
-
-/** Everything in a cluster with all three interfaces. */
-export async function readEverything(member: LocalMember): Promise<Contents> {
-  const [others, objects] = await Promise.all([readAllButS3(member), readS3(member)]);
-  return { ...others, ...objects };
 }
 
 /** Runs `allCommands`, also in a second database, and writes etcd keys. */

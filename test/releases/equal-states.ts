@@ -1,5 +1,6 @@
 import { expect } from '@jest/globals';
 import { ADMIN_PATHS, logPage } from '../../src/api/admin-calls.ts';
+import { FEATURE_LEVEL_MAX } from '../../src/base/build.ts';
 import type { LocalCluster, LocalMember } from '../support/local-cluster.ts';
 import { eventually } from '../support/system.ts';
 import { UNCERTAIN, writeRedis } from './contents.ts';
@@ -28,4 +29,14 @@ export async function expectEqualStates(cluster: LocalCluster): Promise<void> {
     expect([status?.halt, status?.divergence ?? null]).toEqual([null, null]);
   }
   expect([...hashes]).toEqual([expect.stringMatching(/^[0-9a-f]{16}$/)]);
+}
+
+/** Raises the feature level of shard 0 to the highest one of this build, one level at a time. */
+export async function raiseFeatureLevel(cluster: LocalCluster): Promise<void> {
+  await eventually('the feature level is the highest', async () => {
+    const leader = await cluster.leader();
+    const level = (await cluster.status(leader))?.featureLevel ?? 0;
+    if (level < FEATURE_LEVEL_MAX) await cluster.admin(leader, ADMIN_PATHS.raiseFeatureLevel, { level: level + 1 });
+    return level === FEATURE_LEVEL_MAX;
+  });
 }

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 export type Words = readonly (string | number | Buffer)[];
 
 /** In the year 2286, so that stored keys never expire. */
-const LATER_MS = 9_999_999_999_000;
+export const LATER_MS = 9_999_999_999_000;
 
 /** What release 0.1.0 supports. The appends and increments show a command that is applied twice or not at all. */
 export function* stringCommands(prefix: string): Generator<Words> {

@@ -3,11 +3,11 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-export const RELEASES = { '0.1.0': 'db041267', '0.2.0': '108df549', '0.3.0': '0591e015' } as const;
+export const RELEASES = { '0.1.0': 'db041267', '0.2.0': '108df549', '0.3.0': '0591e015', '0.4.0': 'dfbe147e' } as const;
 export type Release = keyof typeof RELEASES;
 
 /** The level at which a release creates a cluster. */
-export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2 };
+export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2, '0.4.0': 3 };
 
 const CACHE = resolve('.cache/releases');
 

@@ -1,7 +1,8 @@
-/** The data that each release has written: `<release>/<sample>.tar.gz` has its files, and `<sample>.json` what the release read. */
+/** The data that each release has written: `<release>/<sample>.tar.*` has its files, and `<sample>.json` what the release read. */
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import type { LocalClusterOptions } from '../support/local-cluster.ts';
 import type { Contents } from './contents.ts';
 
@@ -22,6 +23,13 @@ export const SAMPLES = {
   '0.3.0/encrypted': { members: 1 },
   // The folder of its primary is `primary`.
   '0.3.0/standby': { members: 1, interfaces: ['etcd'], clusterId: 'west' },
+  '0.4.0/cluster': { members: 3, interfaces: ['s3', 'etcd'] },
+  '0.4.0/shards': { members: 1, shards: 3, interfaces: ['s3', 'etcd'] },
+  '0.4.0/multi-paxos': { members: 1, protocol: 'MultiPaxos' },
+  '0.4.0/primary-replica': { members: 1, protocol: 'PrimaryReplica' },
+  '0.4.0/three-phase-commit': { members: 1, protocol: 'ThreePhaseCommit' },
+  '0.4.0/encrypted': { members: 1 },
+  '0.4.0/standby': { members: 1, interfaces: ['s3', 'etcd'], clusterId: 'west' },
 } as const satisfies Record<string, Omit<LocalClusterOptions, 'program'>>;
 export type Sample = keyof typeof SAMPLES;
 
@@ -32,13 +40,34 @@ export interface Recorded {
   readonly saved?: Contents;
   /** Of a standby: what its primary had by then, which is more. */
   readonly primary?: Contents;
+  /** What differed from `last` after the release had started from these files, and run the third round of `editCommands`. */
+  readonly edited?: Contents;
 }
 
-export function pathOf(sample: Sample, extension: 'tar.gz' | 'json'): string {
+export function pathOf(sample: Sample, extension: 'tar.gz' | 'tar.br' | 'json'): string {
   return resolve(`test/releases/${sample}.${extension}`);
 }
 
+/** Brotli's large window finds what the members have in common. The samples up to release 0.3.0 use gzip. */
+export function pack(sample: Sample, folder: string, names: readonly string[]): void {
+  // A lock names the machine, and another one would have to remove it by hand.
+  const tar = execFileSync('tar', ['-cf', '-', '--exclude=lock', '--numeric-owner', '-C', folder, ...names], {
+    maxBuffer: Infinity,
+  });
+  const params = {
+    [constants.BROTLI_PARAM_QUALITY]: 9,
+    [constants.BROTLI_PARAM_LARGE_WINDOW]: 1,
+    [constants.BROTLI_PARAM_LGWIN]: 27,
+  };
+  writeFileSync(pathOf(sample, 'tar.br'), brotliCompressSync(tar, { params }));
+}
+
 export function unpack(sample: Sample, folder: string): Recorded {
-  execFileSync('tar', ['-xzf', pathOf(sample, 'tar.gz'), '-C', folder]);
+  if (existsSync(pathOf(sample, 'tar.gz'))) execFileSync('tar', ['-xzf', pathOf(sample, 'tar.gz'), '-C', folder]);
+  else {
+    const params = { [constants.BROTLI_DECODER_PARAM_LARGE_WINDOW]: 1 };
+    const input = brotliDecompressSync(readFileSync(pathOf(sample, 'tar.br')), { params });
+    execFileSync('tar', ['-xf', '-', '-C', folder], { input });
+  }
   return JSON.parse(readFileSync(pathOf(sample, 'json'), 'utf8')) as Recorded;
 }

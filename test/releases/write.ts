@@ -3,7 +3,7 @@
  *
  *     npx esbuild test/releases/write.ts --bundle --platform=node --format=esm --packages=external | node --input-type=module
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -16,12 +16,14 @@ import { useShards } from '../support/local-shards.ts';
 import { LocalSite } from '../support/local-site.ts';
 import { runProgram } from '../support/run-program.ts';
 import { eventually } from '../support/system.ts';
-import { connectTo, readAllButS3, readEverything, readRedis, UNCERTAIN } from './contents.ts';
-import { writeAllButS3, writeEverything, writeRedis } from './contents.ts';
+import { connectTo, etcd, readRedis, UNCERTAIN, writeAllButS3, writeRedis } from './contents.ts';
+import type { Contents } from './contents.ts';
+import { editCommands } from './detail-commands.ts';
+import { DETAILS_LEVEL, editEtcd, readContents, writeContents } from './details.ts';
 import { stringCommands } from './redis-data.ts';
 import { buildRelease, FEATURE_LEVELS } from './releases.ts';
 import type { Release } from './releases.ts';
-import { pathOf, SAMPLES } from './stored.ts';
+import { pack, pathOf, SAMPLES } from './stored.ts';
 import type { Recorded, Sample } from './stored.ts';
 
 type Writer = (cluster: LocalCluster, program: string, featureLevel: number) => Promise<Recorded>;
@@ -126,44 +128,77 @@ const writeFirstRelease: Writer = async (cluster, program) => {
   return { saved, last };
 };
 
+/** Compacts the start of etcd's history. Then these members take a snapshot, from which they will start. */
+async function takeSnapshots(primary: LocalMember, members: readonly LocalMember[]): Promise<void> {
+  await (
+    await etcd(primary)
+  )('kv/compaction', { revision: 3, physical: true });
+  for (const member of members) await writeRedis(member, [['SAVE']]);
+}
+
+/** Changes what `takeSnapshots` has stored, so that the log refers to it. */
+async function editFirst(leader: LocalMember): Promise<void> {
+  await writeRedis(leader, editCommands('first', 2));
+  await editEtcd(leader, 'first');
+  await (
+    await etcd(leader)
+  )('kv/compaction', { revision: 5, physical: true });
+}
+
+/** From release 0.4.0 on, one follower has no snapshot. */
 const writeCluster: Writer = async (cluster, program, level) => {
   const leader = await start(cluster);
-  await writeEverything(leader, 'first', level);
+  await writeContents(leader, 'first', level);
+  const followers = cluster.members.filter((member) => member !== leader);
+  if (level >= DETAILS_LEVEL) await takeSnapshots(leader, [leader, ...followers.slice(1)]);
   await saveSnapshot(cluster, program, '--without-objects');
-  const saved = await readEverything(leader);
-  await archive(cluster, program, [], () => writeEverything(leader, 'second', level));
-  return { saved, last: await readEverything(leader) };
+  const saved = await readContents(leader, level);
+  await archive(cluster, program, [], async () => {
+    await writeContents(leader, 'second', level);
+    if (level < DETAILS_LEVEL) return;
+    await editFirst(leader);
+    await writeRedis(leader, [['SWAPDB', 1, 7]]);
+  });
+  return { saved, last: await readContents(leader, level) };
 };
 
 /** The archived log has the move of the slots. Release 0.2.0 can't archive shards. */
 const writeShards: Writer = async (cluster, program, level) => {
   const leader = await start(cluster);
-  await useShards(cluster, 1);
-  for (const name of ['first', 'second']) await writeEverything(leader, name, level);
+  const shards = cluster.members.length;
+  await useShards(cluster, shards - 1);
+  for (const name of ['first', 'third']) await writeContents(leader, name, level);
+  if (level >= DETAILS_LEVEL) await takeSnapshots(leader, cluster.members);
   const grow = async (): Promise<void> => {
-    await useShards(cluster, 2);
-    for (const name of ['third', 'fourth']) await writeEverything(leader, name, level);
+    await useShards(cluster, shards);
+    for (const name of ['second', 'fourth']) await writeContents(leader, name, level);
+    if (level >= DETAILS_LEVEL) await editFirst(leader);
   };
   await (level > 1 ? archive(cluster, program, [], grow) : grow());
-  return { last: await readEverything(leader) };
+  return { last: await readContents(leader, level) };
 };
 
 /** The standby's log has a copy and entries of the primary, which then writes more. */
 const writeStandby: Writer = async (cluster, program, level) => {
   const standby = await start(cluster);
-  const east = await LocalSite.create('east', { ...SAMPLES['0.3.0/standby'], program });
+  const hasDetails = level >= DETAILS_LEVEL;
+  const write = hasDetails ? writeContents : writeAllButS3;
+  const read = (member: LocalMember) => (hasDetails ? readContents(member, level) : readContents(member, level, 's3'));
+  const east = await LocalSite.create('east', { ...SAMPLES[hasDetails ? '0.4.0/standby' : '0.3.0/standby'], program });
   const west = await LocalSite.of('west', program, cluster);
   try {
     const primary = await east.cluster.leader();
-    await writeAllButS3(primary, 'first', level);
+    await write(primary, 'first', level);
     await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
     await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
-    await writeAllButS3(primary, 'second', level);
-    const last = await readAllButS3(primary);
-    await eventually('the standby has everything', async () => isDeepStrictEqual(await readAllButS3(standby), last));
+    if (hasDetails) await takeSnapshots(primary, [primary, standby]);
+    await write(primary, 'second', level);
+    if (hasDetails) await editFirst(primary);
+    const last = await read(primary);
+    await eventually('the standby has everything', async () => isDeepStrictEqual(await read(standby).catch(() => null), last));
     await west.kill('link');
-    await writeAllButS3(primary, 'third', level);
-    const recorded = { last, primary: await readAllButS3(primary) };
+    await write(primary, 'third', level);
+    const recorded = { last, primary: await read(primary) };
     await east.cluster.kill(primary);
     cpSync(primary.folder, join(cluster.folder, 'primary'), { recursive: true });
     return recorded;
@@ -202,7 +237,25 @@ const WRITERS: Readonly<Record<Sample, Writer>> = {
   '0.3.0/three-phase-commit': writeProtocol,
   '0.3.0/encrypted': writeEncrypted,
   '0.3.0/standby': writeStandby,
+  '0.4.0/cluster': writeCluster,
+  '0.4.0/shards': writeShards,
+  '0.4.0/multi-paxos': writeProtocol,
+  '0.4.0/primary-replica': writeProtocol,
+  '0.4.0/three-phase-commit': writeProtocol,
+  '0.4.0/encrypted': writeEncrypted,
+  '0.4.0/standby': writeStandby,
 };
+
+async function restartAndEdit(cluster: LocalCluster, level: number, last: Contents): Promise<Contents> {
+  await cluster.startAll();
+  const leader = await cluster.leader();
+  await eventually('the leader is ready', async () => (await cluster.status(leader))?.ready === true);
+  await writeRedis(
+    leader,
+    ['first', 'second'].flatMap((name) => [...editCommands(name, 3)]),
+  );
+  return Object.fromEntries(Object.entries(await readContents(leader, level)).filter(([name, value]) => last[name] !== value));
+}
 
 for (const sample of Object.keys(SAMPLES) as Sample[]) {
   if (existsSync(pathOf(sample, 'json'))) continue;
@@ -210,12 +263,14 @@ for (const sample of Object.keys(SAMPLES) as Sample[]) {
   const program = buildRelease(release);
   const cluster = await LocalCluster.prepare({ ...SAMPLES[sample], program });
   try {
-    const recorded = await WRITERS[sample](cluster, program, FEATURE_LEVELS[release]);
+    const level = FEATURE_LEVELS[release];
+    let recorded = await WRITERS[sample](cluster, program, level);
     await Promise.all(cluster.members.map((member) => cluster.kill(member)));
     const names = readdirSync(cluster.folder).filter((name) => /^(data-\d|saved\.snapshot|archive|keys|primary)$/.test(name));
     mkdirSync(dirname(pathOf(sample, 'json')), { recursive: true });
-    // A lock names the machine, and another one would have to remove it by hand.
-    execFileSync('tar', ['-czf', pathOf(sample, 'tar.gz'), '--exclude=lock', '--numeric-owner', '-C', cluster.folder, ...names]);
+    pack(sample, cluster.folder, names);
+    if (WRITERS[sample] === writeCluster && level >= DETAILS_LEVEL)
+      recorded = { ...recorded, edited: await restartAndEdit(cluster, level, recorded.last) };
     writeFileSync(pathOf(sample, 'json'), `${JSON.stringify(recorded, null, 2)}\n`);
     console.log(`wrote ${sample}`);
   } finally {

@@ -180,18 +180,21 @@ test("a standby's archive offers no time whose writes it lacks, and its backups 
   expect((await restore(archive, {})).state.keys).toBe(3);
 });
 
-test('a site of release 0.3.0 and one of this build follow each other, and switch over in both directions', async () => {
-  const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease('0.3.0') }), siteNamed('west')]);
-  await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
-  for (const [round, [primary, standby]] of (
-    [
-      [east, west],
-      [west, east],
-      [east, west],
-    ] as const
-  ).entries()) {
-    east.orders = west.orders = { primary: primary.name };
-    await Promise.all([primary.until('Primary', 'Connected'), standby.until('Standby', 'Connected')]);
-    expect(await primary.redis.incr('rounds')).toBe(round + 1);
-  }
-});
+test.each(['0.3.0', '0.4.0'] as const)(
+  'a site of release %s and one of this build follow each other, and switch over both ways',
+  async (release) => {
+    const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease(release) }), siteNamed('west')]);
+    await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+    for (const [round, [primary, standby]] of (
+      [
+        [east, west],
+        [west, east],
+        [east, west],
+      ] as const
+    ).entries()) {
+      east.orders = west.orders = { primary: primary.name };
+      await Promise.all([primary.until('Primary', 'Connected'), standby.until('Standby', 'Connected')]);
+      expect(await primary.redis.incr('rounds')).toBe(round + 1);
+    }
+  },
+);

@@ -26,14 +26,20 @@ const CASES = SPECS.flatMap((spec) =>
   })),
 );
 
+/** Release 0.3.0 renders a cluster, and later ones render a shard. */
+const FIRST_SHARD = {
+  '0.3.0': 'const firstShard = (cluster) => cluster;',
+  '0.4.0': "import { firstShard } from './src/operator/shard.ts';",
+};
+
 const RENDER = `
 import { podTemplate } from './src/operator/render/pod-template.ts';
 import { clusterOf } from './test/support/operator-observation.ts';
-console.log(JSON.stringify(${JSON.stringify(CASES)}.map(({ spec, settings }) => podTemplate(clusterOf(spec), settings))));`;
+console.log(JSON.stringify(${JSON.stringify(CASES)}.map(({ spec, settings }) => podTemplate(firstShard(clusterOf(spec)), settings))));`;
 
-test('an operator upgrade from 0.3.0 restarts no member', () => {
-  const released = withSources('0.3.0', (cwd) =>
-    execFileSync(process.execPath, ['--input-type=module'], { cwd, input: RENDER, encoding: 'utf8' }),
+test.each(['0.3.0', '0.4.0'] as const)('an operator upgrade from %s restarts no member', (release) => {
+  const released = withSources(release, (cwd) =>
+    execFileSync(process.execPath, ['--input-type=module'], { cwd, input: FIRST_SHARD[release] + RENDER, encoding: 'utf8' }),
   );
   const current = JSON.stringify(CASES.map(({ spec, settings }) => podTemplate(firstShard(clusterOf(spec)), settings)));
   expect(JSON.parse(current)).toEqual(JSON.parse(released));

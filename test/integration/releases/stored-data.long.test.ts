@@ -3,9 +3,12 @@ import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isDeepStrictEqual } from 'node:util';
-import { readAllButS3, readEverything, readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
-import { expectEqualStates } from '../../releases/equal-states.ts';
+import { readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
+import { editCommands } from '../../releases/detail-commands.ts';
+import { readContents, without } from '../../releases/details.ts';
+import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
 import { stringCommands } from '../../releases/redis-data.ts';
+import { FEATURE_LEVELS } from '../../releases/releases.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import type { Recorded, Sample } from '../../releases/stored.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
@@ -86,7 +89,9 @@ describe('of release 0.1.0', () => {
   });
 });
 
-describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
+describe.each(['0.2.0', '0.3.0', '0.4.0'] as const)('of release %s', (release) => {
+  const level = FEATURE_LEVELS[release];
+
   test.each(['cluster', 'shards'] as const)('the data folders of the sample %s open with all interfaces', async (sample) => {
     const { last } = await prepare(`${release}/${sample}`);
     await start(...cluster.members);
@@ -94,7 +99,7 @@ describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
     // The log of 0.2.0 holds scripts, which members run again. On a busy machine, that takes longer than a read may wait.
     for (const member of members)
       await eventually(`${member.name} has applied its log`, () => readRedis(member).then(Boolean, () => false));
-    for (const member of members) expect(await readEverything(member)).toEqual(last);
+    for (const member of members) expect(await readContents(member, level)).toEqual(last);
     await expectEqualStates(cluster);
   });
 
@@ -107,9 +112,7 @@ describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
   test('a snapshot file is restored with everything but S3 objects', async () => {
     const { saved = {} } = await prepare(`${release}/cluster`);
     await restoreSaved();
-    expect(await readAllButS3(first)).toEqual(
-      Object.fromEntries(Object.entries(saved).filter(([name]) => !name.startsWith('s3 '))),
-    );
+    expect(await readContents(first, level, 's3', 'history')).toEqual(without(saved, 's3', 'history'));
   });
 
   // A restore compares the state hash after each entry with the one that the release had.
@@ -117,7 +120,7 @@ describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
     const { last } = await prepare(`${release}/cluster`);
     await seed(first);
     await start();
-    expect(await readEverything(first)).toEqual(last);
+    expect(await readContents(first, level, 'history')).toEqual(without(last, 'history'));
   });
 
   test('an encrypted archive is exported', async () => {
@@ -129,31 +132,53 @@ describe.each(['0.2.0', '0.3.0'] as const)('of release %s', (release) => {
   });
 });
 
-describe('of release 0.3.0 only', () => {
+test('the data of release 0.4.0 can be changed at the highest feature level, with the results of that release', async () => {
+  const { last, edited } = await prepare('0.4.0/cluster');
+  await start(...cluster.members);
+  await raiseFeatureLevel(cluster);
+  const leader = await cluster.leader();
+  await writeRedis(leader, editCommands('first', 3));
+  // The leader will start from a snapshot of this build, and the others from what the release has written.
+  await writeRedis(leader, [['SAVE']]);
+  await writeRedis(leader, editCommands('second', 3));
+  await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+  await start(...cluster.members);
+  await expectEqualStates(cluster);
+  for (const member of cluster.members)
+    expect(await readContents(member, FEATURE_LEVELS['0.4.0'])).toEqual({ ...last, ...edited });
+});
+
+describe.each(['0.3.0', '0.4.0'] as const)('of release %s', (release) => {
+  const level = FEATURE_LEVELS[release];
+
   test('an archive with shards and a move of slots is restored to its end', async () => {
-    const { last } = await prepare('0.3.0/shards');
+    const { last } = await prepare(`${release}/shards`);
+    const shards = cluster.members.length;
     const listed = await quorate('archive', 'list', join(cluster.folder, 'archive'));
     const [, time = ''] = /all shards\n(?:.*\n)* {2}Recoverable from \S+ to (\S+)/.exec(listed) ?? [];
-    for (const member of cluster.members) await seed(member, '--shards', '2', '--shard', String(member.shard), '--time', time);
+    for (const member of cluster.members)
+      await seed(member, '--shards', String(shards), '--shard', String(member.shard), '--time', time);
     await start();
-    await useShards(cluster, 2);
-    expect(await readEverything(first)).toEqual(last);
+    await useShards(cluster, shards);
+    expect(await readContents(first, level, 'history')).toEqual(without(last, 'history'));
   });
 
   test('the folder of a standby opens read-only, follows its primary again without a confirmation, and takes over', async () => {
-    const { last, primary } = await prepare('0.3.0/standby');
+    const { last, primary } = await prepare(`${release}/standby`);
+    // A standby of 0.3.0 has no S3 objects.
+    const read = () => (release === '0.3.0' ? readContents(first, level, 's3') : readContents(first, level));
     await start(first);
-    expect(await readAllButS3(first)).toEqual(last);
+    expect(await read()).toEqual(last);
     await expect(writeRedis(first, [['SET', 'a', 1]])).rejects.toThrow('READONLY');
     const program = buildProgram();
-    const other = await LocalCluster.prepare({ ...SAMPLES['0.3.0/standby'], program });
+    const other = await LocalCluster.prepare({ ...SAMPLES[`${release}/standby`], program });
     const [east, west] = [await LocalSite.of('east', program, other), await LocalSite.of('west', program, cluster)];
     try {
       renameSync(join(cluster.folder, 'primary'), other.member('member-1').folder);
       await other.startAll();
       await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
       await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
-      await eventually('the standby has caught up', async () => isDeepStrictEqual(await readAllButS3(first), primary));
+      await eventually('the standby has caught up', async () => isDeepStrictEqual(await read().catch(() => null), primary));
       east.orders = west.orders = { primary: 'west' };
       await Promise.all([west.until('Primary', 'Connected'), east.until('Standby', 'Connected')]);
       await writeRedis(first, [['SET', 'a', 1]]);

@@ -2,9 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { connectTo, itemsOf, readEverything, textOf, UNCERTAIN, writeEverything } from '../../releases/contents.ts';
+import { connectTo, itemsOf, textOf, UNCERTAIN, writeEverything } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
-import { expectEqualStates } from '../../releases/equal-states.ts';
+import { readContents, writeContents } from '../../releases/details.ts';
+import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
 import { buildRelease, FEATURE_LEVELS } from '../../releases/releases.ts';
 import type { Release } from '../../releases/releases.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
@@ -41,7 +42,7 @@ async function createWith(release: Release): Promise<void> {
     limits: { snapshotLogBytes: 400_000 },
   });
   await writeEverything(await cluster.leader(), 'first', featureLevel);
-  known = await readEverything(await cluster.leader());
+  known = await readContents(await cluster.leader(), featureLevel);
 }
 
 /** Appends to a list through each member, with and without a script, while `change` runs. Then checks every member. */
@@ -57,14 +58,14 @@ async function underLoad(version: string, change: () => Promise<void>): Promise<
     await Promise.all(writers);
   }
   await expectEqualStates(cluster);
-  const contents = await readEverything(await cluster.leader());
+  const contents = await readContents(await cluster.leader(), featureLevel);
   // Later rounds add leases.
   const { 'etcd leases': _, ...unchanged } = known;
   expect(contents).toMatchObject(unchanged);
   known = contents;
   for (const member of cluster.members) {
     expect(await cluster.status(member)).toMatchObject({ version });
-    expect(await readEverything(member)).toEqual(known);
+    expect(await readContents(member, featureLevel)).toEqual(known);
     const client = await connectTo(member);
     const list = itemsOf(await client.ask('LRANGE', LIST, 0, -1)).map(textOf);
     client.close();
@@ -94,16 +95,18 @@ async function awaitWrites(): Promise<void> {
   await eventually('writes are acknowledged', () => acknowledged.length >= goal);
 }
 
-async function writeMore(member: LocalMember): Promise<void> {
+async function writeMore(member: LocalMember, write = writeEverything): Promise<void> {
   rounds += 1;
-  await writeEverything(member, `round-${rounds}`, featureLevel);
+  await write(member, `round-${rounds}`, featureLevel);
 }
 
 /** Like the operator, it restarts the leader last. Before that, it writes everything through a follower of the other version. */
 async function roll(version: string): Promise<void> {
+  // The details are slow, so only a rollback writes them. The stored samples cover the other direction.
+  const write = version === VERSION ? writeEverything : writeContents;
   const leader = await cluster.leader();
   for (const member of [...cluster.members.filter((each) => each !== leader), leader]) {
-    if (member === leader) await writeMore(cluster.members.find((each) => each !== leader) ?? leader);
+    if (member === leader) await writeMore(cluster.members.find((each) => each !== leader) ?? leader, write);
     await cluster.kill(member, 'SIGTERM');
     await cluster.start(member, programOf(version));
     await eventually(`${member.name} is ready`, async () => (await cluster.status(member))?.ready === true);
@@ -112,7 +115,7 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-describe.each(['0.2.0', '0.3.0'] as const)('from release %s', (release) => {
+describe.each(['0.2.0', '0.3.0', '0.4.0'] as const)('from release %s', (release) => {
   beforeAll(() => createWith(release));
   afterAll(() => cluster.stop());
 
@@ -125,7 +128,7 @@ describe.each(['0.2.0', '0.3.0'] as const)('from release %s', (release) => {
   test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
     underLoad(VERSION, async () => {
       await writeMore(await cluster.leader());
-      known = await readEverything(await cluster.leader());
+      known = await readContents(await cluster.leader(), featureLevel);
       await Promise.all(cluster.members.map((member) => cluster.kill(member)));
       await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
     }));
@@ -155,10 +158,9 @@ describe.each(['0.2.0', '0.3.0'] as const)('from release %s', (release) => {
       expect(await setLongKey()).toBe('integer');
     });
 
-  test('raising the feature level to 3 loses no write, and all members replay the log alike', () =>
+  test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
     underLoad(VERSION, async () => {
-      const raise = async () => cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 3 });
-      await eventually('the level is raised', async () => (await raise()).status === 200);
+      await raiseFeatureLevel(cluster);
       await writeMore(await cluster.leader());
       await Promise.all(cluster.members.map((member) => cluster.kill(member)));
       await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));

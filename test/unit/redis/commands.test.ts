@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { fitsArity } from '../../../src/store/command.ts';
 import { commandByOpcode, commandTable, prepareCommand } from '../../../src/redis/command-table.ts';
+import { FEATURE_LEVELS } from '../../releases/releases.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
 import { cut, Driver, show, stateAt } from '../store/driver.ts';
 import type { Shown } from '../store/driver.ts';
@@ -315,7 +316,8 @@ describe('the command table', () => {
   test('S16: a command that no release has needs a feature level that no release has', () => {
     const released = readFileSync('test/releases/surface.txt', 'utf8').split('\n');
     const added = [...commandTable.values()].filter(({ opcode, name }) => !released.includes(`opcode ${opcode} ${name}`));
-    expect(added.filter(({ sinceFeatureLevel }) => sinceFeatureLevel === 1).map(({ name }) => name)).toEqual([]);
+    const releasedLevel = Math.max(...Object.values(FEATURE_LEVELS));
+    expect(added.filter(({ sinceFeatureLevel }) => sinceFeatureLevel <= releasedLevel).map(({ name }) => name)).toEqual([]);
   });
 
   test('S16: a command is unknown below its feature level', () => {
