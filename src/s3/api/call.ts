@@ -2,7 +2,7 @@
 import type { OutgoingHttpHeaders } from 'node:http';
 import { expiryOf, rulesOf } from '../objects/lifecycle.ts';
 import { withLocations } from '../objects/locations.ts';
-import type { ObjectOperation, OperationReply, Rejection, VersionFacts } from '../objects/operations.ts';
+import type { Conditions, ObjectOperation, OperationReply, Rejection, VersionFacts } from '../objects/operations.ts';
 import { BUCKETS_MAX, KEY_BYTES_MAX, rowOf } from '../objects/records.ts';
 import type { Bucket, ObjectHead, ObjectName, StoredObject, VersionName } from '../objects/records.ts';
 import { NULL_VERSION, VERSION_ID, versionIdOf, versionOf } from '../objects/versions.ts';
@@ -82,14 +82,19 @@ export function errorOf(rejection: Rejection, headers: S3Error['headers'] = {}):
   return new S3Error(...REJECTIONS[rejection], { headers });
 }
 
-/** @throws S3Error */
-export function accepted(reply: OperationReply): OperationReply {
+export function preconditionFailed(condition: string): S3Error {
+  return new S3Error(...REJECTIONS.PreconditionFailed, { condition });
+}
+
+/** @param conditions those of the operation, if it has any. @throws S3Error */
+export function accepted(reply: OperationReply, conditions?: Conditions): OperationReply {
+  if (reply.rejection === 'PreconditionFailed') throw preconditionFailed(conditions?.ifAbsent ? 'If-None-Match' : 'If-Match');
   if (reply.rejection !== null) throw errorOf(reply.rejection);
   return reply;
 }
 
 export async function write({ copies }: Call, operation: ObjectOperation): Promise<OperationReply> {
-  return accepted(await copies.space.write(operation));
+  return accepted(await copies.space.write(operation), 'conditions' in operation ? operation.conditions : undefined);
 }
 
 /** At feature level 1, members of release 0.2.0 may have to apply an operation (rule S16). The level never returns to 1. */

@@ -164,7 +164,7 @@ export const completeUpload: Handler = async (call) => {
       ...head,
     });
     if (reply.rejection === 'changed') return null;
-    return completed(call, head, accepted(reply));
+    return completed(call, head, accepted(reply, conditions));
   });
 };
 

@@ -6,7 +6,7 @@ import { CHECKSUM_HEADER } from '../http/body.ts';
 import { S3Error } from '../http/errors.ts';
 import type { S3Request } from '../http/request.ts';
 import type { XmlFields } from '../http/xml.ts';
-import { errorOf, unquoted } from './call.ts';
+import { preconditionFailed, unquoted } from './call.ts';
 import { parseTags } from './tags.ts';
 
 type Headers = S3Request['headers'];
@@ -72,7 +72,9 @@ export function isNotModified(headers: Headers, prefix: string, { etag, modified
       .some((each) => ['*', etag].includes(unquoted(each.replace('W/', ''))));
   // HTTP has no fractions of seconds. Comparisons with an invalid date are false.
   const laterThan = (name: string): number => Math.floor(modifiedMs / 1000) * 1000 - Date.parse(headers.get(prefix + name) ?? '');
-  if (!(matches('if-match') ?? !(laterThan('if-unmodified-since') > 0))) throw errorOf('PreconditionFailed');
+  const isMatch = matches('if-match');
+  if (isMatch === false) throw preconditionFailed(`${prefix}If-Match`);
+  if (isMatch === undefined && laterThan('if-unmodified-since') > 0) throw preconditionFailed(`${prefix}If-Unmodified-Since`);
   return matches('if-none-match') ?? laterThan('if-modified-since') <= 0;
 }
 

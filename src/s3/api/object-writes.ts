@@ -16,11 +16,11 @@ import { WRITES_PER_REQUEST_MAX } from './buckets.ts';
 import {
   accepted,
   checkName,
-  errorOf,
   isBucketName,
   isoTime,
   nameOf,
   NO_CONTENT,
+  preconditionFailed,
   quoted,
   readBucket,
   readObject,
@@ -67,7 +67,7 @@ export const putObject: Handler = async (call) => {
   const reply =
     size <= INLINE_BYTES_MAX
       ? await write(call, commit((await body.read(size)).toString('base64')))
-      : accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }));
+      : accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }), conditions);
   const stored = { etag: quoted(body.digests.etag), 'x-amz-object-size': body.digests.size };
   return { headers: { ...stored, ...checksumHeaders(checksumOf(body)), ...versionHeaders(reply) } };
 };
@@ -86,7 +86,10 @@ export async function readSource(call: Call): Promise<Source> {
   checkName({ bucket, key });
   authorize(call.user, 'get', { bucket, key });
   const source = await readObject(call, { bucket, key, versionId });
-  if (isNotModified(call.headers, `${COPY_SOURCE}-`, source.head)) throw errorOf('PreconditionFailed');
+  if (isNotModified(call.headers, `${COPY_SOURCE}-`, source.head)) {
+    const hasEtags = call.headers.has(`${COPY_SOURCE}-if-none-match`);
+    throw preconditionFailed(`${COPY_SOURCE}-${hasEtags ? 'If-None-Match' : 'If-Modified-Since'}`);
+  }
   const sourceHeaders = source.versionId === undefined ? {} : { [`${COPY_SOURCE}-version-id`]: source.versionId };
   return { head: source.head, content: source.content, bucket, key, versionId, sourceHeaders };
 }
@@ -113,16 +116,21 @@ const copyObject: Handler = (call) =>
       ...head.headers.filter(([name]) => name !== REDIRECT_HEADER),
       ...given.headers.filter(([name]) => name === REDIRECT_HEADER),
     ];
+    const conditions = conditionsOf(call.headers);
     const reply = await call.copies.space.write({
       type: 'copy',
       ...nameOf(call),
       description: { headers: replacesMetadata ? given.headers : kept, tags: (replacesTags ? given : head).tags },
-      conditions: conditionsOf(call.headers),
+      conditions,
       source: { bucket, key, versionId, etag, modifiedMs },
       checksum,
     });
     if (reply.rejection === 'changed') return null;
-    const result = { LastModified: isoTime(accepted(reply).timeMs), ETag: quoted(etag), ChecksumType: checksum?.type };
+    const result = {
+      LastModified: isoTime(accepted(reply, conditions).timeMs),
+      ETag: quoted(etag),
+      ChecksumType: checksum?.type,
+    };
     return xmlAnswer(
       'CopyObjectResult',
       { ...result, ...checksumField(checksum) },

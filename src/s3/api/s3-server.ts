@@ -98,13 +98,13 @@ class S3Api {
       if (response.writableEnded) outcome = String(response.statusCode);
     } catch (error) {
       if (socket.destroyed) return;
-      const { code, message, headers } = this.#s3ErrorOf(error);
+      const { code, message, headers, condition } = this.#s3ErrorOf(error);
       outcome = String(S3_ERROR_STATUS[code]);
       // Closing the connection tells the client that the body is incomplete.
       if (response.headersSent) response.destroy();
       else
         await this.#send(exchange, {
-          ...xmlAnswer('Error', { Code: code, Message: message }, headers),
+          ...xmlAnswer('Error', { Code: code, Message: message, Condition: condition }, headers),
           status: S3_ERROR_STATUS[code],
         });
     } finally {

@@ -20,7 +20,7 @@ import { errorMessage } from '../../base/error-message.ts';
 import { StreamingServer } from '../../system/streaming-server.ts';
 import type { InterfaceParts } from '../../member/interface.ts';
 import type { Log } from '../../member/log.ts';
-import { secretReader } from '../../member/secrets.ts';
+import { readPeerSecret, secretReader } from '../../member/secrets.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { ObjectActivity } from './object-metrics.ts';
 import { ObjectsError, ObjectSpace } from './object-space.ts';
@@ -56,7 +56,7 @@ export class ChunkCopies {
     this.activity = activity;
     this.space = new ObjectSpace(node);
     this.siteFiles = new SiteFiles(node, () => this.store());
-    this.#secret = secretReader(node.config.peerSecretFile, log);
+    this.#secret = secretReader(node.config.peerSecretFile, log, readPeerSecret);
     const dial = (name: string) => {
       const address = this.#addressOf(name);
       return address && dialMember(name, address, tls);

@@ -59,10 +59,13 @@ export class S3Error extends Error {
   readonly code: S3ErrorCode;
   /** Further headers of the response. */
   readonly headers: Readonly<Record<string, string>>;
+  /** For `PreconditionFailed`: what has failed, such as `If-Match`. Clients such as s3fs choose their exception by it. */
+  readonly condition: string | undefined;
 
-  constructor(code: S3ErrorCode, message: string, options?: ErrorOptions & { readonly headers?: S3Error['headers'] }) {
+  constructor(code: S3ErrorCode, message: string, options?: ErrorOptions & Partial<Pick<S3Error, 'headers' | 'condition'>>) {
     super(message, options);
     this.code = code;
     this.headers = options?.headers ?? {};
+    this.condition = options?.condition;
   }
 }

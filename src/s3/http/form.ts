@@ -16,7 +16,9 @@ export interface Form {
 export async function readForm(headers: ReadonlyMap<string, string>, stream: AsyncIterator<Buffer>): Promise<Form> {
   const [type = '', length] = [headers.get('content-type'), headers.get('content-length')];
   if (!/^multipart\/form-data\b/i.test(type))
-    throw new S3Error('PreconditionFailed', 'a POST to a bucket must have the content type multipart/form-data');
+    throw new S3Error('PreconditionFailed', 'a POST to a bucket must have the content type multipart/form-data', {
+      condition: 'Bucket POST must be of the enclosure-type multipart/form-data',
+    });
   const boundary = parameterOf(type, 'boundary') ?? '';
   if (boundary.length === 0 || boundary.length > 70) throw malformed();
   if (length === undefined) throw new S3Error('MissingContentLength', 'the request must have a Content-Length header');

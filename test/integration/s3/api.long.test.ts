@@ -92,6 +92,34 @@ test('of concurrent conditional writes on all members, exactly one succeeds', as
   expect((await reader.ask('GET /files/lock', null, { 'if-none-match': `"${etag}"` })).outcome).toBe(304);
 });
 
+test('status 412 names the condition that has failed', async () => {
+  await writer.ask('PUT /files/taken', 'first');
+  const uploadId = (await writer.ask('POST /files/taken?uploads')).all('UploadId').join();
+  await writer.ask(`PUT /files/taken?uploadId=${uploadId}&partNumber=1`, 'part');
+  const parts = `<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>${md5('part')}</ETag></Part></CompleteMultipartUpload>`;
+  const [past, future] = [new Date(0).toUTCString(), new Date(2 ** 42).toUTCString()];
+  const copy = { 'x-amz-copy-source': '/files/taken', 'x-amz-metadata-directive': 'REPLACE' };
+  for (const [line, body, condition, value, more] of [
+    ['PUT /files/taken', 'inline', 'If-None-Match', '*'],
+    ['PUT /files/taken', randomBytes(MIB), 'If-None-Match', '*'],
+    [`POST /files/taken?uploadId=${uploadId}`, parts, 'If-None-Match', '*'],
+    ['PUT /files/taken', null, 'If-None-Match', '*', copy],
+    ['PUT /files/taken', 'inline', 'If-Match', '"other"'],
+    ['DELETE /files/taken', null, 'If-Match', '"other"'],
+    ['GET /files/taken', null, 'If-Match', '"other"'],
+    ['GET /files/taken', null, 'If-Unmodified-Since', past],
+    ['PUT /files/taken', null, 'x-amz-copy-source-If-Match', '"other"', copy],
+    ['PUT /files/taken', null, 'x-amz-copy-source-If-None-Match', md5('first'), copy],
+    ['PUT /files/taken', null, 'x-amz-copy-source-If-Modified-Since', future, copy],
+    ['PUT /files/taken', null, 'x-amz-copy-source-If-Unmodified-Since', past, copy],
+  ] as const) {
+    const answer = await writer.ask(line, body, { ...more, [condition]: value });
+    expect({ line, status: answer.status, named: answer.all('Condition') }).toEqual({ line, status: 412, named: [condition] });
+  }
+  await writer.ask(`DELETE /files/taken?uploadId=${uploadId}`);
+  await writer.ask('DELETE /files/taken');
+});
+
 test('listings are paged, and a bucket can only be deleted when it is empty', async () => {
   const keys = ['a', 'b/1', 'b/2', 'c&d'];
   await writer.ask('PUT /listed');
