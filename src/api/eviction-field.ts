@@ -66,9 +66,12 @@ export const evictionSettings = z.strictObject({
     .optional()
     .describe('list of the only databases whose keys are evicted, such as [0, 2]'),
   prefixes: z
-    .preprocess(listIn, prefixes())
+    .preprocess(
+      listIn,
+      prefixes().refine((texts) => !texts.some((text) => text.endsWith('*'))),
+    )
     .optional()
     .describe(
-      `list of up to ${EVICTION_PREFIXES_MAX} texts, such as ["cache:"]; only keys that start with one of them are evicted`,
+      `list of up to ${EVICTION_PREFIXES_MAX} texts, such as ["cache:"], without * at the end; only keys that start with one of them are evicted`,
     ),
 });

@@ -10,22 +10,24 @@ import { evictionSettings } from './eviction-field.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
 
-/** Minimum size of a segment, and minimum rate per second. */
+/** A lower size, or rate per second, was probably meant in another unit. */
 const BYTES_MIN = 64 * 1024;
+/** Node.js alone needs about this much. */
+const MEMORY_BYTES_MIN = 64 * 1024 * 1024;
 
 /** docs/reference/limits.md describes what happens at each limit. Defaults are derived from the memory limit. */
 const limits = z.strictObject({
   clientsMax: wholeNumber(1).describe('client connections'),
-  clientUnreadBytesMax: wholeNumber(1).describe('bytes of replies that one client has not read'),
-  unreadBytesMax: wholeNumber(1).describe('bytes of replies that all clients together have not read'),
-  uncommittedBytesMax: wholeNumber(1).describe('bytes of writes that are not committed yet'),
+  clientUnreadBytesMax: wholeNumber(BYTES_MIN).describe('bytes of replies that one client has not read'),
+  unreadBytesMax: wholeNumber(BYTES_MIN).describe('bytes of replies that all clients together have not read'),
+  uncommittedBytesMax: wholeNumber(BYTES_MIN).describe('bytes of writes that are not committed yet'),
   entryBytesMax: wholeNumber(1).describe('bytes above which a log entry is split into parts'),
   requestsMax: wholeNumber(1).describe('commands that have no reply yet'),
-  requestBytesMax: wholeNumber(1).describe('bytes of the commands that have no reply yet'),
-  dataBytesMax: wholeNumber(1).describe('bytes of keys and values'),
+  requestBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the commands that have no reply yet'),
+  dataBytesMax: wholeNumber(BYTES_MIN).describe('bytes of keys and values'),
   segmentBytes: wholeNumber(BYTES_MIN).describe('bytes of one segment of the log'),
   snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a snapshot is taken'),
-  logMemoryBytesMax: wholeNumber(1).describe('bytes of the log that stay in memory'),
+  logMemoryBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the log that stay in memory'),
   writeBytesPerSecondMin: wholeNumber(1).describe(
     'bytes of writes per second that a leader always accepts while a member catches up',
   ),
@@ -105,10 +107,7 @@ export const nodeSettings = z.strictObject({
     .describe('addresses of all members: a list of {name, host, port}, or one host name with {name} in it'),
   peerSecretFile: file().describe('file with the secret that members share'),
   adminTokenFile: file().describe('file with the token for admin calls'),
-  clientPasswordFile: file()
-    .nullable()
-    .default(null)
-    .describe('file with the client password; omit it to accept clients without a password'),
+  clientPasswordFile: file().optional().describe('file with the client password; omit it to accept clients without a password'),
   tlsFolder: file()
     .optional()
     .describe('folder with tls.crt, tls.key, ca.crt and optionally modes.yaml; omit it to run without TLS'),
@@ -137,17 +136,19 @@ export const nodeSettings = z.strictObject({
   stopDelayMs: wholeNumber(0)
     .default(0)
     .describe('how long a stopping member still accepts connections, until Kubernetes sends them to other members'),
-  memoryLimitBytes: wholeNumber(1)
-    .nullable()
-    .default(null)
-    .describe('memory that the process may use, in bytes; the default limits are derived from it; 512 MiB by default'),
+  memoryLimitBytes: wholeNumber(MEMORY_BYTES_MIN)
+    .optional()
+    .describe(
+      `memory that the process may use, in bytes, at least ${MEMORY_BYTES_MIN}; the default limits are derived from it; 512 MiB by default`,
+    ),
   databases: wholeNumber(DATABASES_MIN, DATABASES_MAX)
     .optional()
     .describe(
       `how many databases clients can select, from ${DATABASES_MIN} (the default) to ${DATABASES_MAX}; those with keys always stay available`,
     ),
   eviction: evictionSettings.optional(),
-  limits: limits.partial().default({}),
+  // YAML reads `limits:` without entries as null.
+  limits: z.preprocess((given) => given ?? {}, limits.partial()).default({}),
 });
 export type NodeSettings = DeepReadonly<z.output<typeof nodeSettings>>;
 

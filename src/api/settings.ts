@@ -93,7 +93,7 @@ function linesOf(
     }
   }
   const value = issue.path.reduce(within, given);
-  const problem = value === undefined ? 'is missing' : `cannot be ${JSON.stringify(value)}`;
+  const problem = value === undefined ? 'is missing' : value === null ? 'has no value' : `cannot be ${JSON.stringify(value)}`;
   const least = issue.code === 'too_small' && issue.path.length > 1 ? `at least ${issue.minimum}; ` : '';
   const meaning = meanings[path] ?? meanings[String(issue.path[0])] ?? issue.message;
   return [`${nameOf(path)} ${problem}: ${least}${meaning}`];

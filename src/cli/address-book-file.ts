@@ -1,9 +1,9 @@
 /** The development cluster runs pods as processes. The file in `QUORATE_ADDRESS_BOOK` replaces DNS and routing for them. */
-import { readFileSync } from 'node:fs';
 import { addressIn, parseAddressBook, sameAddress } from '../base/address-book.ts';
 import type { AddressBook, ResolveAddress } from '../base/address-book.ts';
 import { errnoOf } from '../disk/errno.ts';
 import { UsageError } from '../system/command.ts';
+import { readTextFile } from '../system/text-file.ts';
 
 export const ADDRESS_BOOK_VARIABLE = 'QUORATE_ADDRESS_BOOK';
 
@@ -29,7 +29,7 @@ export function addressesFrom(env: Readonly<Record<string, string | undefined>>)
 function readBook(file: string): AddressBook {
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readTextFile(file);
   } catch (error) {
     throw new UsageError(`${ADDRESS_BOOK_VARIABLE}: failed to read ${file}: ${errnoOf(error) ?? String(error)}`, {
       cause: error,

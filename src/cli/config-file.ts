@@ -1,9 +1,9 @@
 /** The configuration file of a member. */
-import { readFileSync } from 'node:fs';
 import { parseNodeConfig } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { Clock } from '../base/clock.ts';
 import { UsageError } from '../system/command.ts';
+import { readTextFile } from '../system/text-file.ts';
 
 const PEERS_REUSE_MS = 200;
 
@@ -40,7 +40,7 @@ export function configFromFile(file: string, clock: Clock): NodeConfig {
 
 function readText(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    return readTextFile(file);
   } catch (error) {
     throw new UsageError(`failed to read the configuration file ${file}: ${String(error).replace(/^Error: /, '')}`, {
       cause: error,

@@ -1,7 +1,6 @@
 /** The console's code is loaded only when one of these commands runs, because members don't need it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { CONSOLE_PORT } from '../api/constants.ts';
@@ -15,6 +14,7 @@ import { withAccess } from '../inspect/access.ts';
 import { portNumber } from './option-values.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin/plugin-options.ts';
 import { openLog, stopOnSignal } from './process.ts';
+import { readTextFile } from '../system/text-file.ts';
 
 const CERTIFICATE_RELOAD_MS = 10_000;
 
@@ -91,8 +91,9 @@ export function addConsoleServerCommand(program: CommandUnknownOpts, { env, cloc
 }
 
 function certificateIn(folder: string): { readonly cert: Buffer; readonly key: Buffer } {
+  const read = (name: string): Buffer => Buffer.from(readTextFile(join(folder, name)));
   try {
-    return { cert: readFileSync(join(folder, 'tls.crt')), key: readFileSync(join(folder, 'tls.key')) };
+    return { cert: read('tls.crt'), key: read('tls.key') };
   } catch (error) {
     throw new UsageError(`--tls-folder ${folder}: ${errorMessage(error)}`, { cause: error });
   }

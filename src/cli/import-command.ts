@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -12,6 +12,7 @@ import { runImport, runRestore } from '../import/import-run.ts';
 import type { ImportResult } from '../import/import-run.ts';
 import { Progress } from '../import/progress.ts';
 import { Selection } from '../import/selection.ts';
+import { readSecretText } from '../system/text-file.ts';
 
 const SOURCE_PASSWORD = 'QUORATE_SOURCE_PASSWORD or --source-password-file';
 const TARGET_PASSWORD = 'REDISCLI_AUTH or --password-file';
@@ -120,7 +121,7 @@ function missingSource(source: string): Error {
 export function passwordFrom(file: string | undefined, fromEnvironment: string | undefined): string | null {
   if (file === undefined) return fromEnvironment === undefined || fromEnvironment === '' ? null : fromEnvironment;
   try {
-    return readFileSync(file, 'utf8').trim();
+    return readSecretText(file);
   } catch (error) {
     throw new Error(`failed to read the password file ${file}: ${errorMessage(error)}`, { cause: error });
   }

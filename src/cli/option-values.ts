@@ -1,5 +1,5 @@
 /** Parsers for the values of options. Commander adds the name of the option and prints the error that they throw. */
-import { readFileSync, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import type { Option } from '@commander-js/extra-typings';
 import { dirname, resolve } from 'node:path';
@@ -7,6 +7,7 @@ import { quantityToInteger } from '../api/quantity.ts';
 import { errorMessage } from '../base/error-message.ts';
 import type { Address } from '../base/address-book.ts';
 import { UsageError } from '../system/command.ts';
+import { readSecretText, readTextFile } from '../system/text-file.ts';
 
 export function wholeNumber(least: number, most: number): (text: string) => number {
   return (text) => {
@@ -51,7 +52,7 @@ export function keyFile(path: string): string {
 function pemFile(path: string, marker: string, content: string): string {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFile(path);
   } catch (error) {
     throw new InvalidArgumentError(`${errorMessage(error)}.`);
   }
@@ -90,7 +91,7 @@ export function parseAddress(text: string): Address {
 export function readToken(file: string): string {
   let token: string;
   try {
-    token = readFileSync(file, 'utf8').trim();
+    token = readSecretText(file);
   } catch (error) {
     throw new Error(`failed to read --token-file ${file}: ${errorMessage(error)}`, {
       cause: error,

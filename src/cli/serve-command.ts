@@ -35,6 +35,16 @@ const port = wholeNumber(1, 65_535 - MEMBERS_MAX);
 
 const DIR = new Option('--dir <FOLDER>', 'folder for the data').default('quorate-data');
 
+/** These options protect something, so an empty value is a mistake, such as an unset variable in a template (rule S19). */
+const NEVER_EMPTY = new Set([
+  'requirepass',
+  'tls-cert-file',
+  'tls-key-file',
+  'tls-ca-cert-file',
+  'evict-database',
+  'evict-prefix',
+]);
+
 const HELP = `
 Every option can also be set in the environment, such as QUORATE_SERVE_REQUIREPASS. There, you can
 also pass the cluster secret itself, as QUORATE_SERVE_SECRET.
@@ -112,8 +122,11 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
 function readEnvironment(command: CommandUnknownOpts, { env }: CommandContext): void {
   for (const option of command.options) {
     const variable = `QUORATE_SERVE_${option.name().toUpperCase().replaceAll('-', '_')}`;
-    const text = env[variable] ?? '';
-    if (text === '' || command.getOptionValueSource(option.attributeName()) === 'cli') continue;
+    const isFlag = command.getOptionValueSource(option.attributeName()) === 'cli';
+    const text = env[variable];
+    if ((isFlag ? command.getOptionValue(option.attributeName()) : text) === '' && NEVER_EMPTY.has(option.name()))
+      throw new UsageError(`${isFlag ? `--${option.name()}` : variable} is empty; give it a value, or leave it out`);
+    if (!text || isFlag) continue;
     try {
       command.setOptionValue(option.attributeName(), option.parseArg ? option.parseArg<unknown>(text, undefined) : text);
     } catch (error) {

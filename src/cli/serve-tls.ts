@@ -1,11 +1,11 @@
 /** The TLS options of `quorate serve`, with the names that redis-server has for them. */
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { errorMessage } from '../base/error-message.ts';
 import { parseTlsFiles } from '../net/tls/files.ts';
 import type { StoreSettings } from '../standalone/local-store.ts';
 import type { StoreFolder } from '../standalone/store-folder.ts';
 import { UsageError } from '../system/command.ts';
+import { readTextFile } from '../system/text-file.ts';
 
 export interface TlsOptions {
   readonly tlsCertFile?: string;
@@ -26,7 +26,7 @@ export function tlsSettingsOf(options: TlsOptions, folder: StoreFolder): StoreSe
   const paths = { 'tls.crt': resolve(tlsCertFile), 'tls.key': resolve(tlsKeyFile), 'ca.crt': resolve(tlsCaCertFile) };
   const read = (name: keyof typeof FLAGS): string => {
     try {
-      return readFileSync(paths[name], 'utf8');
+      return readTextFile(paths[name]);
     } catch (error) {
       throw new UsageError(`${FLAGS[name]}: ${errorMessage(error)}`, { cause: error });
     }

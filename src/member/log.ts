@@ -27,6 +27,7 @@ export type LogEvent =
   | 'move-interrupted'
   | 'objects-failed'
   | 'peer-rejected'
+  | 'peer-secret-binary'
   | 'protocol-switched'
   | 'recovered'
   | 'removed'

@@ -12,7 +12,8 @@ import type { Result } from '../base/result.ts';
 import { defaultLimits } from './limits.ts';
 import { dataBytesOfVolume, mostDataBytesOf } from '../api/sizing.ts';
 
-export type NodeConfig = Omit<NodeSettings, 'memoryLimitBytes' | 'limits'> & {
+export type NodeConfig = Omit<NodeSettings, 'clientPasswordFile' | 'memoryLimitBytes' | 'limits'> & {
+  readonly clientPasswordFile: string | null;
   readonly memoryLimitBytes?: number | null;
   readonly limits: NodeLimits;
   /** Whether `limits.dataBytesMax` was not set, and may still rise (`withVolume`). */
@@ -36,14 +37,19 @@ export function parseNodeConfig(text: string): Result<NodeConfig, string> {
   return parsed.success ? succeed(configOf(parsed.data)) : refuse(issuesText(parsed.error, document, NODE_SETTINGS));
 }
 
-/** An empty variable is a mistake here: without `clientPasswordFile`, clients need no password (rule S19). */
-const SECRET_FILES: readonly NodeSettingKey[] = [
+/** These settings protect something that their defaults don't, so an empty variable is a mistake (rule S19). */
+const NEVER_EMPTY: readonly NodeSettingKey[] = [
   'peerSecretFile',
   'adminTokenFile',
   'clientPasswordFile',
   'tlsFolder',
   'clientCaFile',
   'clientCertificates',
+  'host',
+  'minReplicasToAck',
+  'memoryLimitBytes',
+  'eviction.databases',
+  'eviction.prefixes',
 ];
 
 /** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
@@ -58,17 +64,23 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
     variables[name] = value;
     formerNames.set(key, former);
   }
-  const given = settingsIn(variables, Object.keys(NODE_SETTINGS), SECRET_FILES);
+  const given = settingsIn(variables, Object.keys(NODE_SETTINGS), NEVER_EMPTY);
   const parsed = nodeSettings.safeParse(given);
   if (parsed.success) return succeed(configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES }));
   const issues = issuesText(parsed.error, given, NODE_SETTINGS, (key) => formerNames.get(key) ?? variableOf(key));
   return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
 }
 
-function configOf({ memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
+function configOf({ clientPasswordFile, memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
   const hasDefaultDataLimit = limits.dataBytesMax === undefined;
-  return { ...settings, memoryLimitBytes, hasDefaultDataLimit, limits: { ...defaultLimits(memoryLimitBytes), ...given } };
+  return {
+    ...settings,
+    clientPasswordFile: clientPasswordFile ?? null,
+    memoryLimitBytes: memoryLimitBytes ?? null,
+    hasDefaultDataLimit,
+    limits: { ...defaultLimits(memoryLimitBytes ?? null), ...given },
+  };
 }
 
 /**

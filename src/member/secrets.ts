@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Clock } from '../base/clock.ts';
 import type { Log } from './log.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { readSecretText } from '../system/text-file.ts';
 
 export class SecretError extends Error {
   override readonly name = 'SecretError';
@@ -11,11 +13,23 @@ export class SecretError extends Error {
 
 /** @throws SecretError if the file cannot be read or is empty; the message contains its path, never its content */
 export function readSecret(path: string): string {
+  return secretFrom(path, readSecretText);
+}
+
+/**
+ * Like `readSecret`, for the secret that members share. Nobody types it, so it may be any bytes, and members of all releases must get
+ * the same text from them.
+ */
+export function readPeerSecret(path: string): string {
+  return secretFrom(path, () => readFileSync(path, 'utf8').trim());
+}
+
+function secretFrom(path: string, read: (path: string) => string): string {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8').trim();
+    text = read(path);
   } catch (error) {
-    throw new SecretError(`the secret file ${path} cannot be read`, { cause: error });
+    throw new SecretError(`the secret file ${path} cannot be read: ${errorMessage(error)}`, { cause: error });
   }
   if (text.length === 0) throw new SecretError(`the secret file ${path} is empty`);
   return text;
@@ -53,10 +67,10 @@ function previousPassword(passwordFile: string): readonly string[] {
  * Reads the file on every use. Returns null and logs the reason if it cannot be read; callers then reject whatever needs the
  * secret.
  */
-export function secretReader(path: string, log: Log): () => string | null {
+export function secretReader(path: string, log: Log, read: (path: string) => string): () => string | null {
   return () => {
     try {
-      return readSecret(path);
+      return read(path);
     } catch (error) {
       if (!(error instanceof SecretError)) throw error;
       log.error({ event: 'secret-unreadable', file: path, error: error.message }, 'failed to read a secret file');

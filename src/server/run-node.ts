@@ -21,7 +21,7 @@ import { migrateWhileProbed } from './migration.ts';
 import { withVolume } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
-import { readSecret, secretReader } from '../member/secrets.ts';
+import { readPeerSecret, readSecret, secretReader } from '../member/secrets.ts';
 import { StorageNode } from '../member/storage-node.ts';
 import { systemClock } from '../system/clock.ts';
 import { MemoryGuard, processMemory } from '../system/memory-guard.ts';
@@ -64,7 +64,9 @@ export interface RunNodeParts {
 export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, string>> {
   const { config, log, fatal, stopRequested, addresses = sameAddress } = parts;
   // Read the secrets at the start, so that a missing one is reported immediately and not at the first handshake.
-  for (const file of [config.peerSecretFile, config.adminTokenFile, config.clientPasswordFile]) if (file) readSecret(file);
+  for (const file of [config.adminTokenFile, config.clientPasswordFile]) if (file) readSecret(file);
+  if (readPeerSecret(config.peerSecretFile).includes('\0'))
+    log.warn({ event: 'peer-secret-binary' }, 'peerSecretFile is UTF-16 or binary, so all members need an identical copy of it');
   const problem = interfaceProblem(config);
   if (problem !== null) return refuse(problem);
   const secured = openTls(parts);
@@ -114,7 +116,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };
   const s3 = new S3Interface(shared);
   const interfaces: readonly Interface[] = [redis, s3, new EtcdInterface(shared)];
-  const adminToken = secretReader(config.adminTokenFile, log);
+  const adminToken = secretReader(config.adminTokenFile, log, readSecret);
   const chunks = (): ChunkClient | null => s3.chunkClient;
   const http = new NodeHttpServer(
     new NodeHttpBackend({
@@ -187,7 +189,7 @@ async function openNetwork(
       ...addresses({ host: config.host, port: config.peerPort }),
       resolve: resolverOf(config, addresses),
       tls,
-      secret: secretReader(config.peerSecretFile, log),
+      secret: secretReader(config.peerSecretFile, log, readPeerSecret),
       clock: systemClock,
       random: systemRandom,
     },

@@ -1,11 +1,11 @@
 /** Reads the users file regularly, so that users change without a restart. While it is invalid, the previous users stay. */
-import { readFileSync } from 'node:fs';
 import { parseUsersFile, revisionOf, userLine } from '../users/users-file.ts';
 import type { DeclaredUser } from '../users/users-file.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
 import type { Log } from '../member/log.ts';
+import { readTextFile } from '../system/text-file.ts';
 
 export const USERS_CHECK_MS = 1000;
 
@@ -56,7 +56,7 @@ export class UsersWatch {
   #read(): void {
     const before = this.#text;
     try {
-      this.#text = readFileSync(this.#file, 'utf8');
+      this.#text = readTextFile(this.#file);
     } catch (error) {
       this.#text = null;
       this.#error = `the users file cannot be read: ${errorMessage(error)}`;

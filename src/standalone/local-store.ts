@@ -278,7 +278,11 @@ export class LocalStore {
         ...{ clientPort: ports.client, clusterPort: ports.cluster, peerPort: ports.peer, httpPort: ports.http },
         ...{ s3Port: ports.s3, chunkPort: ports.chunk, etcdPort: ports.etcd },
         ...{ sentinelPort: ports.sentinel, replicaPort: ports.replica, sentinelMasterNames: this.#settings.sentinelMasterNames },
-        ...{ peerSecretFile: folder.secretFile, adminTokenFile: folder.secretFile, clientPasswordFile: passwordFile },
+        ...{
+          peerSecretFile: folder.secretFile,
+          adminTokenFile: folder.secretFile,
+          clientPasswordFile: passwordFile ?? undefined,
+        },
         ...this.#settings.tls,
         ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };

@@ -10,6 +10,8 @@ export const FILE_USERS_MAX = 256;
 
 /** Some editors on Windows begin a file with it. */
 const BYTE_ORDER_MARK = /^\uFEFF/;
+/** Stands for bytes that are not valid UTF-8. */
+const INVALID_BYTES = '\uFFFD';
 
 export interface DeclaredUser {
   readonly name: string;
@@ -40,10 +42,15 @@ export function revisionOf(line: string, adminToken: string): string {
 /** The reason names the first invalid line, but never a password. */
 export function parseUsersFile(text: string): Result<readonly DeclaredUser[], string> {
   const users = new Map<string, DeclaredUser>();
-  for (const [at, line] of text.replace(BYTE_ORDER_MARK, '').split('\n').entries()) {
+  for (const [at, line] of text
+    .replace(BYTE_ORDER_MARK, '')
+    .split(/\r\n?|\n/)
+    .entries()) {
     const [keyword, name, ...words] = wordsOf(line);
     if (keyword === undefined || keyword.startsWith('#')) continue;
     if (keyword !== 'user' || name === undefined) return refuse(`line ${at + 1}: expected \`user NAME on >PASSWORD RULES\``);
+    if (line.includes(INVALID_BYTES))
+      return refuse(`line ${at + 1}: the text is not valid UTF-8; save the file in that encoding`);
     if (users.has(name)) return refuse(`line ${at + 1}: user ${name} is declared twice`);
     if (users.size === FILE_USERS_MAX) return refuse(`line ${at + 1}: there can be at most ${FILE_USERS_MAX} users`);
     const user = parseUser(name, words);
@@ -60,6 +67,7 @@ function parseUser(name: string, words: readonly string[]): Result<DeclaredUser,
   for (const word of words) {
     if (/^(on|off)$/i.test(word)) isEnabled = /^on$/i.test(word);
     else if (/^nopass$/i.test(word)) passwordHashes = null;
+    else if (word === '>') return refuse('the password after > is empty; to accept any password, use nopass');
     else if (word.startsWith('>')) (passwordHashes ??= []).push(passwordHash(word.slice(1)));
     else if (/^#[0-9a-f]{64}$/.test(word)) (passwordHashes ??= []).push(word.slice(1));
     else if (word.startsWith('#')) return refuse('a password hash must have 64 lower-case hex digits');

@@ -335,7 +335,7 @@ export class LocalCluster {
       stopDelayMs: this.#options.stopDelayMs ?? 0,
       minReplicasToAck: this.#options.minReplicasToAck ?? 0,
       ...(this.#options.readsUnderLease ? { reads: 'Lease' } : {}),
-      memoryLimitBytes: memoryLimit === undefined ? null : quantityToInteger(memoryLimit),
+      memoryLimitBytes: memoryLimit === undefined ? undefined : quantityToInteger(memoryLimit),
       limits: { segmentBytes: 1024 * 1024, ...this.#options.limits },
     });
   }

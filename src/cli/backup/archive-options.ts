@@ -10,6 +10,7 @@ import { folderStore } from '../../backup/archive/store.ts';
 import { systemClock } from '../../system/clock.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
+import { readSecretText } from '../../system/text-file.ts';
 
 interface StorageOptions {
   readonly endpoint?: string;
@@ -58,11 +59,16 @@ export async function openArchive(location: string, options: StorageOptions, { e
   const { endpoint, region } = options;
   const { s3Credentials } = await import('../../backup/archive/s3-credentials.ts');
   const folder = options.credentials;
-  const secret = folder === undefined ? undefined : (name: string): string => contentOf(join(folder, name));
+  const secret = folder === undefined ? undefined : (name: string): string => credentialIn(join(folder, name));
   const credentials = await s3Credentials({ secret, env, region });
   return new Archive(
     sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock, env }), keys),
   );
+}
+
+/** Empty if the file is missing. */
+function credentialIn(file: string): string {
+  return existsSync(file) ? readSecretText(file) : '';
 }
 
 function keysIn(folder: string): readonly Buffer[] {

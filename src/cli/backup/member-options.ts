@@ -1,5 +1,4 @@
 /** The options with which an archiver or a link reaches the members. */
-import { readFileSync } from 'node:fs';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type * as z from 'zod';
 import { wholeNumber } from '../../api/settings.ts';
@@ -7,6 +6,7 @@ import { MemberClient } from '../../backup/archive/member-client.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { addressesFrom } from '../address-book-file.ts';
 import { parseAddress, readToken } from '../option-values.ts';
+import { readTextFile } from '../../system/text-file.ts';
 
 export const PORT_NUMBER = parserOf(wholeNumber(0, 65_535), 'a port');
 export const TOKEN_FILE = new Option('--token-file <FILE>', 'file with the admin token of the cluster').makeOptionMandatory();
@@ -24,7 +24,7 @@ export interface ConnectionOptions {
 export function memberAt(address: string, { tokenFile, cacert }: ConnectionOptions, { env }: CommandContext): MemberClient {
   return new MemberClient(parseAddress(address), {
     token: () => readToken(tokenFile),
-    authorities: cacert === undefined ? null : () => readFileSync(cacert, 'utf8'),
+    authorities: cacert === undefined ? null : () => readTextFile(cacert),
     addresses: addressesFrom(env),
   });
 }

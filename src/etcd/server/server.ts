@@ -16,7 +16,7 @@ import { UnauthenticatedClients } from '../../net/strangers.ts';
 import type { InterfaceParts } from '../../member/interface.ts';
 import type { RequestMetrics } from '../../member/request-metrics.ts';
 import { TICK_MS } from '../../member/limits.ts';
-import { readSecret } from '../../member/secrets.ts';
+import { readPeerSecret } from '../../member/secrets.ts';
 import { Access } from './access.ts';
 import { Backend } from './backend.ts';
 import { errorFor, ServerCall } from './call.ts';
@@ -111,7 +111,7 @@ export class EtcdServer {
     this.#parts = parts;
     this.#requests = requests;
     const backend = (this.#backend = new Backend(node));
-    const access = (this.#access = new Access({ clock, findUser, signingKey: () => readSecret(peerSecretFile) }));
+    const access = (this.#access = new Access({ clock, findUser, signingKey: () => readPeerSecret(peerSecretFile) }));
     this.#watch = new WatchService(backend, access);
     this.#upkeep = new Upkeep(node, log);
     this.#strangers = new UnauthenticatedClients(clock, limits.clientsMax);

@@ -1,16 +1,16 @@
 /** The certificate authorities whose client certificates a port accepts. They are separate from those of the members. */
-import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { AUTHORITIES_MAX, certificatesIn } from './files.ts';
+import { readTextFile } from '../../system/text-file.ts';
 
 /** Returns each authority in PEM format. */
 export function readClientAuthorities(file: string): Result<readonly string[], string> {
   try {
-    return succeed(certificatesIn(readFileSync(file, 'utf8'), AUTHORITIES_MAX).map(String));
+    return succeed(certificatesIn(readTextFile(file), AUTHORITIES_MAX).map(String));
   } catch (error) {
     return refuse(`cannot use the client CA in ${file}: ${errorMessage(error)}`);
   }

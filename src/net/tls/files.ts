@@ -52,7 +52,7 @@ export function parseTlsFiles(files: TlsFiles): Result<TlsSettings, string> {
   };
   const chain = parse('tls.crt', (text) => certificatesIn(text, CHAIN_MAX));
   if (!chain.ok) return chain;
-  const key = parse('tls.key', createPrivateKey);
+  const key = parse('tls.key', (text) => createPrivateKey(pemText(text)));
   if (!key.ok) return key;
   const authorities = parse('ca.crt', (text) => certificatesIn(text, AUTHORITIES_MAX));
   if (!authorities.ok) return authorities;
@@ -74,10 +74,16 @@ export function parseTlsFiles(files: TlsFiles): Result<TlsSettings, string> {
 }
 
 export function certificatesIn(text: string, countMax: number): readonly [X509Certificate, ...X509Certificate[]] {
-  const [first, ...more] = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  const [first, ...more] = pemText(text).match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   if (first === undefined) throw new Error('expected a certificate in PEM format');
   if (more.length >= countMax) throw new Error(`expected at most ${countMax} certificates (got ${more.length + 1})`);
   return [new X509Certificate(first), ...more.map((each) => new X509Certificate(each))];
+}
+
+/** @throws if OpenSSL would only say that it finds no start line */
+function pemText(text: string): string {
+  if (/-----\r[^\r\n]/.test(text)) throw new Error('its lines end with CR; save it with LF or CRLF');
+  return text;
 }
 
 function modesIn(text: string): TlsModes {

@@ -5,7 +5,7 @@
  * The peer port and the HTTP port accept TLS in every mode. So whoever loads `AcceptBoth` first can already reach the others, and
  * nobody has to fall back to plain text after a failed handshake.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { connect as connectPlainText } from 'node:net';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
@@ -23,6 +23,7 @@ import { contextOptionsOf, isValidFor, parseTlsFiles, revisionOf, tlsFiles } fro
 import type { TlsSettings } from './files.ts';
 import { TlsGate } from './gate.ts';
 import type { GateOptions, GatePolicy } from './gate.ts';
+import { readTextFile } from '../../system/text-file.ts';
 
 export const TLS_RELOAD_MS = 1000;
 export const WAITING_CLIENTS_MAX = 1024;
@@ -190,10 +191,12 @@ function policiesOf({ clients, members }: TlsModes): Readonly<Record<'clients' |
 function load(folder: string, current: Loaded | null): Result<Loaded, string> {
   const invalid = (reason: string) => refuse(`cannot use the TLS files in ${folder}: ${reason}`);
   try {
-    const files = tlsFiles((name) => (existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : ''));
+    const files = tlsFiles((name) => (existsSync(join(folder, name)) ? readTextFile(join(folder, name)) : ''));
     if (current?.revision === revisionOf(files)) return succeed(current);
     // An editor may be writing the file right now, and the defaults could lock out clients or let them in.
     if (files['modes.yaml'] === '' && current?.files['modes.yaml']) return invalid('modes.yaml is missing');
+    if (files['modes.yaml'].trim() === '' && existsSync(join(folder, 'modes.yaml')))
+      return invalid('modes.yaml is empty; remove it to use the default modes');
     const parsed = parseTlsFiles(files);
     if (!parsed.ok) return invalid(parsed.reason);
     return succeed({ ...parsed.value, context: createSecureContext(contextOptionsOf(parsed.value)) });

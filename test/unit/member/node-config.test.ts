@@ -42,11 +42,29 @@ describe('the configuration file', () => {
     ['an invalid port', `${whole}clientPort: 70000`, 'clientPort'],
     ['a name that is not a DNS label', whole.replace('name: member-1\n', 'name: Member_1\n'), 'name'],
     ['an invalid limit', `${whole}limits: {dataBytesMax: -1}`, 'limits.dataBytesMax'],
+    ['a memory limit in MiB', `${whole}memoryLimitBytes: 512`, 'memoryLimitBytes cannot be 512'],
+    ['a memory limit in KiB', `${whole}memoryLimitBytes: 4194304`, 'memoryLimitBytes cannot be 4194304'],
+    ['a data limit in MiB', `${whole}limits: {dataBytesMax: 2048}`, 'limits.dataBytesMax cannot be 2048'],
+    ['a pattern as a prefix', `${whole}eviction: {policy: allkeys-lru, prefixes: ['page:*']}`, 'eviction.prefixes cannot be'],
     ['nothing', '', 'empty'],
   ])('with %s is rejected, and the error names the field', (_what, text, field) => {
     const parsed = parseNodeConfig(text);
     expect(parsed).toMatchObject({ ok: false });
     expect(parsed.ok ? '' : parsed.reason).toContain(field);
+  });
+
+  test.each(Object.keys(NODE_SETTINGS))('S19: %s without a value is rejected', (key) => {
+    const [name = '', inner] = key.split('.');
+    const others = whole.replace(new RegExp(`^${name}:.*$`, 'm'), '');
+    for (const empty of ['', '~', '""']) {
+      const line = inner === undefined ? `${name}: ${empty}` : `${name}:\n  ${inner}: ${empty}`;
+      const problem = `${key} ${empty === '""' ? 'cannot be ""' : 'has no value'}`;
+      expect(linesOf(parseNodeConfig(`${others}${line}\n`))).toContainEqual(expect.stringContaining(problem));
+    }
+  });
+
+  test('`limits:` without entries leaves the defaults', () => {
+    expect(parseNodeConfig(`${whole}limits:\n  # clientsMax: 5\n`)).toEqual(parseNodeConfig(whole));
   });
 
   test('the error has a line for each invalid setting, with its value and the valid ones', () => {
@@ -164,6 +182,25 @@ describe('the environment of a pod', () => {
       expect(linesOf(nodeConfigFromEnvironment({ ...environment, [name]: '' }))[0]).toContain(`${name} cannot be ""`);
     },
   );
+
+  test.each([
+    'QUORATE_TLS_FOLDER',
+    'QUORATE_CLIENT_CA_FILE',
+    'QUORATE_CLIENT_CERTIFICATES',
+    'QUORATE_HOST',
+    'QUORATE_MIN_REPLICAS_TO_ACK',
+    'QUORATE_MEMORY_LIMIT_BYTES',
+    'QUORATE_EVICTION_DATABASES',
+    'QUORATE_EVICTION_PREFIXES',
+  ])('S19: an empty %s is rejected, because its default protects less', (name) => {
+    const parsed = nodeConfigFromEnvironment({ ...environment, QUORATE_EVICTION_POLICY: 'allkeys-lru', [name]: '' });
+    expect(linesOf(parsed)[0]).toContain(`${name} cannot be ""`);
+  });
+
+  test('other empty variables count as unset', () => {
+    const empty = { QUORATE_S3_PORT: '', QUORATE_LOG_LEVEL: '', QUORATE_LIMITS_CLIENTS_MAX: '' };
+    expect(nodeConfigFromEnvironment({ ...environment, ...empty })).toEqual(nodeConfigFromEnvironment(environment));
+  });
 
   test('variables are named after the keys in the file', () => {
     const given = { QUORATE_CLIENT_PORT: '7000', QUORATE_LIMITS_CLIENTS_MAX: '50', QUORATE_LIMITS_SEGMENT_BYTES: '65536' };

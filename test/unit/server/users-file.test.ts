@@ -18,6 +18,8 @@ test.each([
   ['user a ~* ~a', 'no effect'],
   ['user a db=1,2', "'db=1,2': users cannot be limited to databases"],
   ['user a resetpass', "'resetpass'"],
+  ['user a on > ~* +@all', 'the password after > is empty'],
+  ['# caf\uFFFD\nuser a on >hunter2\uFFFD', 'line 2: the text is not valid UTF-8'],
   ['user a (+get', 'closing'],
   ['user a\nuser a', 'line 2: user a is declared twice'],
   ['user default off ~* &* +@all', 'default user'],
