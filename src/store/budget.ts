@@ -86,6 +86,10 @@ export class CommandBudget implements Budget {
   stop: Reply | null = null;
   /** It has begun to change keys, so it gets extra room to finish. */
   hasHeadroom = false;
+  /** By how much of the limit the running command may exceed it (worker-reserve.ts). */
+  reserveShare = 0;
+  /** The operation has only had room because of that. */
+  usesReserve = false;
   /** Asked if an operation needs this much more than is free. */
   mayBorrow: (missingBytes: number) => boolean = () => false;
   /** If set, it gets the next script, which then doesn't run yet. */
@@ -108,7 +112,8 @@ export class CommandBudget implements Budget {
     this.#replyBytesMax = replyBytesMax;
     this.#announcedBytes = 0;
     this.stop = null;
-    this.hasHeadroom = false;
+    this.hasHeadroom = this.usesReserve = false;
+    this.reserveShare = 0;
   }
 
   /** The memory that data could take, but doesn't. */
@@ -168,7 +173,11 @@ export class CommandBudget implements Budget {
 
   hasRoom(bytes: number): boolean {
     const missingBytes = bytes - this.#freeBytes;
-    return missingBytes <= (this.hasHeadroom ? 2 * HEADROOM_SHARE * this.dataBytesMax : 0) || this.mayBorrow(missingBytes);
+    if (missingBytes <= (this.hasHeadroom ? 2 * HEADROOM_SHARE * this.dataBytesMax : 0) || this.mayBorrow(missingBytes))
+      return true;
+    const isCovered = missingBytes <= this.reserveShare * this.dataBytesMax;
+    this.usesReserve ||= isCovered;
+    return isCovered;
   }
 
   spendGeneratedBytes(bytes: number): boolean {

@@ -129,6 +129,8 @@ export interface WriteAction {
   readonly type: 'write';
   /** Rejected while memory or disk is full (rule S17). */
   readonly grows: boolean;
+  /** It grows only to move data, or to read it in a group, so it may exceed the limit for data (worker-reserve.ts). */
+  readonly rearranges?: boolean;
   /** The length of the element that it adds, if that consists of several arguments. */
   readonly addedBytes?: number;
   /** For commands that can block. */
@@ -317,9 +319,14 @@ export function growingWrite(run: (writer: KeyspaceWriter) => Reply): WriteActio
   return { type: 'write', grows: true, wait: null, run };
 }
 
-/** A write that blocks until it has something to return. */
+/** Like `growingWrite`, for a command that also works while memory is full, as long as the reserve lasts. */
+export function rearrangingWrite(run: (writer: KeyspaceWriter) => Reply): WriteAction {
+  return { type: 'write', grows: true, rearranges: true, wait: null, run };
+}
+
+/** A write that blocks until it has something to return. @param grows it moves that to another key */
 export function blocking(wait: Wait, grows: boolean, run: (writer: KeyspaceWriter) => Reply): WriteAction {
-  return { type: 'write', grows, wait, run };
+  return { type: 'write', grows, rearranges: grows, wait, run };
 }
 
 /** A write that adds no data, and works while memory is full. */

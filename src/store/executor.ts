@@ -35,6 +35,7 @@ import { BYTES_PER_ELEMENT } from './pace.ts';
 import type { ReplySink, Words } from '../base/words.ts';
 import { readDirectly, writeDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
+import { WorkerReserve } from './worker-reserve.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -202,7 +203,12 @@ export abstract class Executor {
     if (watches.some(({ key, modRevision }) => keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
     const growing = commands.filter(({ action }) => action.type === 'write' && action.grows);
     const bytes = growing.reduce((sum, command) => sum + sentBytesMax(command), 0);
-    return growing.length === 0 || this.hasRoomForAll(bytes) ? this.runQueued(commands) : TRANSACTION_OUT_OF_MEMORY;
+    return growing.length === 0 || this.hasRoomForAll(bytes) ? this.runQueued(commands) : this.runWithoutRoom(commands, bytes);
+  }
+
+  /** For a transaction whose commands may add more bytes than are free. */
+  protected runWithoutRoom(_commands: readonly Command[], _bytes: number): Reply {
+    return TRANSACTION_OUT_OF_MEMORY;
   }
 
   protected hasRoomForAll(bytes: number): boolean {
@@ -241,6 +247,7 @@ export class LeaderExecutor extends Executor {
   protected readonly budget = new CommandBudget(this.keyspace, false);
   readonly #scans = new ReadView(this.keyspace, this.budget);
   readonly #evictor = new Evictor(this.keyspace, this.budget);
+  readonly #reserve = new WorkerReserve(this.keyspace, this.budget);
   #memberBytesMax = 0;
 
   /**
@@ -301,6 +308,22 @@ export class LeaderExecutor extends Executor {
     this.keyspace.beginOperation(isServingWaiter);
     this.keyspace.mayStream = false;
     this.budget.reset();
+    this.#reserve.beginOperation();
+  }
+
+  protected override runCommand(command: Command, mayWait = false): Reply {
+    if (!this.#reserve.isNeeded) return super.runCommand(command, mayWait);
+    return this.#reserve.lend(command, () => super.runCommand(command, mayWait));
+  }
+
+  protected override runWithoutRoom(commands: readonly Command[], bytes: number): Reply {
+    if (!this.#reserve.mayCover(commands, bytes)) return TRANSACTION_OUT_OF_MEMORY;
+    const savepoint = this.keyspace.savepoint();
+    this.budget.hasHeadroom = true;
+    const reply = this.runQueued(commands);
+    if (reply.type === 'error' || this.#reserve.covers(commands)) return reply;
+    this.keyspace.rollBack(savepoint);
+    return TRANSACTION_OUT_OF_MEMORY;
   }
 
   protected runAlone(command: Command): Reply {
@@ -312,7 +335,7 @@ export class LeaderExecutor extends Executor {
   protected runQueued(commands: readonly Command[]): Reply {
     const { budget } = this;
     const savepoint = this.keyspace.savepoint();
-    budget.hasHeadroom = budget.hasRoom(0);
+    budget.hasHeadroom ||= budget.hasRoom(0);
     const replies: Reply[] = [];
     for (const command of commands) {
       if (command.action.type === 'read')
@@ -341,7 +364,8 @@ export class LeaderExecutor extends Executor {
     budget.checkChanges();
     const command = budget.stop ?? this.calls.prepare(words, database, isReadOnly, keyspace.featureLevel);
     if (command.type !== 'command') return command;
-    budget.hasHeadroom ||= keyspace.hasChanged;
+    // A producer's script often begins with a counter, which must not open the reserve for its job.
+    budget.hasHeadroom ||= keyspace.hasChanged && (!budget.usesReserve || this.#reserve.hasDrained);
     const reply = budget.withOwnReply(() => this.runCommand(command));
     if (reply.type === 'error' && keyspace.hasChanged && LIMIT_ERRORS.has(reply)) budget.stop = reply;
     return reply;

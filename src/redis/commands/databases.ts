@@ -5,7 +5,7 @@ import { argumentAt, integerAt, optionAt } from '../../store/arguments.ts';
 import { Collection } from '../../store/collection.ts';
 import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
-import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import { rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArguments } from '../../store/errors.ts';
@@ -22,7 +22,7 @@ function parseMove(command: CommandArguments, keys: readonly Key[], hasNewOption
   if (database < 0 || database >= (hasNewOptions ? DATABASES_MAX : DATABASES_MIN)) return invalid(DATABASE_OUT_OF_RANGE);
   if (database === selected) return invalid(SAME_OBJECT);
   const to = new Key(from.bytes, Number(database), from.position);
-  return growingWrite((writer) => {
+  return rearrangingWrite((writer) => {
     if (database >= writer.databaseCount) return DATABASE_OUT_OF_RANGE;
     if (!writer.find(from) || writer.find(to)) return integerReply(0);
     writer.transfer('move', from, to);

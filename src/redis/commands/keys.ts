@@ -2,7 +2,7 @@
 import { integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { integerAt, optionAt } from '../../store/arguments.ts';
-import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import { growingWrite, rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import { ALL_KEYS, FAST_READ, FAST_WRITE, GROW, ONE_KEY, TWO_KEYS, WRITE } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../../store/command.ts';
@@ -44,11 +44,11 @@ function parseType(_command: CommandArguments, keys: readonly Key[]): Action {
 
 /** RENAME. Its value already counts towards the memory limit, but the new name may be longer. */
 function parseRename(_command: CommandArguments, keys: readonly Key[]): Action {
-  return growingWrite((writer) => rename(writer, keyAt(keys, 0), keyAt(keys, 1), true));
+  return rearrangingWrite((writer) => rename(writer, keyAt(keys, 0), keyAt(keys, 1), true));
 }
 
 function parseRenamenx(_command: CommandArguments, keys: readonly Key[]): Action {
-  return growingWrite((writer) => rename(writer, keyAt(keys, 0), keyAt(keys, 1), false));
+  return rearrangingWrite((writer) => rename(writer, keyAt(keys, 0), keyAt(keys, 1), false));
 }
 
 function rename(writer: KeyspaceWriter, from: Key, to: Key, replaces: boolean): Reply {

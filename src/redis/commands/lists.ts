@@ -4,7 +4,7 @@ import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, INT64_MAX, INT64_MIN, integerAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, FAST_GROW, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS, WRITE, FAST_READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
-import { BLOCKED, blocking, growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import { BLOCKED, blocking, growingWrite, rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
   INDEX_OUT_OF_RANGE,
@@ -288,7 +288,7 @@ function parseRpoplpush(canWait: boolean): CommandDefinition['parse'] {
 
 function movement(command: CommandArguments, keys: readonly Key[], fromEnd: End, toEnd: End, timeoutAt: number | null): Action {
   const run = (writer: KeyspaceWriter): Reply | null => move(writer, keyAt(keys, 0), keyAt(keys, 1), fromEnd, toEnd);
-  if (timeoutAt === null) return growingWrite((writer) => run(writer) ?? NULL);
+  if (timeoutAt === null) return rearrangingWrite((writer) => run(writer) ?? NULL);
   const timeoutMs = parseTimeout(argumentAt(command, timeoutAt));
   if (typeof timeoutMs !== 'number') return invalid(timeoutMs);
   return blocking({ type: 'list', timeoutMs, keys: keys.slice(0, 1), nothing: NULL }, true, (writer) => run(writer) ?? BLOCKED);

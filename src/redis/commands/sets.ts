@@ -3,7 +3,7 @@ import { arrayReply, integerReply, NULL } from '../../base/reply.ts';
 import { argumentAt, optionAt, parseInteger } from '../../store/arguments.ts';
 import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
-import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import { growingWrite, rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
 import { INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import { hashOf } from '../../store/key.ts';
@@ -159,7 +159,7 @@ export function* repeatedly<Element>(count: number, draw: () => Element): Genera
 function parseSmove(command: CommandArguments, keys: readonly Key[]): Action {
   const [from, to] = [keyAt(keys, 0), keyAt(keys, 1)];
   const member = argumentAt(command, 3);
-  return growingWrite((writer) => {
+  return rearrangingWrite((writer) => {
     const source = editable(writer, from, SetValue);
     if (!source.entry) return integerReply(0);
     const current = writer.find(to);

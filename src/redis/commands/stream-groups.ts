@@ -5,7 +5,7 @@ import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../../store/arguments.ts';
 import { AFTER_SUBCOMMAND, FAST_WRITE, ONE_KEY, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
-import { growingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
+import { rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import {
   NOT_AN_INTEGER,
@@ -66,7 +66,7 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
     writer.notify('t', `xgroup-${subcommand.toLowerCase()}`, key);
     return reply;
   };
-  return subcommand === 'CREATECONSUMER' ? growingWrite(run) : write(run);
+  return subcommand === 'CREATECONSUMER' ? rearrangingWrite(run) : write(run);
 }
 
 /** XGROUP CREATE and XGROUP SETID. */
@@ -101,7 +101,7 @@ function parsePosition(command: CommandArguments, key: Key, name: Buffer, subcom
     writer.notify('t', `xgroup-${subcommand.toLowerCase()}`, key);
     return OK;
   };
-  return subcommand === 'CREATE' ? growingWrite(run) : write(run);
+  return subcommand === 'CREATE' ? rearrangingWrite(run) : write(run);
 }
 
 function parseXack(command: CommandArguments, keys: readonly Key[]): Action {

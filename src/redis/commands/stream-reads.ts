@@ -284,11 +284,14 @@ function readNew(
   growth: { bytes: number },
 ): Delivery | Reply | null {
   const after = entriesAfter(stream, group.lastId);
-  const wanted = Math.min(after.count, count);
+  let wanted = Math.min(after.count, count);
+  const ownBytes = stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer);
+  // A worker that asks for more entries than can be pending gets fewer. With an error, it would never get any.
+  if (!isAcknowledged && !writer.budget.isFormat2)
+    while (wanted > 1 && !writer.budget.hasRoom(growth.bytes + ownBytes + wanted * PENDING_BYTES)) wanted >>>= 1;
   if (wanted === 0) return null;
   if (!writer.budget.spendElements(wanted)) return ELEMENTS_EXCEEDED;
-  const bytes =
-    (isAcknowledged ? 0 : wanted * PENDING_BYTES) + (stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer));
+  const bytes = (isAcknowledged ? 0 : wanted * PENDING_BYTES) + ownBytes;
   growth.bytes += bytes;
   // With NOACK, a new consumer may exceed the memory limit a little, so that it can work off the entries that fill it.
   const isTolerated = isAcknowledged && growth.bytes <= FREE_BYTES && writer.budget.hasRoom(growth.bytes - FREE_BYTES);
