@@ -19,6 +19,7 @@ export const ADMIN_PATHS = {
   changeConfiguration: '/admin/configuration',
   transferLeadership: '/admin/transfer-leadership',
   raiseFeatureLevel: '/admin/feature-level',
+  setTimeBack: '/admin/set-time-back',
   podGone: '/admin/pod-gone',
   /** `GET`: what the member's data folder contains, to decide how to recover from the loss of a quorum. */
   folder: '/admin/folder',
@@ -127,6 +128,10 @@ export type TransferLeadershipRequest = DeepReadonly<z.output<typeof transferLea
 /** Sent to the leader: raises the active feature level to `level` (S16). */
 export const raiseFeatureLevelRequest = z.object({ level: z.int().positive() });
 export type RaiseFeatureLevelRequest = DeepReadonly<z.output<typeof raiseFeatureLevelRequest>>;
+
+/** Sent to the leader: sets log time back to the members' clocks, if they agree with `nowMs`, the time of the caller (S13). */
+export const setTimeBackRequest = z.object({ nowMs: z.int().min(0) });
+export type SetTimeBackRequest = DeepReadonly<z.output<typeof setTimeBackRequest>>;
 
 /**
  * Sent to any member: the pod of member `id` is gone. If that was the leader, the receiver starts an election immediately instead

@@ -2,6 +2,7 @@
  * Spaces are replicated state next to the Redis databases: named tables in byte order. Each space belongs to one interface, which
  * changes it with a pure function. The log, snapshots and backups cover spaces like any other data.
  */
+import type { TimeShift } from './time-shift.ts';
 
 /** The order defines their codes in the log and in snapshots. */
 export const SPACE_NAMES = ['etcd', 'objects'] as const;
@@ -61,6 +62,8 @@ export interface SpaceWriter extends SpaceView {
   readonly isAnswered: boolean;
 }
 
+export type SpaceTables = Pick<SpaceWriter, 'table'>;
+
 /** What a `SpaceMachine` gets. */
 export interface SpaceCopier extends SpaceWriter {
   /** Gives the row `to` the value of the row `from`, if that exists. Not for `watchedTables`. */
@@ -91,6 +94,8 @@ export interface SpaceMachine {
   apply(space: SpaceCopier, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */
   addsData(payload: Buffer): boolean;
+  /** Adjusts the times in its rows (rule S13). Every member runs it, so it must be deterministic. */
+  setTimeBack?(space: SpaceTables, shift: TimeShift): void;
   /** The other shards that hold content of this space, each with its number of blobs. */
   usedShards?(view: SpaceView): ReadonlyMap<number, number>;
 }

@@ -51,6 +51,8 @@ export class Replica {
   #appliedIndex: number;
   #status: CoreStatus;
   #log: WriteAheadLog | null = null;
+  /** The last entry that has set the time back. */
+  #setBack = { index: 0, fromMs: Infinity };
 
   #frames: { readonly from: Member; readonly message: unknown }[] = [];
   #frameBytes = 0;
@@ -172,6 +174,13 @@ export class Replica {
   /** The log time for an entry that is proposed now. */
   stampMs(): number {
     return this.#time.stampMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  /** The time for a read that a leader has confirmed at this index and time, unless the time was set back since then. */
+  readTimeMs({ index, timeMs }: { readonly index: number; readonly timeMs: number }): number {
+    const setBack = this.#setBack;
+    const isOutdated = index < setBack.index || (index === setBack.index && timeMs >= setBack.fromMs);
+    return Math.max(isOutdated ? 0 : timeMs, this.#state.timeMs);
   }
 
   timeAhead(): TimeAhead | null {
@@ -312,7 +321,8 @@ export class Replica {
     this.#appliedIndex = base.index;
     // The snapshot contains everything that was waiting.
     this.#backlog.remove();
-    this.#time.advanceTo(state.timeMs, this.#clock.monotonicMs());
+    // One of its entries may have set the time back.
+    this.#time.resetTo(state.timeMs, this.#clock.monotonicMs());
     for (const part of this.#parts) part.installed?.(base);
   }
 
@@ -417,7 +427,7 @@ export class Replica {
     assert(entry.index === this.#appliedIndex + 1, 'entries are applied in order, without gaps');
 
     if (entry.kind === 'command') {
-      const levelBefore = this.#state.featureLevel;
+      const { featureLevel: levelBefore, timeMs: beforeMs } = this.#state;
       try {
         this.#state.apply(
           entry.index,
@@ -430,12 +440,21 @@ export class Replica {
         this.#events.poisoned(entry.index, error);
         return;
       }
-      this.#time.advanceTo(this.#state.timeMs, this.#clock.monotonicMs());
+      this.#followTime(entry.index, beforeMs);
       if (this.#state.featureLevel !== levelBefore) this.#raise(this.#state.featureLevel);
     }
     this.#appliedIndex = entry.index;
     if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
     for (const applied of this.#phases.applied) applied(entry);
+  }
+
+  #followTime(index: number, beforeMs: number): void {
+    const [timeMs, monotonicMs] = [this.#state.timeMs, this.#clock.monotonicMs()];
+    if (timeMs >= beforeMs) this.#time.advanceTo(timeMs, monotonicMs);
+    else {
+      this.#time.resetTo(timeMs, monotonicMs);
+      this.#setBack = { index, fromMs: beforeMs };
+    }
   }
 
   /**

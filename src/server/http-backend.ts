@@ -13,6 +13,7 @@ import type {
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
+  SetTimeBackRequest,
   RecoverRequest,
   LogPage,
   LogRequest,
@@ -49,6 +50,8 @@ import { configuredInterfaces } from './configured-interfaces.ts';
 import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { inspectMember, recoverMember } from '../backup/recovery/recover-own.ts';
+import { CALLER_OFFSET_MS_MAX, setTimeBack } from '../member/writes/time-back.ts';
+import { TIME_BACK_LEVEL } from '../store/changes/time-back-entry.ts';
 
 export interface HttpBackendParts {
   readonly node: StorageNode;
@@ -90,6 +93,8 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'feature-level-unsupported':
     'a member does not support this feature level or is not connected, or this site is a standby (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
+  'clocks-differ': `nowMs is more than ${CALLER_OFFSET_MS_MAX} ms from the members' clocks; correct the clocks first (S13)`,
+  'time-not-settable': `setting the time back needs feature level ${TIME_BACK_LEVEL}, the primary site, and a shard whose slots are not moving (S13)`,
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',
   'disk-full': "the disk of this site's leader is full, so the standby takes no entries; raise spec.storage.size (S17)",
@@ -184,6 +189,13 @@ export class NodeHttpBackend implements HttpBackend {
     return this.#ask(
       () => this.#parts.node.raiseFeatureLevel(level),
       () => ({ level }),
+    );
+  }
+
+  async setTimeBack({ nowMs }: SetTimeBackRequest): Promise<AdminOutcome> {
+    return this.#ask(
+      ({ replica, leader }) => setTimeBack(replica, leader, nowMs),
+      (setBackMs) => ({ setBackMs }),
     );
   }
 

@@ -24,6 +24,7 @@ import {
   joinRequest,
   podDeletedRequest,
   raiseFeatureLevelRequest,
+  setTimeBackRequest,
   recoverRequest,
   logRequest,
   emptyShardRequest,
@@ -46,6 +47,7 @@ import type {
   JoinRequest,
   PodDeletedRequest,
   RaiseFeatureLevelRequest,
+  SetTimeBackRequest,
   RecoverRequest,
   LogRequest,
   EmptyShardRequest,
@@ -99,6 +101,7 @@ export interface HttpBackend {
   changeConfiguration(request: ChangeConfigurationRequest): Promise<AdminOutcome>;
   transferLeadership(request: TransferLeadershipRequest): Promise<AdminOutcome>;
   raiseFeatureLevel(request: RaiseFeatureLevelRequest): Promise<AdminOutcome>;
+  setTimeBack(request: SetTimeBackRequest): Promise<AdminOutcome>;
   storeDirectory(request: DirectoryRequest): Promise<AdminOutcome>;
   moveSlots(request: MoveSlotsRequest): Promise<AdminOutcome>;
   assignSlots(request: AssignSlotsRequest): Promise<AdminOutcome>;
@@ -264,6 +267,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.changeConfiguration, changeConfigurationRequest, (body) => backend.changeConfiguration(body));
   call(ADMIN_PATHS.transferLeadership, transferLeadershipRequest, (body) => backend.transferLeadership(body));
   call(ADMIN_PATHS.raiseFeatureLevel, raiseFeatureLevelRequest, (body) => backend.raiseFeatureLevel(body));
+  call(ADMIN_PATHS.setTimeBack, setTimeBackRequest, (body) => backend.setTimeBack(body));
   call(ADMIN_PATHS.directory, directoryRequest, (body) => backend.storeDirectory(body));
   call(ADMIN_PATHS.moveSlots, moveSlotsRequest, (body) => backend.moveSlots(body));
   call(ADMIN_PATHS.cancelMove, cancelMoveRequest, (body) => backend.cancelMove(body));

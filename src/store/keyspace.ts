@@ -377,6 +377,12 @@ export class Keyspace implements KeyspaceWriter {
     this.usage?.resize(this.size, this.#dataBytes);
   }
 
+  /** Only for set-time-back.ts. It forgets the statistics, whose times would be in the future, and is never undone. */
+  rewindTime(timeMs: number): void {
+    [this.#timeMs, this.#nextDeadlineMs, this.#usage] = [timeMs, null, null];
+    if (this.#shard) this.slotWrites = new SlotWrites();
+  }
+
   /** Runs a read for which keys have expired by a later time. A standby can't remove them itself. */
   readAt<Result>(laterMs: number, read: () => Result): Result {
     const timeMs = this.#timeMs;

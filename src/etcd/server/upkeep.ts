@@ -9,7 +9,7 @@ import type { RunningMember } from '../../member/running-member.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import { COMPACTION_FULLNESS, HISTORY_KEPT_MS, UPKEEP_INTERVAL_MS } from './limits.ts';
 
-/** If log time gains more than this on the leader's monotonic clock, the wall clocks were set forward. */
+/** If log time gains or loses more than this on the leader's monotonic clock, the wall clocks were set forward, or it was set back. */
 const CLOCK_STEP_MS = 1000;
 /** Two random numbers below this fit into the six bytes that the store has for a leadership. */
 const RANDOM_PART = 2 ** 23;
@@ -21,7 +21,7 @@ export class Upkeep {
   #leadership = { term: -1, number: 0 };
   /** A revision that is at least HISTORY_KEPT_MS old, and the one that replaces it when it reaches that age. */
   #history = { old: 0, recent: 0, recentAtMs: -Infinity };
-  #clockOffsetMs = Infinity;
+  #clockOffsetMs: number | null = null;
   #isProposing = false;
   #cancel: () => void = () => undefined;
 
@@ -50,7 +50,7 @@ export class Upkeep {
       this.#history = { old: this.#history.recent, recent: store.revision, recentAtMs: nowMs };
     const offsetMs = serving.replica.timeMs() - nowMs;
     // Clients have had no time to renew their leases, so extend them as after an election.
-    if (offsetMs - this.#clockOffsetMs > CLOCK_STEP_MS) this.#leadership = { term: -1, number: 0 };
+    if (Math.abs(offsetMs - (this.#clockOffsetMs ?? offsetMs)) > CLOCK_STEP_MS) this.#leadership = { term: -1, number: 0 };
     this.#clockOffsetMs = offsetMs;
     if (this.#isProposing || serving.replica.status.role !== 'leader' || serving.replica.state.isStandby) return;
     const operation = this.#expiry(serving, store) ?? this.#compaction(serving, store);

@@ -8,6 +8,8 @@ import { prefixRange } from './key-range.ts';
 import { EXPIRY_STEP_ROWS, LEASE_GRACE_MS_MAX, LEASE_SECONDS_MAX, LEASE_SECONDS_MIN } from './limits.ts';
 import { countRows, leaseKey, NUMBER_BYTES, numberBytes } from './store.ts';
 import type { Store, StoreView } from './store.ts';
+import type { SpaceTables, SpaceView } from '../../base/space.ts';
+import type { TimeShift } from '../../base/time-shift.ts';
 
 export interface Lease {
   readonly id: bigint;
@@ -16,7 +18,7 @@ export interface Lease {
   readonly deadlineMs: number;
 }
 
-export function findLease({ space }: StoreView, id: bigint): Lease | null {
+export function findLease({ space }: { readonly space: Pick<SpaceView, 'table'> }, id: bigint): Lease | null {
   const row = space.table('leases').get(leaseKey(id));
   return row ? { id, ttlSeconds: row.readUIntBE(0, NUMBER_BYTES), deadlineMs: row.readUIntBE(NUMBER_BYTES, NUMBER_BYTES) } : null;
 }
@@ -25,7 +27,7 @@ export function leaseCount({ space }: StoreView): number {
   return space.table('leases').size;
 }
 
-export function leaseIds({ space }: StoreView): bigint[] {
+export function leaseIds({ space }: { readonly space: Pick<SpaceView, 'table'> }): bigint[] {
   return Array.from(space.table('leases').range(null, null), ({ key }) => key.readBigInt64BE());
 }
 
@@ -125,12 +127,20 @@ function removeSomeKeys(store: Store, lease: Lease): void {
   store.endRevision();
 }
 
-function reschedule(store: Store, lease: Lease, deadlineMs: number): void {
+/** Each lease keeps its remaining time. The leader then extends them, as after an election (upkeep.ts). */
+export function setTimeBack(space: SpaceTables, shift: TimeShift): void {
+  for (const id of leaseIds({ space })) {
+    const lease = findLease({ space }, id);
+    if (lease) reschedule({ space }, lease, shift.deadline(lease.deadlineMs));
+  }
+}
+
+function reschedule(store: { readonly space: SpaceTables }, lease: Lease, deadlineMs: number): void {
   store.space.table('deadlines').delete(deadlineKey(lease));
   insert(store, { ...lease, deadlineMs });
 }
 
-function insert({ space }: Store, lease: Lease): void {
+function insert({ space }: { readonly space: SpaceTables }, lease: Lease): void {
   space.table('leases').set(leaseKey(lease.id), Buffer.concat([numberBytes(lease.ttlSeconds), numberBytes(lease.deadlineMs)]));
   space.table('deadlines').set(deadlineKey(lease), NO_BYTES);
 }

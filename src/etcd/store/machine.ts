@@ -7,7 +7,7 @@ import { flag, integer, message, NO_BYTES, optional, text } from '../messages/sc
 import type { Draft, MessageOf } from '../messages/schema.ts';
 import { checkTxn, operationsIn } from './checks.ts';
 import { CODES, COMPACTED, EtcdError, FUTURE_REVISION, REQUEST_TOO_LARGE } from './errors.ts';
-import { expire, grant, renew, revoke } from './leases.ts';
+import { expire, grant, renew, revoke, setTimeBack } from './leases.ts';
 import { REQUEST_BYTES_MAX } from './limits.ts';
 import { Store } from './store.ts';
 import { writeTxn } from './transaction.ts';
@@ -50,6 +50,8 @@ export const etcdMachine: SpaceMachine = {
     const outcome = attempt(() => run(store, parse(payload)));
     return space.isAnswered ? encode(Outcome, { ...outcome, revision: store.revision }) : NO_BYTES;
   },
+
+  setTimeBack,
 
   addsData(payload) {
     const operation = attempt(() => parse(payload));

@@ -262,7 +262,7 @@ export class ReadHandler implements ReplicaComponent {
     for (;;) {
       const head = this.#queue[0];
       if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.hasPausedScript) return;
-      const left = this.#answer(head.reads, Math.max(head.confirmation.timeMs, state.timeMs), workMax);
+      const left = this.#answer(head.reads, this.#replica.readTimeMs(head.confirmation), workMax);
       head.reads = left;
       this.#isExhausted = state.work >= workMax;
       if (left.length > 0 && this.#holdsTooMuch) return;

@@ -14,6 +14,6 @@ export function earlyDeadlineError(operation: OrderedOperation, { clockMs, ahead
   if (!deadlines.some((deadlineMs) => deadlineMs !== null && deadlineMs > clockMs && deadlineMs < caughtUpMs)) return null;
   return errorReply(
     `${operation.type === 'transaction' ? 'EXECABORT' : 'ERR'} the key would expire early, because clocks were set back and the ` +
-      `cluster's time is ${Math.round(aheadMs / 1000)} s ahead; for the next ${Math.ceil((caughtUpMs - clockMs) / 1000)} s, use a relative expiry time`,
+      `cluster's time is ${Math.round(aheadMs / 1000)} s ahead; for the next ${Math.ceil((caughtUpMs - clockMs) / 1000)} s, use a relative expiry time, or have an admin set the time back`,
   );
 }

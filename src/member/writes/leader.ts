@@ -71,7 +71,7 @@ export class Leader implements ReplicaComponent {
   #term: number | null = null;
   #appliedTerm = 0;
   #isAccepting = false;
-  /** Uncommitted entries that no operation may overtake: one that raises the feature level, and those of the other site. */
+  /** Uncommitted entries that no operation may overtake: one that raises the feature level, and those of `whenAlone` and `follow`. */
   #barriers = 0;
   /** Ends the script that has paused in the open entry; null if there is none. */
   #cancelScript: (() => void) | null = null;
@@ -247,9 +247,17 @@ export class Leader implements ReplicaComponent {
     round.waiters.push(() => (this.#barriers -= 1));
   }
 
+  /** Runs a tick, and nothing else until that is committed. Then there are no drafts, unless this member no longer leads. Only while `isReady`. */
+  whenAlone(next: (isAlone: boolean) => void): void {
+    this.#write(TICK);
+    const { round } = this;
+    this.#holdUntil(round);
+    round.waiters.push((failure) => next(failure === null && this.#term === round.term && this.#replica.state.drafts.isEmpty));
+  }
+
   /**
-   * Logs entries of the other site as they are (rule S28). Only on a standby, while `isReady` and without drafts. `done` is called when
-   * the last one has been applied or this member has stopped leading; the state then shows how far they got.
+   * Logs entries that this member hasn't run, such as those of the other site (rule S28). Only while `isReady` and without drafts. `done`
+   * is called when the last one has been applied or this member has stopped leading; the state then shows how far they got.
    */
   follow(payloads: readonly Buffer[], done: () => void): void {
     const { hash } = this.#replica.state.drafts.committed;

@@ -1,6 +1,6 @@
 /**
  * Log time (rule S13): the leader stamps each entry with the median of the members' clocks. In between, its own monotonic clock
- * advances the time, which never runs backwards. Each peer frame contains the sender's wall clock. We store it as an offset from
+ * advances the time, which only an entry sets back (time-back.ts). Each peer frame contains the sender's wall clock. We store it as an offset from
  * our monotonic clock, so a jump of our own wall clock has no effect unless it changes the median.
  */
 import type { MemberId } from '../../base/ids.ts';
@@ -55,7 +55,11 @@ export class LogTime {
 
   /** The time of an applied or received entry is the minimum for all later times. */
   advanceTo(timeMs: number, monotonicMs: number): void {
-    if (timeMs <= this.#earliestMs(monotonicMs)) return;
+    if (timeMs > this.#earliestMs(monotonicMs)) this.resetTo(timeMs, monotonicMs);
+  }
+
+  /** Like `advanceTo`, but forgets later times. */
+  resetTo(timeMs: number, monotonicMs: number): void {
     this.#latestMs = timeMs;
     this.#latestAtMs = monotonicMs;
   }

@@ -187,7 +187,7 @@ export class Upkeep {
     const dueMs = Math.min(nowMs - node.config.limits.garbageGraceMs, activity.isFull ? nowMs : archivedThroughMs(view, nowMs));
     const from = sequenceKey((rowOf(view, 'swept', store.memberId) ?? 0) + 1);
     const rows = firstOf(rowsOf(view, 'garbage', '', from), BLOBS_PER_OPERATION_MAX);
-    // Log time never goes backwards, so these are the first rows.
+    // Their times never decrease, so these are the first rows.
     const due = rows.filter(([, { sinceMs }]) => sinceMs <= dueMs);
     const [blobs, last] = [due.map(([, blob]) => blob), due.at(-1)?.[0]];
     // A removed member never reports its sweep, so its garbage may still be listed.

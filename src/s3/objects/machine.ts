@@ -38,6 +38,7 @@ import {
 } from './records.ts';
 import type { Blob, ObjectName, StoredObject, UploadName } from './records.ts';
 import { addVersion, deleteMarker, removeVersion, setVersion, versionIdOf, versionOf } from './versions.ts';
+import { setTimeBack } from './time-back.ts';
 
 /** Longer operations are malformed, so that no row exceeds the limit of a table. */
 const OPERATION_BYTES_MAX = 256 * 1024;
@@ -74,6 +75,7 @@ export const objectsMachine: SpaceMachine = {
     return Buffer.from(JSON.stringify({ ...reply, timeMs: space.timeMs } satisfies OperationReply));
   },
   usedShards,
+  setTimeBack,
   watchedTables: new Set(['blobs', 'locations', 'drops']),
   addsData(payload) {
     const operation = parseOperation(payload);

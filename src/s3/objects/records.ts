@@ -3,7 +3,7 @@
  * request; it never changes, and the members store it as chunks outside of the log.
  */
 import * as z from 'zod';
-import type { SpaceView, SpaceWriter, TableView } from '../../base/space.ts';
+import type { SpaceTables, SpaceView, SpaceWriter, TableView } from '../../base/space.ts';
 import { CHECKSUM_ALGORITHMS } from '../../base/checksum-algorithms.ts';
 
 export const CHUNK_BYTES = 4 * 1024 * 1024;
@@ -178,14 +178,14 @@ export interface Rows {
 type TableName = keyof Rows;
 
 /** Only this folder writes the rows, so they need no validation. */
-export function rowOf<Name extends TableName>(view: SpaceView, table: Name, key: string): Rows[Name] | undefined {
+export function rowOf<Name extends TableName>(view: Pick<SpaceView, 'table'>, table: Name, key: string): Rows[Name] | undefined {
   const value = view.table(table).get(Buffer.from(key));
   return value && (JSON.parse(value.toString()) as Rows[Name]);
 }
 
 /** The rows whose keys start with `prefix`, from the key `from` on. Don't change the table during the iteration. */
 export function* rowsOf<Name extends TableName>(
-  view: SpaceView,
+  view: Pick<SpaceView, 'table'>,
   table: Name,
   prefix = '',
   from = prefix,
@@ -200,7 +200,7 @@ export function firstOf<Item>(items: Iterable<Item>, countMax: number): Item[] {
   return first;
 }
 
-export function setRow<Name extends TableName>(space: SpaceWriter, table: Name, key: string, row: Rows[Name]): void {
+export function setRow<Name extends TableName>(space: SpaceTables, table: Name, key: string, row: Rows[Name]): void {
   space.table(table).set(Buffer.from(key), Buffer.from(JSON.stringify(row)));
 }
 

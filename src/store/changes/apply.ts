@@ -16,6 +16,7 @@ import { NotifiedEvents } from '../notifications.ts';
 import type { ForwardedOutcome } from '../operation.ts';
 import { SORT_KEYS } from '../page.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
+import { setTimeBack } from '../set-time-back.ts';
 import { ShardState } from '../shard/shard-state.ts';
 import { StateHash } from '../state-hash.ts';
 import { EMPTY_VALUE, writeIntoValue } from '../value.ts';
@@ -220,6 +221,9 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
         { term: reader.number(), count: reader.number() },
         new StateHash(reader.number(), reader.number()),
       );
+      return;
+    case CHANGE.setTimeBack:
+      setTimeBack(keyspace, reader.number(), reader.number());
       return;
     case CHANGE.announce:
       keyspace.announce(readAnnouncement(reader));

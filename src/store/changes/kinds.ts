@@ -69,6 +69,8 @@ export const CHANGE = {
   resume: 42,
   /** Space, and the table and key of two rows: the second gets the value of the first. From feature level 3 on. */
   copyRow: 43,
+  /** The new time, and when the clocks would have caught up (set-time-back.ts). From feature level 4 on. */
+  setTimeBack: 44,
 } as const;
 
 /** The edits of one tree, which end with `end`. */

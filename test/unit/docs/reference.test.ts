@@ -223,6 +223,7 @@ describe('docs/reference/configuration.md, admin calls', () => {
         changeConfiguration: took,
         transferLeadership: took,
         raiseFeatureLevel: took,
+        setTimeBack: took,
         podDeleted: took,
         storeDirectory: took,
         moveSlots: took,

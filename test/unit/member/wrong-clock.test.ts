@@ -4,7 +4,9 @@
  */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { NodeGroup } from '../../support/node-group.ts';
+import { setTimeBack } from '../../../src/member/writes/time-back.ts';
+import { NodeGroup, textOf } from '../../support/node-group.ts';
+import type { GroupMember } from '../../support/node-group.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -67,4 +69,93 @@ test('S13: one clock that is an hour behind does not make absolute expiry times 
   leader.clockErrorMs = -HOUR_MS;
   await group.time.advance(1000);
   expect(await group.run(leader, 'SET', 'key', 'value', 'PXAT', String(group.time.wallMs() + 60_000))).toBe('OK');
+});
+
+const YEAR_MS = 365 * 24 * HOUR_MS;
+
+async function jump(group: NodeGroup): Promise<void> {
+  for (const errorMs of [YEAR_MS, 0]) {
+    for (const member of group.members) member.clockErrorMs = errorMs;
+    await group.time.advance(1000);
+    expect(await group.run(present(group.leader(), 'a leader'), 'SET', 'any', 'write')).toBe('OK');
+  }
+}
+
+async function setBack(group: NodeGroup, member: GroupMember, nowMs = group.time.wallMs()): Promise<number | string> {
+  const { replica, leader } = group.servingOf(member);
+  const results: (number | string)[] = [];
+  void setTimeBack(replica, leader, nowMs).then((result) => results.push(result.ok ? result.value : result.reason));
+  await group.until('the call has ended', () => results.length > 0);
+  return present(results[0], 'a result');
+}
+
+test.each(['Raft', 'MultiPaxos'] as const)(
+  'S13: with %s, a time that was set back stays right after restarts, and no lock returns',
+  async (protocol) => {
+    const group = await NodeGroup.create(3, {}, undefined, protocol);
+    const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+    await group.run(leader, 'SET', 'expired', 'owner', 'PX', String(HOUR_MS));
+    await jump(group);
+    await group.run(leader, 'SET', 'held', 'owner', 'PX', '60000');
+    const earlier = [group.begin(leader, 'INCR', 'n'), group.begin(follower, 'INCR', 'n'), group.begin(follower, 'GET', 'held')];
+    expect(await setBack(group, leader)).toBeCloseTo(YEAR_MS, -4);
+    await group.until('earlier commands have ended', () => earlier.every((outcome) => outcome() !== null));
+    expect(earlier.map((outcome) => textOf(outcome())).sort()).toEqual(['1', '2', 'owner']);
+    expect(await setBack(group, leader)).toBe(0);
+    for (const member of group.members) await group.kill(member);
+    for (const member of group.members) await group.start(member);
+    await group.until('there is a leader', () => group.leader() !== null);
+    await group.time.advance(1000);
+    for (const member of group.members) {
+      expect(group.servingOf(member).replica.timeMs()).toBeCloseTo(group.time.wallMs(), -3);
+      expect(await group.run(member, 'EXISTS', 'expired', 'held', 'held')).toBe('2');
+      expect(await group.run(member, 'SET', 'session', 'x', 'PXAT', String(group.time.wallMs() + HOUR_MS))).toBe('OK');
+    }
+    await group.time.advance(60_000);
+    expect(await group.run(follower, 'EXISTS', 'held')).toBe('0');
+    expect(new Set(group.members.map((member) => group.servingOf(member).replica.state.stateHash)).size).toBe(1);
+  },
+);
+
+test('S13: a member that gets the new time with a snapshot forgets the old one', async () => {
+  const group = await NodeGroup.create(3, { trailingEntries: 0 });
+  const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  await jump(group);
+  await group.time.advance(1000);
+  await group.kill(follower);
+  expect(await setBack(group, leader)).toBeCloseTo(YEAR_MS, -4);
+  await group.time.advance(15_000);
+  let isTaken = false;
+  void group
+    .servingOf(leader)
+    .takeSnapshot()
+    .then(() => (isTaken = true));
+  await group.until('a snapshot is taken', () => isTaken);
+  await group.start(follower);
+  const { appliedIndex } = group.servingOf(leader).replica;
+  await group.until('it has caught up', () => (follower.node?.serving?.replica.appliedIndex ?? 0) >= appliedIndex);
+  expect(follower.logged).toContain('snapshot-received');
+  expect(group.servingOf(follower).replica.timeAhead()).toBeNull();
+});
+
+test('S13: a read that was confirmed before the time was set back does not use the old time', async () => {
+  const group = await NodeGroup.create(1);
+  const member = present(group.leader(), 'a leader');
+  await jump(group);
+  const { replica } = group.servingOf(member);
+  const confirmation = { index: replica.appliedIndex, timeMs: replica.timeMs() };
+  await setBack(group, member);
+  expect(replica.readTimeMs(confirmation)).toBe(replica.state.timeMs);
+  const laterMs = replica.state.timeMs + 500;
+  expect(replica.readTimeMs({ index: replica.appliedIndex, timeMs: laterMs })).toBe(laterMs);
+});
+
+test('S13, S16: the time is not set back by a follower, to clocks that the caller doubts, or below level 4', async () => {
+  const group = await NodeGroup.create(3, {}, undefined, undefined, 3);
+  const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  await jump(group);
+  expect(await setBack(group, follower)).toBe('not-leader');
+  expect(await setBack(group, leader, group.time.wallMs() + YEAR_MS)).toBe('clocks-differ');
+  expect(await setBack(group, leader)).toBe('time-not-settable');
+  expect(group.servingOf(leader).replica.timeAhead()).not.toBeNull();
 });

@@ -36,6 +36,7 @@ async function listen(requestMs?: number): Promise<void> {
       changeConfiguration: took,
       transferLeadership: took,
       raiseFeatureLevel: took,
+      setTimeBack: took,
       podDeleted: took,
       storeDirectory: took,
       moveSlots: took,
