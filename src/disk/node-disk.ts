@@ -13,6 +13,7 @@ import type { Disk, DiskFile } from './disk.ts';
 import { errnoOf } from './errno.ts';
 import { OpenFiles } from './open-files.ts';
 import type { OpenFile } from './open-files.ts';
+import { blockBytesOf } from './block-size.ts';
 
 /** writev accepts at most IOV_MAX buffers (1024 on Linux). */
 const BUFFERS_PER_WRITE_MAX = 1024;
@@ -39,6 +40,7 @@ export function openReadOnlyDisk(folder: string): Disk {
 
 class NodeDisk implements Disk {
   readonly #root: string;
+  #blockBytes: Promise<number> | null = null;
 
   constructor(root: string) {
     this.#root = root;
@@ -116,8 +118,9 @@ class NodeDisk implements Disk {
   async space(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
     return diskCall('get free space', async () => {
       // bavail, not bfree: we can't use the blocks reserved for root.
-      const { bavail, blocks, bsize } = await statfs(this.#root);
-      return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
+      const stats = await statfs(this.#root);
+      const blockBytes = await (this.#blockBytes ??= blockBytesOf(this.#root, stats));
+      return { freeBytes: stats.bavail * blockBytes, totalBytes: stats.blocks * blockBytes };
     });
   }
 }
