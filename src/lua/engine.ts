@@ -167,9 +167,10 @@ export class ScriptEngine {
   }
 
   #compile(source: Buffer, kind: 'script' | 'function'): Result<CompiledScript, Reply> {
-    const { code, functions, size } = compile(source.toString('latin1'), `@user_${kind}`);
+    const { code, functions, size, needsWatching } = compile(source.toString('latin1'), `@user_${kind}`);
     this.loadingCost = { steps: size + (source.length >> 5), isStopped: typeof code === 'string' && code.endsWith(TOO_LARGE) };
-    if (typeof code !== 'string') return succeed({ code, functions, bytes: Math.max(source.length, BYTES_PER_TOKEN * size) });
+    if (typeof code !== 'string')
+      return succeed({ code, functions, needsWatching, bytes: Math.max(source.length, BYTES_PER_TOKEN * size) });
     return refuse(errorReply(`ERR Error compiling ${kind === 'script' ? 'script (new function)' : kind}: ${lineOf(code)}`));
   }
 

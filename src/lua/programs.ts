@@ -22,6 +22,7 @@ export interface CompiledScript {
   readonly code: Code;
   /** How many functions its source has. */
   readonly functions: number;
+  readonly needsWatching: boolean;
   /** Its share of the cache. */
   readonly bytes: number;
 }
@@ -32,6 +33,7 @@ export interface LoadedLibrary {
   readonly environment: Table;
   readonly variables: readonly Box[];
   readonly lastId: number;
+  readonly needsWatching: boolean;
   readonly codeBytes: number;
   /** Of its values. */
   readonly bytes: number;
@@ -49,7 +51,8 @@ export interface MainCall {
   readonly values: Value[];
 }
 
-export function enterScript({ code, functions }: CompiledScript, given: ScriptArguments): MainCall {
+export function enterScript({ code, functions, needsWatching }: CompiledScript, given: ScriptArguments): MainCall {
+  run.isWatched = run.isOnce && needsWatching;
   const globals = (run.globals = sharedGlobals().ofScripts);
   run.lastId = LAST_BUILT_IN_ID + functions;
   const main = new LuaFunction(code, NO_VALUES, globals);
@@ -66,7 +69,7 @@ export function enterScript({ code, functions }: CompiledScript, given: ScriptAr
 }
 
 /** @returns the library, or the message of its error */
-export function loadLibrary({ code, functions, bytes: codeBytes }: CompiledScript): LoadedLibrary | string {
+export function loadLibrary({ code, functions, needsWatching, bytes: codeBytes }: CompiledScript): LoadedLibrary | string {
   run.lastId = LAST_BUILT_IN_ID;
   // It has globals of its own, so that they can lead to those of scripts after loading.
   const environment = (run.globals = new Table());
@@ -94,12 +97,14 @@ export function loadLibrary({ code, functions, bytes: codeBytes }: CompiledScrip
     environment,
     variables: boxes,
     lastId: run.lastId,
+    needsWatching,
     codeBytes,
     bytes,
   };
 }
 
 export function enterFunction(library: LoadedLibrary, main: LuaFunction, given: ScriptArguments): MainCall {
+  run.isWatched = run.isOnce && library.needsWatching;
   run.globals = library.environment;
   run.lastId = library.lastId;
   // What the library itself holds doesn't count for the limit.

@@ -43,7 +43,6 @@ export const YIELD = nativeCode(() => {
 export function callNested(callee: LuaFunction, values: Value[], site: Site | null = null): Results {
   const depth = enterNested(site);
   const isLua = callee.code.start !== null;
-  if (site !== null && isLua && run.isOnce && run.memory !== 'light') run.isWatched = true;
   const isDirect = depth < DIRECT_DEPTH_MAX && !(isLua && run.isWatched);
   const results = isDirect ? callee.code.call(callee, depth + 1, values) : callDeep(callee, depth + 1, values);
   run.nativeCalls -= 1;

@@ -6,7 +6,7 @@ import { FunctionText } from './function-text.ts';
 import type { Form } from './function-text.ts';
 import { callIterator, loopKind, nextSlot } from './iteration.ts';
 import { LuaSyntaxError } from './lexer.ts';
-import { checkpoint, LiveValues, report } from './memory.ts';
+import { checkpoint, LiveValues, mayDefineMetamethods, report } from './memory.ts';
 import { append, arithmetic, callable, concat, concatTwo, equal, field, index, length, less } from './operations.ts';
 import { loopNumber, rawSet, setField, setIndex } from './operations.ts';
 import { Parser } from './parser.ts';
@@ -43,6 +43,8 @@ export interface Chunk {
   readonly functions: number;
   /** Its tokens, and more if its code has to list many variables. */
   readonly size: number;
+  /** See memory.ts. */
+  readonly needsWatching: boolean;
 }
 
 /** @param name such as `@user_script`. @param level how many calls of library functions enclose this one */
@@ -56,7 +58,12 @@ export function compile(source: string, name: string, level = 0): Chunk {
     if (!(error instanceof LuaSyntaxError)) throw error;
     code = error.message;
   }
-  return { code, functions: parser?.functions ?? 1, size: parser?.size ?? 0 };
+  return {
+    code,
+    functions: parser?.functions ?? 1,
+    size: parser?.size ?? 0,
+    needsWatching: mayDefineMetamethods(parser?.globals ?? new Set()),
+  };
 }
 
 function codeOf(syntax: FunctionSyntax, source: string, shared: Code['shared']): Code {

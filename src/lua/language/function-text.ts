@@ -80,14 +80,19 @@ export class FunctionText {
 
   /** @param extra values that are in use, but in no variable */
   checkpoint(alarm: 'loopAlarm' | 'callAlarm', site: string, extra: readonly string[] = []): void {
+    const [isDue, given] = [`R.steps<R.${alarm}`, `(d,${site},${this.held(extra)})`];
+    this.control(this.isResumable ? `if(${isDue}&&report${given})yield null;` : `if(${isDue})checkpoint${given};`, 1);
+  }
+
+  /** The list that the function reports here. */
+  held(extra: readonly string[] = []): string {
     const held = [
       ...namesOf('v', this.slots),
       ...namesOf('t', this.temporaries),
       ...(this.syntax.isVararg ? ['rest'] : []),
       ...extra,
     ];
-    const [isDue, given] = [`R.steps<R.${alarm}`, `(d,${site},${this.#isWatched ? 'live' : `[${held.join()}]`})`];
-    this.control(this.isResumable ? `if(${isDue}&&report${given})yield null;` : `if(${isDue})checkpoint${given};`, 1);
+    return this.#isWatched ? 'live' : `[${held.join()}]`;
   }
 
   label(): string {

@@ -1,15 +1,16 @@
 /**
  * Limits the memory of a script in the same way on every member. Garbage must not count, and the collector of JavaScript differs between
- * runs, so we measure what the script can still reach. Only a function itself can read its variables. Therefore, once a script has
- * allocated much, each function reports them at checkpoints: before calls, after concatenations, and in loops if a measurement is due.
+ * runs, so we measure what the script can still reach. Only a function itself can read its variables, so it reports them at checkpoints:
+ * before calls, after concatenations, and in loops if a measurement is due. A script that runs once does so from its start, because a
+ * function that waits for a call may keep a table that grows later. In old logs, scripts only began once they had allocated much (rule S16).
  *
- * Almost any operator can call a metamethod, and a checkpoint before each would make the code many times as long. So once such a script
- * calls one, it is watched: from then on, functions run in a slower form, whose variables can be read at any time.
+ * Almost any operator can call a metamethod, and a checkpoint before each would make the code many times as long. So a script that could
+ * define one is watched: its functions run in a slower form, whose variables can be read at any time.
  */
 import { allocate, askSupervisor, charge, chargeIfOnce, run, ScriptStopped, setMemory } from './run-state.ts';
 import { Table, TABLE_BYTES } from './table.ts';
 import { Box, FRAME_BYTES, FUNCTION_BYTES, LuaFunction, Thread, THREAD_BYTES, Userdata } from './values.ts';
-import type { CallStack, Pausing, Site, Value } from './values.ts';
+import type { CallStack, Pausing, Site } from './values.ts';
 
 /** Shorter strings count only through what refers to them. */
 const COUNTED_STRING_BYTES = 16;
@@ -21,7 +22,15 @@ const SHORT_STRINGS_MAX = 64 * 1024;
 /** A measurement can be interrupted after this many values. A string counts as one more for each few bytes. */
 const VALUES_PER_PART = 4096;
 
+/** Without these globals, a script can't give a value a metatable or change one, nor find a function that can. */
+const METATABLE_GLOBALS = ['setmetatable', 'getmetatable', '_G', 'getfenv', 'load', 'loadstring'];
+
 let measurements = 0;
+
+/** @param globals the names of those that a source uses */
+export function mayDefineMetamethods(globals: ReadonlySet<string>): boolean {
+  return METATABLE_GLOBALS.some((name) => globals.has(name));
+}
 
 /** For a function that can't pause. @throws ScriptStopped */
 export function checkpoint(depth: number, site: Site, variables: readonly unknown[]): void {
@@ -44,18 +53,6 @@ export class LiveValues {
   constructor(read: () => readonly unknown[]) {
     this.read = read;
   }
-}
-
-/** By the list of a checkpoint: the newest result of each operator since then. */
-const operatorResults = new WeakMap<readonly unknown[], Map<Site, Value>>();
-
-/** A function that began before the script was watched may keep the result of a metamethod in a variable that it hasn't reported. */
-export function holdResult(depth: number, site: Site, result: Value): void {
-  const reported = run.held[depth] ?? [];
-  const results = operatorResults.get(reported) ?? new Map<Site, Value>();
-  if (results.size === 0)
-    operatorResults.set((run.held[depth] = [reported, new LiveValues(() => [...results.values()])]), results);
-  results.set(site, result);
 }
 
 /** Counts the text that the running library function builds while it calls Lua. Old logs didn't (rule S16). */

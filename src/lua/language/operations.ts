@@ -1,7 +1,7 @@
 /** Lua's operators with their metamethods (Reference Manual, section 2.8). Compiled code calls them with its depth and its place. */
 import { callNested } from './calls.ts';
 import { operationError, typeError } from './errors.ts';
-import { holdResult, interned, newString } from './memory.ts';
+import { interned, newString } from './memory.ts';
 import { numberText, parseNumber } from './numbers.ts';
 import { power } from './powers.ts';
 import { allocate, charge, run, ScriptStopped } from './run-state.ts';
@@ -56,9 +56,7 @@ export function callValue(value: Value, values: Value[]): Results {
 function callMetamethod(handler: Value, values: Value[], depth: number, site: Site | null): Value {
   const unnamed = site && { ...site, operands: [] };
   run.depth = depth;
-  const result = first(callNested(callable(handler, values, depth, unnamed), values, unnamed));
-  if (site && run.isWatched) holdResult(depth, site, result);
-  return result;
+  return first(callNested(callable(handler, values, depth, unnamed), values, unnamed));
 }
 
 /** Adds the results of a call to a list. */

@@ -30,6 +30,8 @@ const LITERALS = new Map(Object.entries({ nil: undefined, true: true, false: fal
 export class Parser {
   /** Functions that it has begun to parse. */
   functions = 1;
+  /** The names of the globals that it has read. */
+  readonly globals = new Set<string>();
   readonly #tokens: Tokens;
   #scope: Scope;
   #level: number;
@@ -190,7 +192,7 @@ export class Parser {
 
   #functionStatement(line: number): Statement {
     const tokens = this.#tokens;
-    let place = this.#scope.resolve(tokens.expect('<name>').text);
+    let place = this.#resolve(tokens.expect('<name>').text);
     while (tokens.is('.')) place = this.#field(place);
     const isMethod = tokens.is(':');
     if (isMethod) place = this.#field(place);
@@ -211,6 +213,12 @@ export class Parser {
     }
     tokens.expect('=');
     return { type: 'assignment', places, values: this.#list(), line: tokens.lastLine };
+  }
+
+  #resolve(name: string): Place {
+    const place = this.#scope.resolve(name);
+    if (place.type === 'global') this.globals.add(name);
+    return place;
   }
 
   #assigned(target: Expression): Place {
@@ -321,7 +329,7 @@ export class Parser {
   #primary(): Expression {
     const tokens = this.#tokens;
     const { line } = tokens;
-    if (tokens.is('<name>')) return this.#scope.resolve(tokens.take().text);
+    if (tokens.is('<name>')) return this.#resolve(tokens.take().text);
     if (!tokens.skip('(')) throw tokens.error('unexpected symbol');
     const inner = this.#expression(0);
     tokens.close(')', '(', line);

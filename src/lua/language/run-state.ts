@@ -161,7 +161,7 @@ export function setMemory(memory: RunState['memory']): void {
   run.memory = memory;
   const wantsPause = run.pause === 'wanted';
   run.loopAlarm = wantsPause || memory === 'to-be-measured' ? ALWAYS : run.stepsAlarm;
-  run.callAlarm = wantsPause || memory !== 'light' ? ALWAYS : run.stepsAlarm;
+  run.callAlarm = run.isOnce || wantsPause || memory !== 'light' ? ALWAYS : run.stepsAlarm;
 }
 
 /** Counts work. @throws ScriptStopped */

@@ -177,7 +177,7 @@ function genericFor(out: FunctionText, { variables, values, body, line }: ForLoo
   out.control(`if(${kind}===${LOOP.slots}){if((${slot}=nextSlot(${state},${key},${slot},${site}))===0)break;`, 1);
   out.write(`${key}=${state}.keyAt(${slot});${value}=${state}.valueAt(${slot});}`);
   out.write(`else if(${kind}===${LOOP.items}){if((${value}=${state}.get(++${key}))===undefined)break;}`);
-  out.write(`else{${list}=callIterator(${iterator},${state},${key},d,${site});`);
+  out.write(`else{if(R.isOnce)R.held[d]=${out.held()};${list}=callIterator(${iterator},${state},${key},d,${site});`);
   out.write(`if((${key}=${list}[0])===undefined)break;${value}=${list}[1];}`);
   for (const [at, variable] of variables.entries())
     out.declare(variable, [key, value][at] ?? `${kind}===${LOOP.calls}?${list}[${at}]:undefined`);

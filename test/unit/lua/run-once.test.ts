@@ -135,19 +135,50 @@ describe('the memory of a script that runs once', () => {
     expect(run(text, quiet, { ...options, stepsMax: 1e8 }).reply).toEqual(integerReply(40));
   });
 
+  /** The measurement is due inside this function, while its callers wait. */
+  const MEASURED = `${COUNTED} local function measured() local s = big() type(s) return s end local all = {}`;
+  const FILL = 'for i = 1, 40 do all[i][1] = measured() all[i] = nil end';
+  const OWN = Array.from({ length: 40 }, (_, at) => `local own${at} = {} all[${at + 1}] = own${at}`).join(' ');
+  const KEEP = 'local kept = {} for i = 1, 40 do kept[i] = t.x end';
+
+  test.each(
+    Object.entries({
+      'a function that waits for a call': `local function f(d) local own = {} all[d] = own if d < 40 then f(d + 1) else ${FILL} end end f(1)`,
+      'a coroutine': `local threads = {} for i = 1, 40 do
+        threads[i] = coroutine.wrap(function() local own = {} all[i] = own coroutine.yield() end) threads[i]() end ${FILL}`,
+      'a loop over an iterator': 'local kept = {} for s in measured do kept[n] = s if n == 40 then break end end',
+      'a function that waits for a metamethod': `local t = setmetatable({}, {__index = function() ${FILL} end}) ${OWN} local _ = t.x`,
+      'a loop over a metamethod': `local t = setmetatable({}, {__index = measured}) ${KEEP}`,
+      'the same for a proxy': `local t = newproxy(true) getmetatable(t).__index = measured ${KEEP}`,
+      'the same through _G': `local t = _G['setmeta' .. 'table']({}, {__index = measured}) ${KEEP}`,
+      'the same through getfenv': `local t = getfenv().setmetatable({}, {__index = measured}) ${KEEP}`,
+      'the same through loadstring': `local t = loadstring('return setmetatable')()({}, {__index = measured}) ${KEEP}`,
+    }),
+  )('includes what began before the script needed much: %s', (_, body) => {
+    const text = `${MEASURED} ${body} return n`;
+    expect(textOf(run(text, quiet, options))).toContain('bytes of memory');
+    expect(textOf(finish(start(text, pausing, options)).result)).toContain('bytes of memory');
+    expect(run(text).reply).toEqual(integerReply(40));
+  });
+
+  test('includes what the function of a library holds while a metamethod runs', () => {
+    const body = `${MEASURED} local t = setmetatable({}, {__index = measured}) ${KEEP} return n`;
+    const source = Buffer.from(`#!lua name=l\nredis.register_function('f', function() ${body} end)`);
+    const library = engine.loadLibrary(source, { stepsMax: 1e6, bytesMax: MIB });
+    expect(library.ok && textOf(engine.runFunction(library.value, 'f', [], [], quiet, options))).toContain('bytes of memory');
+  });
+
   test('does not include the garbage of metamethods', () => {
     const text = `${COUNTED} mt.__index = big local t = setmetatable({}, mt) for i = 1, 100 do local x = t.x end return n`;
     expect(run(text, quiet, options).reply).toEqual(integerReply(100));
   });
 
   test.each([0, 1, 2, 3, 4, 5])('can be watched without a change of the result: program %i', (seed) => {
-    const withGarbage = (rounds: number): string =>
-      `for i = 1, ${rounds} do local s = ('x'):rep(2^20) end local _ = setmetatable({}, {__index = function() end}).x
-       return select(2, pcall(function() ${luaProgram(seed)} end))`;
-    const [light, watched] = [ONCE.bytesMax * 2, ONCE.bytesMax].map((bytesMax) =>
-      run(withGarbage(20), quiet, { ...ONCE, bytesMax }),
-    );
-    expect([runState.isWatched, watched?.reply]).toEqual([true, light?.reply]);
+    const text = `local _ = _G return select(2, pcall(function() ${luaProgram(seed)} end))`;
+    const direct = run(text, quiet, { ...ONCE, stepsMax: 1e9 });
+    expect(runState.isWatched).toBe(false);
+    expect(run(text).reply).toEqual(direct.reply);
+    expect(runState.isWatched).toBe(true);
   });
 });
 
