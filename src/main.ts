@@ -1,6 +1,7 @@
 /** The entry point of `quorate`. Only this file reads the process's arguments and environment. */
 import { invocationOf, programFor } from './cli/invocation.ts';
 import { runCommandLine } from './cli/run.ts';
+import { restartWithMemberFlags } from './system/v8-flags.ts';
 
 // An unhandled rejection or exception is a bug. Exit rather than continue in an unknown state.
 process.on('unhandledRejection', (error) => {
@@ -9,6 +10,7 @@ process.on('unhandledRejection', (error) => {
 
 const [, file = 'quorate', ...given] = process.argv;
 const invocation = invocationOf(file, given);
+if (invocation.words[0] === 'node') restartWithMemberFlags(process.env);
 const { env, stdin, stdout, stderr } = process;
 const context = { env, stdin, stdout, stderr };
 // Exit explicitly: a stopped server may still have an open socket that keeps the process alive.

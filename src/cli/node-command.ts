@@ -1,4 +1,3 @@
-import { setFlagsFromString } from 'node:v8';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { nodeConfigFromEnvironment } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
@@ -28,7 +27,6 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
       // `quorate serve` closes this channel to stop its members.
       if (process.send && !process.connected) requestStop();
       process.once('disconnect', () => requestStop());
-      for (const flag of v8Flags()) setFlagsFromString(flag);
       const { runNode } = await import('../server/run-node.ts');
       const running = await runNode({
         config,
@@ -45,22 +43,6 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
       requestStop = request;
       return stopped;
     });
-}
-
-function v8Flags(): readonly string[] {
-  // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
-  const flags = ['--no-allocation-site-pretenuring'];
-  // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
-  flags.push('--heap-growing-percent=100');
-  // A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
-  // start the fast compiler early, and the expensive one late. Older releases of Node.js don't have the fast one.
-  if (Number.parseInt(process.versions.node, 10) >= 24)
-    flags.push(
-      '--invocation-count-for-maglev=60',
-      '--minimum-invocations-after-ic-update=40',
-      '--invocation-count-for-turbofan=10000',
-    );
-  return flags;
 }
 
 function readConfig(file: string | undefined, { env }: CommandContext): NodeConfig {

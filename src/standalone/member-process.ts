@@ -4,6 +4,7 @@ import { realpathSync } from 'node:fs';
 import { environmentOfMemory, MALLOC_TUNABLES } from '../api/sizing.ts';
 import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
+import { MEMBER_FLAGS, supportedFlags } from '../system/v8-flags.ts';
 
 /**
  * A member, as a child process: the settings of Node.js and of the C library that keep it within its memory only work for a new
@@ -22,7 +23,7 @@ export class MemberProcess {
     const memory = environmentOfMemory(String(memoryBytes));
     this.#child = fork(realpathSync(process.argv[1] ?? ''), ['node', '--config', configFile], {
       env: { ...MALLOC_TUNABLES, ...memory, ...env, NODE_OPTIONS: `${memory['NODE_OPTIONS']} ${env['NODE_OPTIONS'] ?? ''}` },
-      execArgv: [],
+      execArgv: [...supportedFlags(MEMBER_FLAGS)],
       // Ctrl-C would otherwise reach it twice, which means "exit now".
       detached: true,
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

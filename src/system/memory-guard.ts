@@ -38,8 +38,8 @@ export interface ProcessMemory {
 
 /** @param expectWork called before each full collection and release, with its likely duration in milliseconds */
 export function processMemory(expectWork: (ms: number) => void = () => undefined): ProcessMemory {
-  // Otherwise another thread would free the buffers, some time after the collection.
-  setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  // Only a process that couldn't restart with its flags sets these two late (v8-flags.ts).
+  if (!globalThis.gc) setFlagsFromString('--no-concurrent-array-buffer-sweeping');
   let releaseMs = 0;
   return {
     residentBytes,
@@ -63,7 +63,7 @@ export function processMemory(expectWork: (ms: number) => void = () => undefined
 let collector: ((options?: { readonly type: 'minor' }) => void) | null = null;
 
 function collect(type: 'minor' | 'major'): void {
-  if (collector === null) setFlagsFromString('--expose-gc');
+  if (collector === null && !globalThis.gc) setFlagsFromString('--expose-gc');
   collector ??= runInNewContext('gc') as () => void;
   if (type === 'minor') collector({ type });
   else collector();

@@ -20,6 +20,7 @@ import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
 import type { TlsFiles } from '../../src/net/tls/files.ts';
 import { writeTlsFiles } from './tls.ts';
+import { MEMBER_FLAGS } from '../../src/system/v8-flags.ts';
 
 export const PASSWORD = 'a password';
 export const TOKEN = 'an admin token';
@@ -175,10 +176,18 @@ export class LocalCluster {
     assert(!this.#processes.has(member.name), 'a member runs once');
     mkdirSync(member.folder, { recursive: true });
     const { memoryLimit } = this.#options;
-    const child = spawn(process.execPath, [program, 'node', '--config', join(this.folder, `${member.name}.yaml`)], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, ...(memoryLimit === undefined ? {} : { ...MALLOC_TUNABLES, ...environmentOfMemory(memoryLimit) }) },
-    });
+    // With the flags, the program needn't restart.
+    const child = spawn(
+      process.execPath,
+      [...MEMBER_FLAGS, program, 'node', '--config', join(this.folder, `${member.name}.yaml`)],
+      {
+        stdio: ['ignore', 'pipe', 'pipe'],
+        env: {
+          ...process.env,
+          ...(memoryLimit === undefined ? {} : { ...MALLOC_TUNABLES, ...environmentOfMemory(memoryLimit) }),
+        },
+      },
+    );
     const logFile = join(this.folder, `${member.name}.log`);
     const log = createWriteStream(logFile, { flags: 'a' });
     child.stdout.pipe(log, { end: false });

@@ -1,0 +1,52 @@
+/** The flags of V8 that a member runs with. V8 doesn't support changing them after its start, and NODE_OPTIONS rejects most of them. */
+import { execFileSync } from 'node:child_process';
+
+/** For memory-guard.ts. Without the second, another thread would free the buffers, some time after a collection. */
+const GUARD_FLAGS = ['--expose-gc', '--no-concurrent-array-buffer-sweeping'];
+
+const HEAP_FLAGS = [
+  // Commands live until their sync ends. V8 would conclude that they live long, and allocate them among the old objects.
+  '--no-allocation-site-pretenuring',
+  // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
+  '--heap-growing-percent=100',
+];
+
+/**
+ * A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
+ * start the fast compiler early, and the expensive one late. Node.js has the fast one from release 24 on.
+ */
+const COMPILER_FLAGS = [
+  '--invocation-count-for-maglev=60',
+  '--minimum-invocations-after-ic-update=40',
+  '--invocation-count-for-turbofan=10000',
+];
+
+export const MEMBER_FLAGS: readonly string[] = [
+  ...GUARD_FLAGS,
+  ...HEAP_FLAGS,
+  ...(Number.parseInt(process.versions.node, 10) >= 24 ? COMPILER_FLAGS : []),
+];
+
+/** Those of the flags that this Node.js has. An unknown one would keep it from starting. */
+export function supportedFlags(flags: readonly string[]): readonly string[] {
+  if (flags.length === 0) return flags;
+  const options = execFileSync(process.execPath, ['--v8-options'], { encoding: 'latin1' });
+  return flags.filter((flag) => options.includes(`  --${nameOf(flag)} `));
+}
+
+function nameOf(flag: string): string {
+  return flag.replaceAll(/^--(no-)?|=.*$/g, '');
+}
+
+/**
+ * Replaces this process with one that has the flags, and the same process ID. Returns if it already has a value for each. Also on Windows,
+ * before Node.js 22.15, and if it would lose the channel to its parent.
+ */
+export function restartWithMemberFlags(env: Readonly<Record<string, string | undefined>>): void {
+  const { execve } = process as { execve?: (file: string, words: readonly string[], variables: typeof env) => never };
+  if (!execve || process.platform === 'win32' || process.send) return;
+  const given = new Set(process.execArgv.map(nameOf));
+  const missing = supportedFlags(MEMBER_FLAGS.filter((flag) => !given.has(nameOf(flag))));
+  if (missing.length > 0)
+    execve(process.execPath, [process.argv0, ...missing, ...process.execArgv, ...process.argv.slice(1)], env);
+}
