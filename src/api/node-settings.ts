@@ -25,6 +25,7 @@ const limits = z.strictObject({
   requestsMax: wholeNumber(1).describe('commands that have no reply yet'),
   requestBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the commands that have no reply yet'),
   dataBytesMax: wholeNumber(BYTES_MIN).describe('bytes of keys and values'),
+  cacheBytesMax: wholeNumber(BYTES_MIN).describe('bytes of pages in memory'),
   segmentBytes: wholeNumber(BYTES_MIN).describe('bytes of one segment of the log'),
   snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a snapshot is taken'),
   logMemoryBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the log that stay in memory'),

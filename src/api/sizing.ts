@@ -25,6 +25,12 @@ export function memoryBytesFor(dataBytes: number): number {
   return Math.min(dataBytes / DATA_MEMORY_FRACTION, bytes);
 }
 
+/** The default size of the cache: half of 512Mi, and three quarters from 2Gi on. It is smaller while the pool needs the memory. */
+export function cacheBytesOf(memoryBytes: number): number {
+  const share = 0.5 + 0.125 * Math.log2(memoryBytes / (512 * MIB));
+  return Math.floor(memoryBytes * Math.min(0.75, Math.max(0.5, share)));
+}
+
 /** Node.js, the program with its compiled code and working objects, and the stacks of its threads. */
 const PROGRAM_BYTES = 125 * MIB;
 /** Freed memory that the C library keeps between buffers that are in use. */
@@ -38,9 +44,10 @@ const GARBAGE_SHARE = 1 / 20;
 /** How a member divides its memory (base/memory/budget.ts). A limit below the minimum only scales the limits that derive from it. */
 export function sharesOf(
   memoryBytes: number,
-  dataBytesMax = mostDataBytesOf(memoryBytes),
+  allDataBytesMax = Infinity,
 ): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes' | 'garbageBytes', number>> {
   const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_MIN));
+  const dataBytesMax = Math.min(allDataBytesMax, mostDataBytesOf(limitBytes));
   const garbageBytes = GARBAGE_SHARE * limitBytes;
   const runtimeBytes = PROGRAM_BYTES + 3 * semiSpaceMibOf(limitBytes) * MIB + garbageBytes + GAPS_SHARE * limitBytes;
   return {

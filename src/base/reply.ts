@@ -48,6 +48,22 @@ export interface LazyReply {
   readonly encodedBytes?: number;
   /** Each call starts again. A pair is two items in a row. Items must not change later, and the iteration may end early or never begin. */
   readonly iterate: () => Iterator<Reply>;
+  /** Missing unless the items come from stored data. */
+  readonly hold?: ReplyHold;
+}
+
+/** Keeps the data of a lazy reply readable. It ends by itself after a while, unless it is claimed (rule S30). */
+export interface ReplyHold {
+  /** The caller will release it. */
+  claim(): void;
+  /** May be called more than once. */
+  release(): void;
+}
+
+/** Call this when a reply was encoded for the last time. Those of a transaction may be lazy, too. */
+export function releaseReply(reply: Reply): void {
+  if (reply.type === 'lazy') reply.hold?.release();
+  else if (reply.type === 'array') for (const item of reply.items) if (item.type === 'lazy') item.hold?.release();
 }
 
 export function isPaired({ shape }: LazyReply): boolean {

@@ -3,7 +3,9 @@
  *
  *     current/identity        the member's ids
  *     current/wal/…           its log
- *     current/snapshots/…
+ *     current/snapshots/…     snapshots and checkpoints
+ *     current/pages           its data
+ *     current/exports/…       snapshots that others have asked for
  *     aside-<member id>/      an earlier `current` (rule S3)
  *     next/                   only while `current` is being replaced
  *
@@ -31,6 +33,8 @@ import type { FolderDamage, BootstrapRecord, Identity, Membership } from './type
 export const CURRENT_FOLDER = 'current';
 export const WAL_FOLDER = 'current/wal';
 export const SNAPSHOTS_FOLDER = 'current/snapshots';
+export const PAGES_FILE = 'current/pages';
+export const EXPORTS_FOLDER = 'current/exports';
 export const NEXT_FOLDER = 'next';
 const IDENTITY_FILE = 'identity';
 const ASIDE_PREFIX = 'aside-';
@@ -207,12 +211,12 @@ export function generateMemberId(random: Random): MemberId {
   return present(parseMemberId(random.hex(16)), 'sixteen hex digits are a member id');
 }
 
-/** Counts only the files that we create: the identity, and those in `wal` and `snapshots`. */
+/** Counts only the files that we create: the identity, the pages, and those in `wal` and `snapshots`. */
 async function measureCurrent(disk: Disk): Promise<number> {
   let total = 0;
   for (const folder of [CURRENT_FOLDER, WAL_FOLDER, SNAPSHOTS_FOLDER]) {
     for (const name of await disk.list(folder)) {
-      if (folder === CURRENT_FOLDER && name !== IDENTITY_FILE) continue;
+      if (folder === CURRENT_FOLDER && name !== IDENTITY_FILE && pathIn(folder, name) !== PAGES_FILE) continue;
       const file = await disk.open(pathIn(folder, name));
       total += await file.size();
       await file.close();

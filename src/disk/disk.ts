@@ -1,3 +1,5 @@
+import type { PageFile } from '../pages/page-file.ts';
+
 /**
  * The interface to the disk. Production uses node:fs (`node-disk.ts`); tests and the simulator use a disk that loses, tears and
  * reorders unsynced data (`test/support/simulated-disk.ts`). Paths are relative to the data folder and use `/`.
@@ -12,6 +14,10 @@ export interface Disk {
   exists(path: string): Promise<boolean>;
   /** Opens a file for reading and writing. `create: true` creates an empty file, and fails with EEXIST if it exists. */
   open(path: string, options?: { readonly create?: boolean }): Promise<DiskFile>;
+  /** Opens a file of pages, and creates it if it doesn't exist. */
+  openPages(path: string): Promise<OpenPageFile>;
+  /** A file of pages without a name, whose space is free again once it is closed. */
+  scratchPages(): OpenPageFile;
   /** Creates the folder and its parents. */
   makeFolder(path: string): Promise<void>;
   /** Atomic within the data folder. Replaces an existing file of that name. */
@@ -22,6 +28,13 @@ export interface Disk {
   syncFolder(path: string): Promise<void>;
   /** Free and total bytes of the volume. */
   space(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }>;
+}
+
+export interface OpenPageFile extends PageFile {
+  /** Its size when it was opened. */
+  readonly bytes: number;
+  /** No other call may be in progress. */
+  close(): Promise<void>;
 }
 
 export interface DiskFile {

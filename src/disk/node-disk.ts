@@ -7,13 +7,15 @@ import { access, constants, writev } from 'node:fs';
 import { lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { errorMessage } from '../base/error-message.ts';
 import { DiskError } from './disk.ts';
-import type { Disk, DiskFile } from './disk.ts';
-import { errnoOf } from './errno.ts';
+import type { Disk, DiskFile, OpenPageFile } from './disk.ts';
+import { diskErrorOf, errnoOf } from './errno.ts';
 import { OpenFiles } from './open-files.ts';
 import type { OpenFile } from './open-files.ts';
 import { blockBytesOf } from './block-size.ts';
+import { tmpdir } from 'node:os';
+import { openPageFile } from './node-page-file.ts';
+import { ScratchFile } from './scratch-pages.ts';
 
 /** writev accepts at most IOV_MAX buffers (1024 on Linux). */
 const BUFFERS_PER_WRITE_MAX = 1024;
@@ -66,6 +68,18 @@ class NodeDisk implements Disk {
 
   async open(path: string, options: { readonly create?: boolean } = {}): Promise<DiskFile> {
     return this.openWith(path, options.create === true ? OPEN_NEW : OPEN_EXISTING);
+  }
+
+  async openPages(path: string): Promise<OpenPageFile> {
+    return this.openPagesWith(path, constants.O_RDWR | constants.O_CREAT);
+  }
+
+  protected openPagesWith(path: string, flags: number): OpenPageFile {
+    return openPageFile(this.#at(path), path, flags);
+  }
+
+  scratchPages(): OpenPageFile {
+    return new ScratchFile(this.#root);
   }
 
   protected async openWith(path: string, flags: number): Promise<DiskFile> {
@@ -129,6 +143,14 @@ class ReadOnlyDisk extends NodeDisk {
   override async open(path: string, options: { readonly create?: boolean } = {}): Promise<DiskFile> {
     // The kernel rejects writes to a file that was opened read-only.
     return options.create === true ? refuseChange(`create ${path}`) : this.openWith(path, OPEN_READ_ONLY);
+  }
+
+  override async openPages(path: string): Promise<OpenPageFile> {
+    return this.openPagesWith(path, OPEN_READ_ONLY);
+  }
+
+  override scratchPages(): OpenPageFile {
+    return new ScratchFile(tmpdir());
   }
 
   override async makeFolder(path: string): Promise<void> {
@@ -277,9 +299,4 @@ async function diskCall<Value>(what: string, call: () => Promise<Value>): Promis
   } catch (error) {
     throw diskErrorOf(what, error);
   }
-}
-
-function diskErrorOf(what: string, error: unknown): DiskError {
-  if (error instanceof DiskError) return error;
-  return new DiskError(errnoOf(error) ?? 'UNKNOWN', `${what}: ${errorMessage(error)}`, { cause: error });
 }

@@ -3,7 +3,7 @@
  * read, each chunk and the whole file. Damaged files are reported and skipped, but never deleted because of the damage.
  * Long-running work is split up, so that the event loop can run in between.
  */
-import { assert, present } from '../base/assert.ts';
+import { assert } from '../base/assert.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
 import { DiskError } from './disk.ts';
 import type { Disk, DiskFile } from './disk.ts';
@@ -22,8 +22,8 @@ import type { SnapshotHeader } from './types.ts';
 const SUFFIX = '.snapshot';
 /** Small chunks are combined into writes of this size. */
 const WRITE_BYTES = 256 * 1024;
-/** Each write takes a turn of the event loop. With busy clients, short ones would keep a snapshot running for a minute. */
-const URGENT_WRITE_BYTES = 4 * 1024 * 1024;
+/** While nothing else needs the thread or the disk. */
+const LONG_WRITE_BYTES = 4 * 1024 * 1024;
 /** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
 const SYNC_BYTES = 1024 * 1024;
 
@@ -61,6 +61,8 @@ export class SnapshotDamagedError extends Error {
 export interface SnapshotFilesOptions {
   readonly disk: Disk;
   readonly folder: string;
+  /** For another kind of file with the same framing. */
+  readonly suffix?: string;
   /** Called once for each damaged file that was skipped. */
   readonly damaged?: (file: string, message: string) => void;
 }
@@ -78,6 +80,7 @@ export async function openSnapshotFiles(options: SnapshotFilesOptions): Promise<
 export class SnapshotFiles {
   readonly #disk: Disk;
   readonly #folder: string;
+  readonly #suffix: string;
   readonly #damaged: (file: string, message: string) => void;
   /** The newest file that was valid. The log depends on it, so it counts as damage if it is gone. */
   #needed: string | null = null;
@@ -93,6 +96,7 @@ export class SnapshotFiles {
   constructor(options: SnapshotFilesOptions) {
     this.#disk = options.disk;
     this.#folder = options.folder;
+    this.#suffix = options.suffix ?? SUFFIX;
     this.#damaged = options.damaged ?? ((): void => undefined);
   }
 
@@ -103,15 +107,10 @@ export class SnapshotFiles {
 
   /**
    * Empty chunks are omitted. A chunk may be overwritten once the next one is requested.
-   * @param isUrgent whether finishing soon matters more than short pauses
    * @throws DiskError
    */
-  async write(
-    header: SnapshotHeader,
-    chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-    isUrgent: () => boolean = () => false,
-  ): Promise<StoredSnapshot> {
-    return this.#write(header, (file) => writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes), isUrgent));
+  async write(header: SnapshotHeader, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredSnapshot> {
+    return this.#write(header, (file) => writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes)));
   }
 
   /** Like `write`, as fast as possible: for a member that has no log and no clients yet. */
@@ -141,22 +140,14 @@ export class SnapshotFiles {
     return this.#newestOf(await this.#names());
   }
 
-  /** Like `newest`, if this process has just written that file. As after `write`, only the scrubber reads all of it. @throws DiskError */
-  async justWritten(): Promise<StoredSnapshot> {
-    const name = present((await this.#names()).at(-1), 'a snapshot was written');
-    const file = await this.#disk.open(pathIn(this.#folder, name));
-    try {
-      const stored = { header: await readHeader(await openChecksummedReader(file)), fileBytes: await file.size(), file: name };
-      this.#trust(stored);
-      return stored;
-    } finally {
-      await file.close();
-    }
+  /** Damaged ones count, too. @throws DiskError */
+  async hasAny(): Promise<boolean> {
+    return (await this.#names()).length > 0;
   }
 
   /** Sorted by index, then by term, because the numbers in the names are padded. */
   async #names(): Promise<string[]> {
-    return (await this.#disk.list(this.#folder)).filter((name) => name.endsWith(SUFFIX));
+    return (await this.#disk.list(this.#folder)).filter((name) => name.endsWith(this.#suffix));
   }
 
   async #newestOf(names: readonly string[]): Promise<StoredSnapshot | null> {
@@ -194,6 +185,13 @@ export class SnapshotFiles {
     } finally {
       await file.close();
     }
+  }
+
+  /** All chunks in one buffer. @throws SnapshotDamagedError, DiskError */
+  async whole(snapshot: StoredSnapshot): Promise<Buffer> {
+    const chunks: Buffer[] = [];
+    for await (const chunk of this.chunks(snapshot)) chunks.push(chunk);
+    return Buffer.concat(chunks);
   }
 
   /**
@@ -258,9 +256,21 @@ export class SnapshotFiles {
     }
   }
 
+  /** Durably deletes all files up to this index, including damaged ones. Something else must have replaced them. @throws DiskError */
+  async removeThrough(index: number): Promise<void> {
+    const names = (await this.#names()).filter((name) => !(Number.parseInt(name, 10) > index));
+    for (const name of names) {
+      this.#verified.delete(name);
+      this.#reported.delete(name);
+      if (name === this.#needed) this.#needed = this.#lost = null;
+      await this.#disk.remove(pathIn(this.#folder, name));
+    }
+    if (names.length > 0) await this.#disk.syncFolder(this.#folder);
+  }
+
   #temporaryName(): string {
     this.#temporaries += 1;
-    return `${this.#temporaries}${SUFFIX}${TEMPORARY_SUFFIX}`;
+    return `${this.#temporaries}${this.#suffix}${TEMPORARY_SUFFIX}`;
   }
 
   #create(name: string): Promise<DiskFile> {
@@ -269,7 +279,7 @@ export class SnapshotFiles {
 
   async #publish(temporaryName: string, header: SnapshotHeader, fileBytes: number): Promise<StoredSnapshot> {
     const { index, term } = header.base;
-    const file = `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${SUFFIX}`;
+    const file = `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${this.#suffix}`;
     await publish(this.#disk, this.#folder, temporaryName, file);
     const stored: StoredSnapshot = { header, fileBytes, file };
     this.#trust(stored);
@@ -333,9 +343,8 @@ async function writeAll(
   header: SnapshotHeader,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   progress: (bytes: number) => void,
-  isUrgent: () => boolean,
 ): Promise<number> {
-  let gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
+  const gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
   let gatheredBytes = 0;
   let offset = 0;
   const flush = async (): Promise<void> => {
@@ -343,7 +352,6 @@ async function writeAll(
     offset += gatheredBytes;
     progress(offset);
     gatheredBytes = 0;
-    if (gathered.length === WRITE_BYTES && isUrgent()) gathered = Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES);
   };
   for await (const piece of encodeSnapshot(header, chunks)) {
     for (let at = 0; at < piece.length;) {
@@ -360,7 +368,7 @@ async function writeAll(
 
 /** Fills one buffer while the disk writes and syncs the other. */
 async function writeOverlapping(file: DiskFile, pieces: AsyncIterable<Uint8Array>): Promise<number> {
-  let [gathered, spare] = [Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES), Buffer.allocUnsafeSlow(URGENT_WRITE_BYTES)];
+  let [gathered, spare] = [Buffer.allocUnsafeSlow(LONG_WRITE_BYTES), Buffer.allocUnsafeSlow(LONG_WRITE_BYTES)];
   let gatheredBytes = 0;
   let offset = 0;
   let writing = Promise.resolve();

@@ -11,6 +11,7 @@ import { END_OF_FILE, signatureOf, writeDatabase, writeKey, writeStart } from '.
 import type { RdbContent } from '../redis/rdb/write-file.ts';
 import { MODULE_TYPE, RDB_VERSION } from '../redis/rdb/write-value.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
+import { scratchPages } from '../disk/scratch-pages.ts';
 
 /** The values of this many keys are in memory at once. */
 const KEYS_PER_SCAN = 100;
@@ -33,7 +34,7 @@ export async function exportKeyByKey(
   for (let database = 0; await select(connection, database); database += 1) {
     let isFirst = true;
     for await (const { key, payload, deadlineMs } of keysOf(connection)) {
-      const form = formOfDump(inDialect(payload, dialect));
+      const form = formOfDump(inDialect(payload, dialect, scratchPages().store));
       if (omitsJson === true && form.type === MODULE_TYPE) continue;
       version = Math.max(version, form.version);
       if (isFirst) writeDatabase(out, database);

@@ -74,7 +74,7 @@ async function verify(path: string): Promise<Exported> {
 }
 
 export async function exportState(state: StateMachine, format: ExportFormat, file: FileHandle): Promise<void> {
-  for (const piece of rdbFile(state.frozenKeys(), { ...format, hasKeys: true, hasFunctions: true }))
+  for (const piece of rdbFile(state.offlineKeyspace, { ...format, hasKeys: true, hasFunctions: true }))
     if (piece.length > 0) await file.writeFile(piece);
 }
 

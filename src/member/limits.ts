@@ -1,6 +1,6 @@
 /** The default limits of a storage node, and its timeouts. Bytes and milliseconds. */
 import type { NodeLimits } from '../api/node-settings.ts';
-import { DATA_MEMORY_FRACTION } from '../api/sizing.ts';
+import { cacheBytesOf, DATA_MEMORY_FRACTION } from '../api/sizing.ts';
 
 const MIB = 1024 * 1024;
 const MEMORY_BYTES_DEFAULT = 512 * MIB;
@@ -17,6 +17,7 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     requestsMax: 65_536,
     requestBytesMax: Math.min(128 * MIB, Math.floor(memoryBytes / 8)),
     dataBytesMax: Math.floor(memoryBytes * DATA_MEMORY_FRACTION),
+    cacheBytesMax: cacheBytesOf(memoryBytes),
     segmentBytes: 16 * MIB,
     snapshotLogBytes: 32 * MIB,
     logMemoryBytesMax: Math.floor(memoryBytes / 16),

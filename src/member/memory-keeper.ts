@@ -18,7 +18,7 @@ export interface MemoryKeeperParts {
   readonly replica: Replica;
   readonly budget: MemoryBudget;
   readonly clock: Clock;
-  readonly taker: Pick<SnapshotTaker, 'unreplayableBytes'>;
+  readonly taker: Pick<SnapshotTaker, 'unreplayableBytes' | 'isRunning'>;
   /** Whether the process has a memory limit. Without one, the others needn't care. */
   readonly isLimited: boolean;
 }
@@ -35,7 +35,7 @@ export class MemoryKeeper implements ReplicaComponent {
 
   settle({ logMemoryBytes }: CoreStatus): void {
     const { budget, replica } = this.#parts;
-    budget.dataBytes = replica.state.dataBytes;
+    budget.dataBytes = Math.min(replica.state.dataBytes, budget.dataBytesMax);
     // The first parts of a long entry stay until its last one is applied.
     budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes));
   }
@@ -47,7 +47,7 @@ export class MemoryKeeper implements ReplicaComponent {
   onTick(nowMs: number): void {
     const { budget, taker, isLimited } = this.#parts;
     budget.holders.relieve();
-    const own = budget.holders.writeBytesPerSecondMax(taker.unreplayableBytes);
+    const own = budget.holders.writeBytesPerSecondMax(taker.isRunning ? taker.unreplayableBytes : 0);
     budget.writeBytesPerSecondMax = own;
     budget.othersSpareBytes = Infinity;
     for (const [id, report] of this.#reports) {
@@ -68,7 +68,7 @@ export class MemoryKeeper implements ReplicaComponent {
   /** The member has closed its data. */
   stop(): void {
     const { budget } = this.#parts;
-    budget.dataBytes = 0;
+    budget.dataBytes = budget.cacheBytes = 0;
     budget.othersSpareBytes = Infinity;
     budget.writeBytesPerSecondMax = Infinity;
     budget.set('log', 0);

@@ -74,12 +74,15 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
 function configOf({ clientPasswordFile, memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
   const hasDefaultDataLimit = limits.dataBytesMax === undefined;
+  const defaults = defaultLimits(memoryLimitBytes ?? null);
+  // Without a limit for the memory, all data may be cached.
+  const cacheBytesMax = Math.max(defaults.cacheBytesMax, memoryLimitBytes ? 0 : (limits.dataBytesMax ?? 0));
   return {
     ...settings,
     clientPasswordFile: clientPasswordFile ?? null,
     memoryLimitBytes: memoryLimitBytes ?? null,
     hasDefaultDataLimit,
-    limits: { ...defaultLimits(memoryLimitBytes ?? null), ...given },
+    limits: { ...defaults, cacheBytesMax, ...given },
   };
 }
 

@@ -1,25 +1,26 @@
 /**
- * Opens a data folder and starts the member: restores the newest snapshot, reads the log after it, and creates the core from
+ * Opens a data folder and starts the member: opens the newest checkpoint or snapshot, reads the log after it, and creates the core from
  * both.
  */
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import type { LogBase } from '../consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../consensus/options.ts';
 import type { CoreOptions } from '../consensus/options.ts';
-import { StateMachine } from '../store/state-machine.ts';
 import { PROTOCOLS } from '../consensus/protocols.ts';
 import { settledLog } from '../consensus/settled-log.ts';
 import { present } from '../base/assert.ts';
 import type { MemberId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import { openSnapshotFiles } from '../disk/snapshot-files.ts';
+import { EXPORTS_FOLDER } from '../disk/data-folder.ts';
+import { SavedStates } from '../disk/saved-states.ts';
 import type { LogDamage, Membership } from '../disk/types.ts';
 import { openLog } from '../disk/write-ahead-log.ts';
 import { TICK_MS } from './limits.ts';
 import { RunningMember } from './running-member.ts';
 import type { RunningMemberParts } from './running-member.ts';
-import { restoreState } from './snapshots/state.ts';
+import { MemberPages } from './member-pages.ts';
+import type { OpenedState } from './member-pages.ts';
 import type { CreateCore } from './membership/protocol-switch.ts';
 
 /** Why a log could not be opened, and whether other members may have the lost entries. */
@@ -33,24 +34,28 @@ export function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
   return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
 }
 
-/** @param snapshotState the state of the newest snapshot, if this process has just written it; a second copy might not fit */
-export async function openMember(
+export async function openMember(parts: RunningMemberParts): Promise<Result<RunningMember, UnopenedLog>> {
+  const { config, ports, catalog, log } = parts;
+  const saved = await SavedStates.open(ports.disk, (file, message) =>
+    log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
+  );
+  await ports.disk.remove(EXPORTS_FOLDER);
+  const cache = { bytesMax: config.limits.cacheBytesMax, poisonsFrames: ports.poisonsFrames === true };
+  const opened = await MemberPages.open({ ...ports, catalog, saved, cache });
+  const member = await continueLog(parts, saved, opened);
+  if (!member.ok) await opened.pages.close();
+  return member;
+}
+
+async function continueLog(
   parts: RunningMemberParts,
-  snapshotState?: StateMachine,
+  saved: SavedStates,
+  { pages, state, source }: OpenedState,
 ): Promise<Result<RunningMember, UnopenedLog>> {
   const { config, identity, membership, folder, ports } = parts;
   const name = present(identity.protocol, 'the protocol is recorded before the log is opened');
   const { protocolSince = 0 } = identity;
-  const files = await openSnapshotFiles({
-    disk: ports.disk,
-    folder: `${folder}/snapshots`,
-    damaged: (file, message) => parts.log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
-  });
-  const snapshot = await (snapshotState ? files.justWritten() : files.newest());
-  const state =
-    snapshotState ??
-    (snapshot ? await restoreState(files, snapshot, ports.clock, parts.catalog) : StateMachine.empty(parts.catalog));
-  const base: LogBase = snapshot?.header.base ?? initialBase(membership);
+  const base: LogBase = source?.header.base ?? initialBase(membership);
   const late: { serving: RunningMember | null } = { serving: null };
   const opened = await openLog({
     disk: ports.disk,
@@ -67,6 +72,7 @@ export async function openMember(
     reserveBytes: () => late.serving?.snapshotBytes ?? 0,
   });
   if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
+  await pages.dropDamagedCheckpoints();
   const { recovered, log } = opened.value;
   const inForce = coreFactory(parts, true)({ name, since: protocolSince }, settledLog(recovered.state, protocolSince), null);
   const { salvagedFrom } = recovered;
@@ -85,7 +91,8 @@ export async function openMember(
     createCore: coreFactory(parts, false),
     state,
     log,
-    files,
+    saved,
+    pages,
     appliedIndex,
     peerMemory: recovered.peerRecord,
   });

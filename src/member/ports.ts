@@ -21,6 +21,8 @@ export interface NodePorts {
   readonly random: Random;
   /** The number of the cluster's newest generation, if something outside the members knows it (rule S5). */
   readonly announcedGeneration?: ((clusterId: ClusterId) => number) | undefined;
+  /** See `CacheOptions`. */
+  readonly poisonsFrames?: boolean;
   /** Opens the network for this member. @throws if it cannot be opened */
   readonly openNetwork: (handler: PeerHandler) => Promise<PeerNetwork>;
 }

@@ -45,7 +45,6 @@ import { SpaceChanges } from './spaces/space-service.ts';
 import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
 import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../disk/snapshot-files.ts';
 import type { Subscriptions } from './channels/subscriptions.ts';
 import type { CoreInForce } from './core-host.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
@@ -62,6 +61,12 @@ import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
 import type { FrameTargets } from './frame-routes.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import { MemoryKeeper } from './memory-keeper.ts';
+import type { SavedStates } from '../disk/saved-states.ts';
+import type { PageDamagedError } from '../pages/page-file.ts';
+import type { MemberPages } from './member-pages.ts';
+import { PageKeeper } from './page-keeper.ts';
+import { Checkpointer } from './snapshots/checkpointer.ts';
+import { Exports } from './snapshots/exports.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -76,8 +81,10 @@ export interface RunningMemberEvents extends ProtocolEvents {
   healed(): void;
   /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
   rolledBack(): void;
-  /** A snapshot has arrived whose state doesn't fit beside the current one. The member must be opened again. */
-  mustReload(): void;
+  /** The pages can't be synced, so the process must exit (rule S10). */
+  pagesFailed(error: Error): void;
+  /** A page isn't what was written (rule S32). */
+  pagesDamaged(error: PageDamagedError): void;
 }
 
 export interface RunningMemberParts {
@@ -105,7 +112,8 @@ interface OpenedParts {
   readonly createCore: CreateCore;
   readonly state: ReplicaParts['state'];
   readonly log: WriteAheadLog;
-  readonly files: SnapshotFiles;
+  readonly saved: SavedStates;
+  readonly pages: MemberPages;
   readonly appliedIndex: number;
   readonly peerMemory: ReplicaParts['peerMemory'];
 }
@@ -129,10 +137,12 @@ export class RunningMember implements PeerHandler {
   readonly diskWatch: DiskWatch;
   readonly scrubber: Scrubber;
   readonly memory: MemoryKeeper;
+  readonly pageKeeper: PageKeeper;
   /** Number of rejected peer connections since the start. */
   peerRefusals = 0;
   readonly #parts: RunningMemberParts;
   readonly #log: WriteAheadLog;
+  readonly #pages: MemberPages;
   readonly #hashes: StateHashes;
   readonly #subscribers: SubscriberCounts;
   readonly #changes: ChangeSource;
@@ -159,6 +169,8 @@ export class RunningMember implements PeerHandler {
     const { limits } = parts.config;
     this.#parts = parts;
     this.#log = opened.log;
+    this.#pages = opened.pages;
+    const { saved, pages } = opened;
     this.#leaderSeenAtMs = clock.monotonicMs();
     const replicaEvents = {
       roleChanged: () => this.#onRoleChanged(),
@@ -205,7 +217,7 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.#hashes);
     this.membership = new MembershipWatch(this.replica, this.admin, (id, removedAt) => parts.events.removed(id, removedAt));
     this.#sender = new SnapshotSender({
-      files: { newest: (indexMin) => this.#taker.newestFrom(indexMin), open: (snapshot) => opened.files.open(snapshot) },
+      files: { newest: (indexMin) => this.#taker.newestFrom(indexMin), open: (snapshot) => this.#taker.open(snapshot) },
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
@@ -213,24 +225,27 @@ export class RunningMember implements PeerHandler {
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({
-      files: opened.files,
+      files: saved.snapshots,
+      store: pages.store,
       clock,
       catalog: parts.catalog,
       reply: (to, receipt) => {
         this.replica.network.send(to, 'control', receipt);
       },
       received: (snapshot) => this.#onSnapshot(snapshot),
-      hasRoomFor: (fileBytes) => STATE_BYTES_PER_FILE_BYTE * fileBytes <= parts.memory.capacityBytes - parts.memory.poolBytes / 2,
-      stored: (from, transfer) => {
-        this.replica.network.send(from, 'control', { type: 'snapshot-receipt', transfer, receivedBytes: 0, state: 'installed' });
-        this.replica.network.flush();
-        parts.events.mustReload();
-      },
       failed: (from, reason) =>
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
     const { memory } = parts;
-    this.#taker = new SnapshotTaker({ replica, files: opened.files, log: opened.log, limits, memory, report: parts.log });
+    const { disk } = parts.ports;
+    const checkpointer = new Checkpointer({ replica, disk, pages, saved, failed: (error) => parts.events.pagesFailed(error) });
+    const writers = { saved, checkpointer, exports: new Exports(disk, clock) };
+    this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
+    this.pageKeeper = new PageKeeper({
+      ...{ replica, store: pages.store, clock, memory, cacheBytesMax: limits.cacheBytesMax, watchdog: this.watchdog },
+      log: parts.log,
+      damaged: (error) => parts.events.pagesDamaged(error),
+    });
     const isLimited = Boolean(parts.config.memoryLimitBytes);
     this.memory = new MemoryKeeper({ replica, budget: memory, clock, taker: this.#taker, isLimited });
     this.saver = new SnapshotSaver({
@@ -239,20 +254,20 @@ export class RunningMember implements PeerHandler {
       clock,
       membership: parts.membership,
       name: parts.config.name,
-      files: opened.files,
+      files: this.#taker,
       taker: this.#taker,
     });
     this.scrubber = new Scrubber({
       disk: parts.ports.disk,
       log: opened.log,
-      files: opened.files,
+      saved,
       clock,
       bytesPerSecond: limits.scrubBytesPerSecond,
       report: parts.log,
       replace: () => this.#taker.takeNew(),
     });
     this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
-    this.replica.register(this.#taker, this.tail, this.memory);
+    this.replica.register(checkpointer, this.#taker, this.tail, this.memory);
     this.protocolSwitch = new ProtocolSwitch({
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },
       sendSnapshot: (wanted) => void this.#sender.send(wanted),
@@ -272,7 +287,7 @@ export class RunningMember implements PeerHandler {
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,
       segmentBytes: limits.segmentBytes,
-      unfinishedBytes: () => opened.files.unfinishedBytes,
+      unwrittenBytes: () => this.#taker.unwrittenBytes,
     });
   }
 
@@ -305,7 +320,7 @@ export class RunningMember implements PeerHandler {
 
   /** Disk space that the log must leave free for the next snapshot (rule S17). */
   get snapshotBytes(): number {
-    return this.diskWatch.snapshotBytes(this.replica.state.dataBytes);
+    return this.diskWatch.snapshotBytes();
   }
 
   get electionsStarted(): number {
@@ -337,9 +352,9 @@ export class RunningMember implements PeerHandler {
     await this.#taker.take();
   }
 
-  /** Takes a snapshot unless the newest one has this index. Null if that fails. */
-  snapshotFrom(indexMin: number): Promise<StoredSnapshot | null> {
-    return this.#taker.newestFrom(indexMin);
+  /** Takes a snapshot or checkpoint unless the newest one has this index. False if that fails. */
+  saveThrough(index: number): Promise<boolean> {
+    return this.#taker.saveThrough(index);
   }
 
   identity(): PeerIdentity {
@@ -442,6 +457,7 @@ export class RunningMember implements PeerHandler {
     await this.#taker.stop();
     await this.replica.network.close();
     await this.#log.close();
+    await this.#pages.close();
     this.memory.stop();
   }
 
@@ -461,6 +477,7 @@ export class RunningMember implements PeerHandler {
     this.replica.onTick();
     this.#taker.checkMemory();
     this.memory.onTick(nowMs);
+    this.pageKeeper.onTick();
     this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
     this.commands.expire(nowMs);
     this.blocked.expire();
@@ -482,6 +499,7 @@ export class RunningMember implements PeerHandler {
     this.#sender.expire(nowMs);
     this.#receiver.expire(nowMs);
     this.scrubber.check(nowMs);
+    this.pageKeeper.onSecond();
     void this.#checkDisk();
   }
 
@@ -508,11 +526,11 @@ export class RunningMember implements PeerHandler {
   }
 
   async #checkDisk(): Promise<void> {
-    await this.diskWatch.check(this.replica.state.dataBytes);
-    if (this.diskWatch.isFull && (await this.saver.cancelOlderThan(this.#taker.lastIndex)))
-      await this.diskWatch.check(this.replica.state.dataBytes);
+    await this.diskWatch.check();
+    if (this.diskWatch.isFull && (await this.saver.cancelOlderThan(this.#taker.lastIndex))) await this.diskWatch.check();
     if (this.#stopped) return;
     this.#taker.check(this.diskWatch.isFull);
+    if (this.diskWatch.isFull) this.#parts.memory.holders.endReaders();
     this.commands.setDiskFull(this.diskWatch.isFull);
     if (this.diskWatch.isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
   }
@@ -535,11 +553,14 @@ export class RunningMember implements PeerHandler {
     const { config, membership } = this.#parts;
     state.superviseBy(this.watchdog, config.limits.dataBytesMax, config.databases);
     state.belongTo(membership.clusterId);
+    state.pages.garbage.isCollectedInBackground = true;
   }
 
   #onSnapshot(snapshot: ReceivedSnapshot): void {
     this.#adopt(snapshot.state);
+    const earlier = this.replica.state;
     const installed = this.replica.offerSnapshot(snapshot);
+    (installed ? earlier : snapshot.state).end();
     const { base } = snapshot;
     this.#parts.log.info(
       { event: 'snapshot-received', index: base.index, term: base.term, installed, from: snapshot.from.name },
@@ -552,6 +573,3 @@ export class RunningMember implements PeerHandler {
 }
 
 const TICKS_PER_SECOND = 1000 / TICK_MS;
-
-/** Short records take about this much more in pages than in a snapshot. */
-const STATE_BYTES_PER_FILE_BYTE = 1.5;

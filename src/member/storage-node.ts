@@ -32,7 +32,6 @@ import { keepEvidence } from './integrity/evidence.ts';
 import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
 import type { RunningMember, RunningMemberEvents } from './running-member.ts';
-import type { StateMachine } from '../store/state-machine.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
@@ -95,7 +94,7 @@ export class StorageNode {
     const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
     const memoryBytes = parts.config.memoryLimitBytes ?? memoryBytesFor(dataBytesMax);
     this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
-    this.subscriptions = new Subscriptions(dataBytesMax, this.memory);
+    this.subscriptions = new Subscriptions(this.memory.dataBytesMax, this.memory);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
@@ -188,12 +187,12 @@ export class StorageNode {
     return memberId === id && membership === null && fenced === null;
   }
 
-  /** Returns false, and changes nothing, unless `acceptsRestore`. @param install writes `state` into a new data folder */
-  async restore(id: string, state: StateMachine, install: () => Promise<DataFolder>): Promise<boolean> {
+  /** Returns false, and changes nothing, unless `acceptsRestore`. @param install writes a new data folder */
+  async restore(id: string, install: () => Promise<DataFolder>): Promise<boolean> {
     return this.#runExclusivelyOrExit(async () => {
       if (this.#stopping || !this.acceptsRestore(id)) return false;
       this.#dataFolder = await install();
-      await this.#open(state);
+      await this.#open();
       return true;
     });
   }
@@ -306,7 +305,7 @@ export class StorageNode {
     await this.#runExclusively(async () => this.#close());
   }
 
-  async #open(snapshotState?: StateMachine): Promise<void> {
+  async #open(): Promise<void> {
     const { membership } = this.#dataFolder.identity;
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
@@ -324,7 +323,7 @@ export class StorageNode {
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
     };
-    let opened = await openMember({ ...parts, identity, events: this.#events() }, snapshotState);
+    let opened = await openMember({ ...parts, identity, events: this.#events() });
     if (!opened.ok && canRepair(opened.reason)) {
       // Save this before the damaged part is overwritten, so that the next start still knows that acknowledged entries were lost
       // (rule S11).
@@ -379,7 +378,8 @@ export class StorageNode {
       healed: () => this.#begin(async () => this.#onHealed()),
       protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
       rolledBack: () => this.#begin(async () => this.#reopen()),
-      mustReload: () => this.#begin(async () => this.#reload()),
+      pagesFailed: (error) => this.#fatal(`failed to sync the pages: ${error.message}`),
+      pagesDamaged: (error) => this.#fatal(`cannot use the data folder: ${error.message}`),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
     };
   }
@@ -398,7 +398,7 @@ export class StorageNode {
       { event: 'removed', memberId: identity.memberId, removedAt },
       'this member was removed from the cluster; moving its data folder aside',
     );
-    const reserveBytes = this.#serving.diskWatch.reserveBytes(this.#serving.replica.state.dataBytes);
+    const reserveBytes = this.#serving.diskWatch.reserveBytes();
     await this.#close();
     const outcome = await this.#dataFolder.setAside(reserveBytes);
     this.#dataFolder = outcome.fresh;
@@ -421,20 +421,6 @@ export class StorageNode {
     await this.#open();
     // The log on disk now ends where the histories diverge.
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
-  }
-
-  /** Starts from the snapshot that has just arrived, as after a restart. */
-  async #reload(): Promise<void> {
-    if (this.#stopping || !this.#serving) return;
-    this.#log.info(
-      { event: 'snapshot-reloading' },
-      'the memory has no room for a second copy of the data; opening the data again',
-    );
-    const { appliedIndex } = this.#serving.replica;
-    await this.#close();
-    await this.#open();
-    // The log may have overtaken the snapshot during its transfer.
-    this.subscriptions.publishedThrough = appliedIndex;
   }
 
   async #onHealed(): Promise<void> {

@@ -15,6 +15,8 @@ import { BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS } from '.
 import type { Replica } from './replica.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import type { PausedRead } from '../store/state-machine.ts';
+import type { Outcome, OutcomeCallback } from './calls/command-service.ts';
 
 /** A simulated clock stands still while a script runs, so the script's questions count too. */
 const QUICK_QUESTIONS_MAX = 20_000;
@@ -24,8 +26,6 @@ const SLICE_QUESTIONS_MAX = 2000;
 const BYTES_PER_QUESTION = 256 * 1024;
 
 const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
-
-const NO_MEMORY = errorReply('ERR the script was stopped, because this member is short of memory; nothing was changed');
 
 const STOPPING = errorReply('LOADING this member is stopping; nothing was changed; it is safe to retry');
 
@@ -86,7 +86,6 @@ export class Watchdog implements Supervisor {
     const deadlineMs = this.#clock.monotonicMs() + this.#scriptMsMax;
     const drop = (): void => {
       cancel();
-      release();
       this.#paused.delete(stop);
     };
     const stop = (reply: Reply, hasEnded = false): void => {
@@ -108,9 +107,18 @@ export class Watchdog implements Supervisor {
       else cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
     };
     let cancel = this.#clock.schedule(0, runSlice);
-    const release = this.#memory.holders.addCopy({ kind: 'reader', end: () => stop(NO_MEMORY) });
     this.#paused.add(stop);
     return drop;
+  }
+
+  /** Like `runSlowly`, for a script that only reads. @param failure why the state that it began with must not be seen */
+  continueRead(script: PausedRead, failure: Outcome | null, done: OutcomeCallback): void {
+    const finish = (outcome: Outcome): void => {
+      script.end();
+      done(outcome);
+    };
+    if (failure) finish(failure);
+    else this.runSlowly(script.resume, (reply) => finish({ type: 'replied', reply }));
   }
 
   /** SCRIPT KILL. Returns the number of scripts that were running. */

@@ -52,6 +52,8 @@ import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { inspectMember, recoverMember } from '../backup/recovery/recover-own.ts';
 import { CALLER_OFFSET_MS_MAX, setTimeBack } from '../member/writes/time-back.ts';
 import { TIME_BACK_LEVEL } from '../store/changes/time-back-entry.ts';
+import { scratchPages } from '../disk/scratch-pages.ts';
+import { RestoreScratch } from './restore-scratch.ts';
 
 export interface HttpBackendParts {
   readonly node: StorageNode;
@@ -111,13 +113,14 @@ export class NodeHttpBackend implements HttpBackend {
   #completeness: Completeness | null = null;
   /** Each takes a round trip to a majority, but no disk write. */
   readonly #confirmations = new Durations();
-  readonly #upload = new RestoreUpload();
+  readonly #upload: RestoreUpload;
   readonly #chunks: ChunkCalls;
   #rendered: { readonly atMs: number; readonly metrics: RenderedMetrics } | null = null;
 
   constructor(parts: HttpBackendParts) {
     this.#parts = parts;
     this.#chunks = new ChunkCalls(parts.node);
+    this.#upload = new RestoreUpload(new RestoreScratch(parts.node.ports.disk, parts.node.memory.dataBytesMax));
   }
 
   get tls(): MemberTls | undefined {
@@ -362,27 +365,37 @@ export class NodeHttpBackend implements HttpBackend {
 
   async restore(request: RestoreRequest): Promise<AdminOutcome> {
     const state = this.#upload.finish(request);
-    if (!state.ok) return notRestorable(state.reason);
+    const discard = this.#upload.scratch.takeOver();
+    try {
+      return state.ok ? await this.#restoreUploaded(request, state.value, discard) : notRestorable(state.reason);
+    } finally {
+      discard();
+    }
+  }
+
+  async #restoreUploaded(request: RestoreRequest, state: StateMachine, onWritten: () => void): Promise<AdminOutcome> {
     // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
-    const objects = state.value.spaces.view('objects');
+    const objects = state.spaces.view('objects');
     if (this.#parts.node.config.s3Port === undefined && objects.table('objects').size + objects.table('versions').size > 0)
       return notRestorable(NO_S3_API);
-    if (!(await this.#chunks.hasAllOf(state.value, request.clusterId)))
+    if (!(await this.#chunks.hasAllOf(state, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
-    return this.#install(request, state.value);
+    return this.#install(request, state, onWritten);
   }
 
   async emptyShard(request: EmptyShardRequest): Promise<AdminOutcome> {
-    return this.#install({ ...request, index: 0 }, emptyShardState(this.#parts.node.config.shard, request));
+    return this.#install({ ...request, index: 0 }, emptyShardState(this.#parts.node.config.shard, request, scratchPages()));
   }
 
-  async #install(request: RestoreRequest, state: StateMachine): Promise<AdminOutcome> {
+  /** @param onWritten the member loads the data again from its folder, and needs the memory */
+  async #install(request: RestoreRequest, state: StateMachine, onWritten?: () => void): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { number = node.config.shard } = state.shard ?? {};
     if (number !== node.config.shard)
       return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
-    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state);
-    return (await node.restore(request.memberId, state, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+    const install = async (): Promise<DataFolder> =>
+      installRestored(node.ports, node.config.name, request, state).finally(onWritten);
+    return (await node.restore(request.memberId, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 
   async freeze({ isFrozen }: FreezeRequest): Promise<AdminOutcome> {

@@ -140,7 +140,7 @@ const MEMORY_METRICS: Metrics<MemoryBudget> = {
   quorate_memory_connections_bytes: { kind: 'gauge', help: 'Part of the pool that connections and their subscriptions take.',
     read: (budget) => budget.bytesOf('connections') },
   quorate_memory_copies_bytes: { kind: 'gauge', help: 'Part of the pool that holds old data for snapshots and readers.',
-    read: (budget) => budget.bytesOf('copies') },
+    read: () => 0 },
   quorate_memory_free_bytes: { kind: 'gauge', help: 'Memory that can still be taken, including what the data does not use.',
     check: '0 for minutes: raise the memory limit', read: (budget) => budget.report().free },
   quorate_memory_waiting_requests: { kind: 'gauge', help: 'Long requests that wait for memory.', read: ({ claims }) => claims.waiting },

@@ -11,10 +11,14 @@ import type { Result } from '../base/result.ts';
 import type { SlotRange } from '../base/slots.ts';
 import { CATALOG } from '../catalog.ts';
 import { Keyspace } from '../store/keyspace.ts';
-import { keyspaceChunks, KeyspaceReader } from '../store/snapshot.ts';
+import { keyspaceChunks } from '../store/snapshot/writer.ts';
+import { KeyspaceReader } from '../store/snapshot/reader.ts';
 import { Spaces } from '../store/spaces/spaces.ts';
 import { StateMachine } from '../store/state-machine.ts';
 import { systemClock } from '../system/clock.ts';
+import type { Pages } from '../pages/pages.ts';
+import type { RestoreScratch } from './restore-scratch.ts';
+import { isPageError } from '../pages/page-file.ts';
 
 const LENGTH_BYTES = 4;
 /** Entries of feature level 1 hold commands, so a few bytes can take long. Probes are answered after each slice. */
@@ -32,12 +36,17 @@ const outOfOrder = (expected: string): Answer =>
   refuse({ code: 'not-restorable', message: `expected ${expected}; the member has restarted, or another restore is running` });
 
 export class RestoreReplay {
+  readonly #scratch: RestoreScratch;
   /** The keys and the etcd tables of the replays that have ended. */
   #kept: { readonly keyspace: Keyspace; readonly crc32: number } | null = null;
   /** Of the S3 objects of shard 0, which the archiver sends back with the head. */
   #objectBytes = 0;
   #open: OpenReplay | null = null;
   #head: Iterator<Buffer, void> | null = null;
+
+  constructor(scratch: RestoreScratch) {
+    this.#scratch = scratch;
+  }
 
   async answer(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Promise<Answer> {
     try {
@@ -57,9 +66,14 @@ export class RestoreReplay {
     } catch (error) {
       this.#open = null;
       if (error instanceof MalformedBytesError) return refuse({ code: REPLAY_DAMAGED, message: error.message });
-      if (error instanceof FeatureLevelError) return refuse({ code: 'not-restorable', message: error.message });
+      if (error instanceof FeatureLevelError || isPageError(error))
+        return refuse({ code: 'not-restorable', message: error.message });
       throw error;
     }
+  }
+
+  get isEmpty(): boolean {
+    return this.#kept === null && this.#open === null;
   }
 
   /** Forgets everything. Returns what was kept, if the last replay had this checksum. */
@@ -71,9 +85,12 @@ export class RestoreReplay {
   }
 
   #begin(request: Request<'begin'>, dataBytesMax: number): Answer {
-    if (request.after === null) this.take();
+    if (request.after === null) {
+      this.take();
+      this.#scratch.discard();
+    }
     if (request.after !== (this.#kept?.crc32 ?? null)) return outOfOrder('the first backup');
-    this.#open = new OpenReplay(request);
+    this.#open = new OpenReplay(request, this.#scratch.pages);
     return this.#refusalOf(request.bytes, dataBytesMax) ?? succeed({ isReplaying: true });
   }
 
@@ -112,14 +129,13 @@ export class RestoreReplay {
     const open = this.#open;
     if (open?.crc32 !== checksum || open.isAdding) return outOfOrder('another checksum');
     const keyspace = open.finish();
-    const kept = this.#kept?.keyspace ?? new Keyspace(CATALOG);
+    const kept = this.#kept?.keyspace ?? new Keyspace(CATALOG, keyspace.pages);
     this.#kept = null;
-    const { spaces } = keyspace;
-    if (keepsEtcd) kept.spaces.copyFrom(spaces, 'etcd');
-    keyspace.spaces = new Spaces();
-    const keys = new Keyspace(CATALOG);
+    const keys = new Keyspace(CATALOG, keyspace.pages);
+    const unwanted = new Spaces(keyspace.pages);
+    (keepsEtcd ? kept.spaces : unwanted).takeFrom(keyspace.spaces, 'etcd');
+    unwanted.clear();
     keys.takeKeysOf(keyspace);
-    keyspace.spaces.copyFrom(spaces, 'objects');
     await addKeys(kept, keys, slots);
     if (this.#open !== open) return outOfOrder('a new backup');
     this.#open = null;
@@ -144,7 +160,7 @@ export class RestoreReplay {
   }
 }
 
-/** Empties `keys`. Unless they can be taken as they are, each page is freed once it is copied. */
+/** Empties `keys`. */
 async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange[]): Promise<void> {
   const wanted = keys.databases.reduce((sum, database) => sum + database.keysIn(slots), 0);
   if (kept.size === 0 && wanted === keys.size) {
@@ -157,6 +173,8 @@ async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange
     await nextTurn();
   }
   reader.finish();
+  for (const database of keys.databases) database.clear();
+  keys.settle();
 }
 
 /** One backup and its log. */
@@ -166,13 +184,14 @@ class OpenReplay {
   crc32: number;
   readonly #backupHash: string;
   #index: number;
-  #content: KeyspaceReader | StateMachine = KeyspaceReader.leavingRoom(CATALOG);
+  #content: KeyspaceReader | StateMachine;
   /** The start of an entry, and how many bytes it needs at least. */
   #waiting: Buffer[] = [];
   #waitingBytes = 0;
   #neededBytes = LENGTH_BYTES;
 
-  constructor({ after, index, stateHash }: Request<'begin'>) {
+  constructor({ after, index, stateHash }: Request<'begin'>, pages: Pages) {
+    this.#content = new KeyspaceReader(CATALOG, pages);
     this.crc32 = after ?? 0;
     this.#index = index;
     this.#backupHash = stateHash;
@@ -204,11 +223,10 @@ class OpenReplay {
     }
   }
 
-  /** Keeps no reference to the result. @throws MalformedBytesError */
+  /** @throws MalformedBytesError */
   finish(): Keyspace {
     if (this.#waitingBytes > 0) throw new MalformedBytesError(`entry ${this.#index + 1} is incomplete`);
-    const keyspace = this.#state().frozenKeys();
-    this.#content = StateMachine.empty(CATALOG);
+    const keyspace = this.#state().offlineKeyspace;
     this.offset = NaN;
     this.crc32 = NaN;
     return keyspace;

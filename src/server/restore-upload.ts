@@ -1,5 +1,5 @@
 /**
- * Receives a restored state in memory. It reaches the disk only once it is complete, so a member never has a part of it. The chunks of
+ * Receives a restored state in scratch pages. It reaches the data folder only once it is complete, so a member never has a part of it. The chunks of
  * objects arrive earlier (chunk-calls.ts).
  */
 import { createHash } from 'node:crypto';
@@ -8,7 +8,7 @@ import type { EmptyShardRequest, RestoreRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { Keyspace } from '../store/keyspace.ts';
 import { ShardState } from '../store/shard/shard-state.ts';
-import { KeyspaceReader } from '../store/snapshot.ts';
+import { KeyspaceReader } from '../store/snapshot/reader.ts';
 import { StateMachine } from '../store/state-machine.ts';
 import { soleMemberBase, writeNewMember } from '../backup/recovery/new-member.ts';
 import { present } from '../base/assert.ts';
@@ -22,25 +22,41 @@ import type { DataFolder } from '../disk/data-folder.ts';
 import type { NodePorts } from '../member/ports.ts';
 import { CATALOG } from '../catalog.ts';
 import { RestoreReplay } from './restore-replay.ts';
+import { isPageError } from '../pages/page-file.ts';
+import type { Pages } from '../pages/pages.ts';
+import type { RestoreScratch } from './restore-scratch.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 
 export class RestoreUpload {
-  readonly replay = new RestoreReplay();
-  #restorer = new KeyspaceReader(CATALOG, true);
+  readonly replay: RestoreReplay;
+  readonly scratch: RestoreScratch;
+  /** Null before the first byte. */
+  #restorer: KeyspaceReader | null = null;
   #digest = createHash('sha256');
   #crc32 = 0;
   #offset = 0;
 
+  constructor(scratch: RestoreScratch) {
+    this.scratch = scratch;
+    this.replay = new RestoreReplay(scratch);
+  }
+
+  get #reader(): KeyspaceReader {
+    return (this.#restorer ??= new KeyspaceReader(CATALOG, this.scratch.pages, true));
+  }
+
   add(offset: number, bytes: Buffer | string): Result<null, string> {
     if (offset === 0) this.#reset();
+    // An earlier attempt may have left pages. After a replay, the upload is short.
+    if (offset === 0 && this.replay.isEmpty) this.scratch.discard();
     if (offset !== this.#offset) return refuse(`expected the data at offset ${this.#offset} (got ${offset})`);
     const chunk = typeof bytes === 'string' ? Buffer.from(bytes, 'base64') : bytes;
     if (typeof bytes === 'string') this.#digest.update(chunk);
     if (chunk.length > 0) this.#crc32 = crc32(chunk, this.#crc32);
     this.#offset += chunk.length;
     return this.#decode(() => {
-      this.#restorer.push(chunk);
+      this.#reader.push(chunk);
       return null;
     });
   }
@@ -50,7 +66,7 @@ export class RestoreUpload {
     const replayed = this.replay.take(sums.replayed);
     const state =
       isIntact && (sums.replayed === undefined || replayed !== null)
-        ? this.#decode(() => joined(this.#restorer.finish(), replayed))
+        ? this.#decode(() => joined(this.#reader.finish(), replayed))
         : refuse('the checksum of the received data does not match');
     this.#reset();
     if (!state.ok || state.value.featureLevel <= FEATURE_LEVEL_MAX) return state;
@@ -62,13 +78,13 @@ export class RestoreUpload {
       return succeed(act());
     } catch (error) {
       this.#reset();
-      if (error instanceof MalformedBytesError) return refuse(error.message);
+      if (error instanceof MalformedBytesError || isPageError(error)) return refuse(error.message);
       throw error;
     }
   }
 
   #reset(): void {
-    this.#restorer = new KeyspaceReader(CATALOG, true);
+    this.#restorer = null;
     this.#digest = createHash('sha256');
     this.#crc32 = this.#offset = 0;
   }
@@ -80,13 +96,13 @@ function joined(uploaded: Keyspace, replayed: Keyspace | null): StateMachine {
     if (uploaded.size > 0 || uploaded.spaces.view('etcd').bytes > 0)
       throw new MalformedBytesError('the data has keys besides the replayed ones');
     uploaded.takeKeysOf(replayed);
-    uploaded.spaces.copyFrom(replayed.spaces, 'etcd');
+    uploaded.spaces.takeFrom(replayed.spaces, 'etcd');
   }
   return new StateMachine(uploaded);
 }
 
-export function emptyShardState(number: number, { featureLevel, slots }: EmptyShardRequest): StateMachine {
-  const keyspace = new Keyspace(CATALOG);
+export function emptyShardState(number: number, { featureLevel, slots }: EmptyShardRequest, pages: Pages): StateMachine {
+  const keyspace = new Keyspace(CATALOG, pages);
   keyspace.featureLevel = Math.min(featureLevel, FEATURE_LEVEL_MAX);
   keyspace.shard = ShardState.restored(number, 'replaced', slots);
   return new StateMachine(keyspace);

@@ -1,6 +1,9 @@
-/** Computes how many bytes count towards the memory limit (rule S17). Every member must get the same result. */
+/** Computes how many bytes count towards the limit for data (rule S17). Every member must get the same result. */
 
-/** A value outside the pages needs three objects and an allocation. */
+/** What each tree of a collection counts for at least. */
+export const TREE_BYTES_MIN = 16 * 1024;
+
+/** For the part of a page that a long value leaves unused. */
 export const LARGE_VALUE_BYTES_OVERHEAD = 384;
 
 /**

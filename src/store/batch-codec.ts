@@ -14,8 +14,9 @@ import { Command, fitsArity, isKeyAt, withKey } from './command.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { Key } from './key.ts';
 import type { Batch, Operation, Origin, WatchedKey } from './operation.ts';
-import { SORT_KEYS } from './page.ts';
-import { copyBytes, INTEGER_BYTES, readInteger, writeInteger } from './record.ts';
+import { SORT_KEYS } from '../pages/slots.ts';
+import { copyBytes } from '../base/bytes.ts';
+import { INTEGER_BYTES, readInteger, writeInteger } from '../pages/record.ts';
 import type { ShardStep } from './shard/steps.ts';
 import type { Catalog } from './catalog.ts';
 

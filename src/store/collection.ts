@@ -3,13 +3,16 @@
  * buffer, which is stored like a string. A larger one is stored in trees, so that the cost of a change hardly depends on its
  * size. It stays in trees even if it shrinks.
  */
-import { PAGE_BYTES } from './page.ts';
+import type { Pages } from '../pages/pages.ts';
+import { TREE_BYTES_MIN } from './accounting.ts';
+import { ElementTree } from './element-tree.ts';
+import type { EditFormat } from './element-tree.ts';
+import type { KeyRecord } from './entry.ts';
 import { Packed } from './packed.ts';
-import type { ElementTree } from './element-tree.ts';
 
 export type CollectionType = 'hash' | 'list' | 'set' | 'zset' | 'stream' | 'ReJSON-RL';
 
-/** Longer collections use trees. Each tree counts as at least one page. */
+/** Longer collections use trees. */
 export const PACKED_BYTES_MAX = 8 * 1024;
 
 const NO_BYTES = Buffer.alloc(0);
@@ -18,9 +21,11 @@ const NO_BYTES = Buffer.alloc(0);
 export interface StoredCollection {
   readonly packed: Packed | null;
   readonly trees: readonly ElementTree[];
-  /** Empty, except for a large hash with deadlines. */
+  /** A few bytes that some kinds keep beside their trees. */
   readonly header: Buffer;
 }
+
+const EMPTY: StoredCollection = { packed: Packed.empty, trees: [], header: NO_BYTES };
 
 export abstract class Collection implements StoredCollection {
   abstract readonly type: CollectionType;
@@ -28,17 +33,15 @@ export abstract class Collection implements StoredCollection {
   packed: Packed | null;
   trees: readonly ElementTree[];
   header: Buffer;
-  /** The keyspace that may change the trees in place; null until the collection is stored. */
-  #owner: object | null = null;
-  /** `length` when the collection was last stored. The keyspace needs it after a change in place. */
-  storedLength = 0;
-  /** The same for `firstDeadlineMs`. */
-  storedDeadlineMs: number | null = null;
-  #source: Collection | null = null;
-  /** The trees that record their edits. A change may replace them. */
-  #trackedTrees: readonly ElementTree[] | null = null;
+  /** Where its trees are, or will be. */
+  readonly pages: Pages;
+  /** See `KeyRecord.serial`; 0 unless a key has these trees. */
+  serial = 0;
+  /** The changes of the trees when it was last stored. */
+  #storedChanges = 0;
 
-  constructor({ packed, trees, header }: StoredCollection = { packed: Packed.empty, trees: [], header: NO_BYTES }) {
+  constructor(pages: Pages, { packed, trees, header } = EMPTY) {
+    this.pages = pages;
     this.packed = packed;
     this.trees = trees;
     this.header = header;
@@ -53,11 +56,11 @@ export abstract class Collection implements StoredCollection {
   /** Moves all elements from the packed form to trees. */
   protected abstract unpack(packed: Packed): readonly ElementTree[];
 
-  /** Size in bytes, as it counts towards the memory limit. */
+  /** Size in bytes, as it counts towards the limit for data. */
   get length(): number {
     if (this.packed) return this.packed.bytes.length;
     let bytes = this.header.length;
-    for (const tree of this.trees) bytes += Math.max(PAGE_BYTES, tree.bytes);
+    for (const tree of this.trees) bytes += Math.max(TREE_BYTES_MIN, tree.bytes);
     return bytes;
   }
 
@@ -75,36 +78,64 @@ export abstract class Collection implements StoredCollection {
     }
   }
 
-  /** An independent collection with the same elements, in constant time. */
-  abstract clone(): Collection;
-
-  /** The content for a clone. */
-  protected shared(): StoredCollection {
-    return { packed: this.packed, trees: this.trees.map((tree) => tree.clone()), header: this.header };
+  protected newTree(): ElementTree {
+    return ElementTree.temporary(this.pages);
   }
 
-  /** If false, a snapshot or the inverse of a change may refer to the trees, so they must not be changed. */
-  isChangeableBy(owner: object): boolean {
-    return this.packed !== null || this.#owner === null || this.#owner === owner;
+  /** A collection of the same kind with this content. */
+  protected abstract with(pages: Pages, stored: StoredCollection): Collection;
+
+  #withTrees(pages: Pages, trees: readonly ElementTree[]): this {
+    // `with` returns the same class.
+    return this.with(pages, { packed: this.packed, trees, header: this.header }) as this;
   }
 
-  onStored(owner: object): void {
-    this.#owner ??= owner;
-    this.storedLength = this.length;
-    this.storedDeadlineMs = this.firstDeadlineMs;
+  /** The same collection in a fork of its pages, where changes of either don't affect the other. It takes constant time. */
+  openIn(fork: Pages): this {
+    return this.#withTrees(
+      fork,
+      this.trees.map((tree) => tree.openIn(fork)),
+    );
   }
 
-  /** From now on, the trees record their edits for the log. @param source what this is a clone of; null if it is stored itself */
-  trackEdits(source: Collection | null): void {
-    this.#source = source;
-    this.#trackedTrees = this.trees;
-    for (const tree of this.trees) tree.trackEdits();
+  /** Like `openIn`, until the command ends. */
+  temporaryCopy(): this {
+    return this.openIn(this.packed ? this.pages : this.pages.temporaryFork());
+  }
+
+  /** The same with pages of its own. */
+  copyInto(pages: Pages, onPage: () => void): this {
+    return this.#withTrees(
+      pages,
+      this.trees.map((tree) => tree.copyInto(pages, onPage)),
+    );
+  }
+
+  get #changes(): number {
+    let changes = 0;
+    for (const { records } of this.trees) changes += records.changes;
+    return changes;
+  }
+
+  /** If true, the key's record no longer leads to the trees. */
+  get hasUnstoredChanges(): boolean {
+    return this.#changes !== this.#storedChanges;
+  }
+
+  onStored(): void {
+    this.#storedChanges = this.#changes;
+    for (const tree of this.trees) tree.keep();
+  }
+
+  /** From now on, the trees record their edits for the log. */
+  trackEdits(format: EditFormat): void {
+    for (const tree of this.trees) tree.trackEdits(format);
   }
 
   /** Whether the edits of the trees turn the stored value into this collection. */
-  hasEditsSince(stored: unknown): boolean {
-    if (stored === this) return this.#trackedTrees === null || this.#trackedTrees === this.trees;
-    return this.#source !== null && stored === this.#source && this.#trackedTrees === this.trees;
+  hasEditsSince(stored: KeyRecord | undefined): boolean {
+    if (this.serial === 0 || this.serial !== stored?.serial) return false;
+    return !this.hasUnstoredChanges || this.trees.every(({ hasAllEdits }) => hasAllEdits);
   }
 }
 

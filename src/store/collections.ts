@@ -1,4 +1,6 @@
 /** Creates collections from their stored content. */
+import { REFERENCES_MAX } from '../pages/leaf.ts';
+import type { Pages } from '../pages/pages.ts';
 import type { Collection, CollectionType, StoredCollection } from './collection.ts';
 import { HashValue } from './values/hash.ts';
 import { JSON_TYPE, JsonValue } from './values/json.ts';
@@ -8,7 +10,6 @@ import { SortedSetValue } from './values/sorted-set.ts';
 import { StreamValue } from './values/stream.ts';
 import { VALUE_BYTES_MAX } from './limits.ts';
 import { Packed } from './packed.ts';
-import { valueOf } from './value.ts';
 import type { Value } from './value.ts';
 
 const NO_BYTES = Buffer.alloc(0);
@@ -18,7 +19,7 @@ export const TYPES = ['string', 'hash', 'list', 'set', 'zset', 'stream', JSON_TY
 
 export type ValueType = (typeof TYPES)[number];
 
-const constructors: Readonly<Partial<Record<CollectionType, new (stored: StoredCollection) => Collection>>> = {
+const constructors: Readonly<Partial<Record<CollectionType, new (pages: Pages, stored: StoredCollection) => Collection>>> = {
   hash: HashValue,
   list: ListValue,
   set: SetValue,
@@ -27,15 +28,22 @@ const constructors: Readonly<Partial<Record<CollectionType, new (stored: StoredC
   [JSON_TYPE]: JsonValue,
 };
 
-/** Undefined if this build doesn't know the type. */
-export function collectionOf(type: CollectionType, stored: StoredCollection): Collection | undefined {
+/** More than any kind needs, and little enough for the record of a key. */
+export const TREES_MAX = REFERENCES_MAX;
+const HEADER_BYTES_MAX = 2048;
+
+/** Undefined if this build doesn't know the type, or can't store such a collection. */
+export function collectionOf(type: CollectionType, pages: Pages, stored: StoredCollection): Collection | undefined {
   const Kind = constructors[type];
-  return Kind && new Kind(stored);
+  return Kind && stored.trees.length <= TREES_MAX && stored.header.length <= HEADER_BYTES_MAX
+    ? new Kind(pages, stored)
+    : undefined;
 }
 
-/** A string or a packed collection from its bytes; undefined if they are invalid. */
-export function storedValue(type: ValueType, bytes: Buffer, owner: object): Value | undefined {
-  if (type === 'string') return bytes.length <= VALUE_BYTES_MAX ? valueOf(bytes, owner) : undefined;
-  if (!Packed.isValid(bytes)) return undefined;
-  return collectionOf(type, { packed: new Packed(Buffer.from(bytes)), trees: [], header: NO_BYTES });
+/** A string or a packed collection from its bytes; undefined if they are invalid. It refers to them until it is stored. */
+export function storedValue(type: ValueType, bytes: Buffer, pages: Pages): Value | undefined {
+  if (type === 'string') return bytes.length <= VALUE_BYTES_MAX ? bytes : undefined;
+  return Packed.isValid(bytes)
+    ? collectionOf(type, pages, { packed: new Packed(bytes), trees: [], header: NO_BYTES })
+    : undefined;
 }

@@ -17,6 +17,8 @@ import type { Budget } from './budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import type { ReplySink, Words } from '../base/words.ts';
 import type { KeyCursor } from './key-cursor.ts';
+import type { ReplyHold } from '../base/reply.ts';
+import type { Pages } from '../pages/pages.ts';
 
 /** The command's name, then its arguments. */
 export type CommandArguments = readonly Buffer[];
@@ -34,6 +36,8 @@ export interface KeyspaceView {
   /** The current time for TTL and similar commands. */
   readonly nowMs: number;
   readonly budget: Budget;
+  /** For new collections. Their pages are freed when the command ends, unless it stores them. */
+  readonly pages: Pages;
   /** The reply may be lazy: it goes straight to a client's connection, or belongs to a transaction. */
   readonly mayStream?: boolean;
   find(key: Key): Entry | undefined;
@@ -61,18 +65,16 @@ export interface WholeKeyspaceView extends KeyspaceView {
   /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
   /** Like `entriesFrom(0, prefix)`, each time for the keys as they are now. Later changes don't affect it. */
-  frozenEntries(prefix?: Buffer): () => Iterable<Entry>;
+  frozenEntries(prefix?: Buffer): { readonly entries: () => Iterable<Entry>; readonly hold: ReplyHold };
   /** The position of a random key. */
   randomPosition(): number;
 }
 
 /** The keyspace as seen by a write. Check everything that can fail before the first change: only scripts and transactions are undone. */
 export interface KeyspaceWriter extends KeyspaceView {
-  /** The owner of the values that this writer may change in place. */
-  readonly owner: object;
   /** The current command is a blocked one that runs again because its key has changed. */
   readonly isServingWaiter: boolean;
-  /** Returns a collection from `find` or its clone, whichever may be changed. Store it afterwards. */
+  /** Call this before changing a collection from `find`. After a change, the command must store it or remove its key. */
   changeable<Kind extends Collection>(collection: Kind): Kind;
   /** Stores a value. */
   put(key: Key, value: Value, deadlineMs: number | null): void;
@@ -91,7 +93,7 @@ export interface KeyspaceWriter extends KeyspaceView {
   /** SWAPDB. */
   swap(first: number, second: number): void;
   /**
-   * Bytes that a change of this value must copy because replies to the current log entry still share them. Pass them to
+   * Bytes that release 0.2.0 had to copy for a change of this value, because replies to the current log entry shared them. Pass them to
    * `spendGeneratedBytes`.
    */
   bytesCopiedByChange(value: StringValue): number;

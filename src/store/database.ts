@@ -1,20 +1,24 @@
 /** A database that clients select with SELECT: its keys, their deadlines, and when deleted keys were last changed. */
-import { assert } from '../base/assert.ts';
+import { copyBytes } from '../base/bytes.ts';
 import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
-import { NO_KEY, RecordTree } from './record-tree.ts';
-import { Deadlines } from './deadlines.ts';
-import { Entry, entryAt, entryBytes, HAS_DEADLINE } from './entry.ts';
+import { Cursor, placesFrom } from '../pages/cursor.ts';
+import type { Reference } from '../pages/layout.ts';
+import type { Pages } from '../pages/pages.ts';
+import { INTEGER_BYTES, writeInteger } from '../pages/record.ts';
+import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
+import type { TreeRoot } from '../pages/tree.ts';
+import { Deadlines, UNDONE_BY_RECORD } from './deadlines.ts';
+import { Entry, entryBytes, HAS_DEADLINE } from './entry.ts';
+import type { KeyRecord } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
-import { Key, positionOfSlot, slotAt } from './key.ts';
-import type { Pace } from './pace.ts';
-import type { Page } from './page.ts';
-import { beginRecord, copyBytes, INTEGER_BYTES, loadRecord, partsOf, scratchRecord, writeInteger } from './record.ts';
-import type { RecordRun } from './record-run.ts';
-import type { RecordLocation } from './record-tree.ts';
-import { Tombstones } from './tombstones.ts';
-import type { ScanBudget } from './walk.ts';
+import { positionOfSlot, slotAt } from './key.ts';
+import type { Key } from './key.ts';
 import type { KeyCursor } from './key-cursor.ts';
+import type { Pace } from './pace.ts';
+import { NO_TOMBSTONES, Tombstones } from './tombstones.ts';
+import type { TombstoneRoots } from './tombstones.ts';
+import type { ScanBudget } from './walk.ts';
 
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
 interface PrefixFilter {
@@ -22,32 +26,62 @@ interface PrefixFilter {
   readonly walk: ScanBudget;
 }
 
-/** Returns `to` if there is no such key. The budget ends at a key, never at a page, because pages differ between members. */
-function nextWithPrefix(page: Page, from: number, to: number, { prefix, walk }: PrefixFilter): number {
-  for (let at = from; at < to; at += 1) {
-    const common = page.commonBytesAt(at, prefix);
-    if (common === prefix.length) return at;
-    if (!walk.skip(common)) break;
-  }
-  return to;
+/** All that is needed to open a database. It never changes. */
+export interface DatabaseRoots {
+  readonly records: TreeRoot;
+  readonly deadlines: TreeRoot;
+  readonly fieldDeadlines: TreeRoot;
+  readonly tombstones: TombstoneRoots;
+  readonly dataBytes: number;
+  /** The same for each slot; null until there is a key. */
+  readonly slotBytes: Float64Array | null;
+  /** The same for the keys that the last filter matches. */
+  readonly matching: { readonly filter: KeyFilter; readonly bytes: number } | null;
+}
+
+const EMPTY: DatabaseRoots = {
+  ...{ records: EMPTY_ROOT, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
+  ...{ dataBytes: 0, slotBytes: null, matching: null },
+};
+
+export function referencesOf({ records, deadlines, fieldDeadlines, tombstones }: DatabaseRoots): readonly Reference[] {
+  return [records, deadlines, fieldDeadlines, tombstones.young, tombstones.old];
 }
 
 export class Database {
   readonly number: number;
-  records = new RecordTree();
-  deadlines = new Deadlines();
+  readonly records: Tree;
+  readonly deadlines: Deadlines;
   /** The hashes whose fields have deadlines, by the earliest one. */
-  fieldDeadlines = new Deadlines();
-  tombstones = new Tombstones();
+  readonly fieldDeadlines: Deadlines;
+  tombstones: Tombstones;
+  /** The savepoint for which the undo log has the roots of the tombstones. */
+  tombstonesSavedAt = -1;
   /** Accounted size of all keys and values (rule S17). */
-  dataBytes = 0;
-  /** The same for each slot; null until there is a key. */
-  #slotBytes: Uint32Array | null = null;
-  /** The same for the keys that the last filter matches. */
-  #matching: { readonly filter: KeyFilter; bytes: number } | null = null;
+  dataBytes: number;
+  #slotBytes: Float64Array | null;
+  /** Whether `roots` has handed out that array, so that a change needs a copy. */
+  #sharesSlotBytes = true;
+  #matching: { readonly filter: KeyFilter; bytes: number } | null;
 
-  constructor(number: number) {
+  constructor(number: number, pages: Pages, roots = EMPTY) {
     this.number = number;
+    this.records = new Tree(pages, UNDONE_BY_RECORD, roots.records);
+    this.deadlines = new Deadlines(pages, roots.deadlines);
+    this.fieldDeadlines = new Deadlines(pages, roots.fieldDeadlines);
+    this.tombstones = new Tombstones(pages, roots.tombstones);
+    this.dataBytes = roots.dataBytes;
+    this.#slotBytes = roots.slotBytes;
+    this.#matching = roots.matching && { ...roots.matching };
+  }
+
+  get roots(): DatabaseRoots {
+    this.#sharesSlotBytes = true;
+    return {
+      ...{ records: this.records.root, deadlines: this.deadlines.tree.root, fieldDeadlines: this.fieldDeadlines.tree.root },
+      ...{ tombstones: this.tombstones.roots, dataBytes: this.dataBytes, slotBytes: this.#slotBytes },
+      matching: this.#matching && { ...this.#matching },
+    };
   }
 
   /** Whether the database is indistinguishable from a new one. */
@@ -55,79 +89,52 @@ export class Database {
     return this.records.size === 0 && this.tombstones.isEmpty;
   }
 
-  /** Adds a valid record of a snapshot that contains its value. Returns its accounted size. */
-  restoreRecord(key: Key, bytes: Buffer, start: number, length: number): number {
-    const { size } = this.records;
-    const { length: valueLength, deadlineMs, fieldDeadlineMs } = new Entry(bytes, start, key.position, null);
-    if (deadlineMs !== null) this.deadlines.add(deadlineMs, key.bytes);
-    loadRecord(bytes, start, length);
-    this.records.set(key.position, key.bytes, length);
-    assert(this.records.size > size, 'a snapshot has each key once');
-    const accounted = entryBytes(key.bytes.length, valueLength, deadlineMs !== null);
-    this.account(key, accounted, deadlineMs !== null);
-    return accounted + this.listHash(key, null, fieldDeadlineMs);
+  /** Gives a key another record, or none. The caller looks after the pages of both values. Returns the accounted bytes that this adds. */
+  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): number {
+    const { records, dataBytes } = this;
+    const place = records.locateAgain(key.position, key.bytes);
+    if (after) {
+      const length = after.end - after.payloadStart;
+      const { bytes, payloadStart } = records.put(after.tag, length, after.references);
+      copyBytes(after.bytes, after.payloadStart, bytes, payloadStart, length);
+    } else if (place) records.remove();
+    const [beforeMs, afterMs] = [before?.deadlineMs ?? null, after?.deadlineMs ?? null];
+    this.deadlines.move(beforeMs, afterMs, key.bytes);
+    if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);
+    if (after) this.#account(key, entryBytes(key.bytes.length, after.length, afterMs !== null), afterMs !== null);
+    this.#listHash(key, before?.fieldDeadlineMs ?? null, after?.fieldDeadlineMs ?? null);
+    return this.dataBytes - dataBytes;
   }
 
-  /** The same for records whose keys follow all others. */
-  restoreRun(run: RecordRun): number {
-    const { bytes } = run;
-    const before = this.dataBytes;
-    this.#matching = null;
-    this.records.append(run);
-    for (let at = 0; at < run.count; at += 1) {
-      const entry = new Entry(bytes, run.startAt(at), run.orderAt(at), null);
-      const { keyLength, deadlineMs, fieldDeadlineMs } = entry;
-      this.#add(entry, entryBytes(keyLength, entry.length, deadlineMs !== null));
-      if (deadlineMs !== null) {
-        const { keyStart, payloadStart } = partsOf(bytes, run.startAt(at));
-        this.deadlines.add(deadlineMs, bytes, keyStart, payloadStart);
-      }
-      if (fieldDeadlineMs !== null) this.listHash(new Key(entry.key, this.number, entry.position), null, fieldDeadlineMs);
-    }
-    return this.dataBytes - before;
-  }
-
-  /** Stores a short string at a key that is missing or has one. Returns the accounted bytes that this adds. */
+  /** Like `replace`, with a short string for a key that is missing or has one. */
   storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null, revision: number): number {
     const { keyBytes, keyStart, keyEnd, exists, deadlineMs: beforeMs } = key;
     const length = end - start;
     const lengthBefore = key.valueEnd - key.valueStart;
     const hasDeadline = deadlineMs !== null;
-    if (beforeMs !== deadlineMs) {
-      if (beforeMs !== null) this.deadlines.remove(beforeMs, keyBytes, keyStart, keyEnd);
-      if (hasDeadline) this.deadlines.add(deadlineMs, keyBytes, keyStart, keyEnd);
-    }
     const valueAt = hasDeadline ? 2 * INTEGER_BYTES : INTEGER_BYTES;
-    const hasSameSize = exists && length === lengthBefore && hasDeadline === (beforeMs !== null);
-    const isInPlace = hasSameSize && this.records.ownsLocated(key.recordStart);
-    const payloadStart = isInPlace
-      ? key.valueStart - valueAt
-      : beginRecord(hasDeadline ? HAS_DEADLINE : 0, keyBytes, valueAt + length, keyStart, keyEnd);
-    const record = isInPlace ? key.bytes : scratchRecord;
-    writeInteger(record, payloadStart, revision);
-    if (hasDeadline) writeInteger(record, payloadStart + INTEGER_BYTES, deadlineMs);
-    copyBytes(value, start, record, payloadStart + valueAt, length);
-    if (!isInPlace) this.records.setLocated(key.position, payloadStart + valueAt + length);
-    if (hasSameSize) return 0;
+    const { bytes: page, payloadStart } = this.records.put(hasDeadline ? HAS_DEADLINE : 0, valueAt + length);
+    writeInteger(page, payloadStart, revision);
+    if (hasDeadline) writeInteger(page, payloadStart + INTEGER_BYTES, deadlineMs);
+    copyBytes(value, start, page, payloadStart + valueAt, length);
+    this.deadlines.move(beforeMs, deadlineMs, keyBytes, keyStart, keyEnd);
+    if (exists && length === lengthBefore && hasDeadline === (beforeMs !== null)) return 0;
     const bytesBefore = exists ? entryBytes(keyEnd - keyStart, lengthBefore, beforeMs !== null) : 0;
     const bytes = entryBytes(keyEnd - keyStart, length, hasDeadline);
-    this.account(key, -bytesBefore, beforeMs !== null);
-    this.account(key, bytes, hasDeadline);
+    this.#account(key, -bytesBefore, beforeMs !== null);
+    this.#account(key, bytes, hasDeadline);
     return bytes - bytesBefore;
   }
 
-  /** Call this when the earliest deadline of a key's fields changes. Returns the accounted bytes that this adds. */
-  listHash(key: Key, beforeMs: number | null, afterMs: number | null): number {
-    if (beforeMs === afterMs) return 0;
-    if (beforeMs !== null) this.fieldDeadlines.remove(beforeMs, key.bytes);
-    if (afterMs !== null) this.fieldDeadlines.add(afterMs, key.bytes);
-    const bytes = (Number(afterMs !== null) - Number(beforeMs !== null)) * entryBytes(key.bytes.length, 0, false);
-    this.#add(key, bytes);
-    return bytes;
+  /** For the earliest deadline of a key's fields. */
+  #listHash(key: Key, beforeMs: number | null, afterMs: number | null): void {
+    if (beforeMs === afterMs) return;
+    this.fieldDeadlines.move(beforeMs, afterMs, key.bytes);
+    this.#add(key, (Number(afterMs !== null) - Number(beforeMs !== null)) * entryBytes(key.bytes.length, 0, false));
   }
 
   /** @param bytes negative if the key has become smaller */
-  account(key: Key | KeyCursor, bytes: number, hasDeadline: boolean): void {
+  #account(key: Key | KeyCursor, bytes: number, hasDeadline: boolean): void {
     if (this.#matching?.filter.matches(key, hasDeadline)) this.#matching.bytes += bytes;
     this.#add(key, bytes);
   }
@@ -135,7 +142,15 @@ export class Database {
   #add(key: Pick<Key, 'position'>, bytes: number): void {
     this.dataBytes += bytes;
     const slot = slotAt(key.position);
-    (this.#slotBytes ??= new Uint32Array(SLOTS))[slot] = this.bytesIn(slot) + bytes;
+    if (this.#sharesSlotBytes || !this.#slotBytes) this.#slotBytes = this.#slotBytes?.slice() ?? new Float64Array(SLOTS);
+    this.#sharesSlotBytes = false;
+    this.#slotBytes[slot] = this.bytesIn(slot) + bytes;
+  }
+
+  /** Removes all keys, in constant time. Their pages are freed later. */
+  clear(): void {
+    for (const tree of [this.records, this.deadlines.tree, this.fieldDeadlines.tree]) tree.clear();
+    [this.dataBytes, this.#slotBytes, this.#matching] = [0, null, null];
   }
 
   /** The first call with a filter looks at every key. Later ones take constant time. */
@@ -144,8 +159,7 @@ export class Database {
     if (this.#matching?.filter.text === filter.text) return this.#matching.bytes;
     pace.count(this.records.size >>> 3);
     let bytes = 0;
-    for (const place of this.records.recordsFrom(0)) {
-      const entry = entryAt(place);
+    for (const entry of this.entries()) {
       const hasDeadline = entry.deadlineMs !== null;
       if (filter.matches(entry, hasDeadline)) bytes += entryBytes(entry.keyLength, entry.length, hasDeadline);
     }
@@ -157,41 +171,48 @@ export class Database {
     return this.#slotBytes?.[slot] ?? 0;
   }
 
-  /** The number of keys in these slots, including expired ones. */
-  keysIn(slots: readonly SlotRange[]): number {
-    const before = (slot: number): number => (slot === SLOTS ? this.records.size : this.records.rankOf(positionOfSlot(slot)));
-    return slots.reduce((sum, { first, last }) => sum + before(last + 1) - before(first), 0);
+  /** The number of keys before this slot. */
+  rankOfSlot(slot: number): number {
+    return slot === SLOTS ? this.records.size : slot === 0 ? 0 : this.records.rankOf(positionOfSlot(slot));
   }
 
-  /** Records in order, starting at a position; with `slots`, only those in them. */
+  /** The number of keys in these slots, including expired ones. */
+  keysIn(slots: readonly SlotRange[]): number {
+    return slots.reduce((sum, { first, last }) => sum + this.rankOfSlot(last + 1) - this.rankOfSlot(first), 0);
+  }
+
+  /** All keys, including expired ones. */
+  *entries(): Generator<Entry, void, undefined> {
+    for (const place of placesFrom(this.records, 0)) yield new Entry(place, this.records.pages);
+  }
+
+  /** Records in order, starting at a position; with `slots`, only those in them. Each is valid until the next use of the pages. */
   *recordsFrom(
     position: number,
     slots: readonly SlotRange[] = [ALL_SLOTS],
     filter?: PrefixFilter,
-  ): Generator<RecordLocation, void, undefined> {
+  ): Generator<Cursor, void, undefined> {
     for (const { first, last } of slots) {
       const end = positionOfSlot(last + 1);
-      for (const { page, at: from } of position < end ? this.records.pagesFrom(Math.max(position, positionOfSlot(first))) : []) {
-        const to = page.lowerBound(end, NO_KEY);
-        for (let at = from; at < to; at += 1) {
-          if (filter) at = nextWithPrefix(page, at, to, filter);
-          if (filter?.walk.canContinue === false) return;
-          if (at < to) yield { page, at };
-        }
-        if (to < page.count) break;
+      if (position >= end) continue;
+      const cursor = new Cursor(this.records, this.records.rankOf(Math.max(position, positionOfSlot(first))));
+      while (cursor.next() && cursor.order < end) {
+        const common = filter ? this.#commonBytes(cursor, filter.prefix) : 0;
+        // The budget ends at a key, never at a page, because pages differ between members.
+        if (filter && !(common === filter.prefix.length ? filter.walk.canContinue : filter.walk.skip(common))) return;
+        if (!filter || common === filter.prefix.length) yield cursor;
       }
     }
   }
 
-  clone(number = this.number): Database {
-    const copy = new Database(number);
-    copy.records = this.records.clone();
-    copy.deadlines = this.deadlines.clone();
-    copy.fieldDeadlines = this.fieldDeadlines.clone();
-    copy.tombstones = this.tombstones.clone();
-    copy.dataBytes = this.dataBytes;
-    copy.#slotBytes = this.#slotBytes?.slice() ?? null;
-    copy.#matching = this.#matching && { ...this.#matching };
-    return copy;
+  /** The number of bytes at the start of a key that equal those of `prefix`. */
+  #commonBytes(cursor: Cursor, prefix: Buffer): number {
+    const { hasLongKey, keyLength } = cursor;
+    const [bytes, start] = hasLongKey ? [cursor.key(this.records.pages), 0] : [cursor.bytes, cursor.keyStart];
+    const length = Math.min(keyLength, prefix.length);
+    let common = 0;
+    while (common < length && bytes[start + common] === prefix[common]) common += 1;
+    if (hasLongKey) cursor.moveTo(cursor.rank);
+    return common;
   }
 }

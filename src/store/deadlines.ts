@@ -1,10 +1,15 @@
 /** Keys with a deadline, ordered by deadline. */
 import { rangeAround } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
+import { Cursor } from '../pages/cursor.ts';
+import type { Pages } from '../pages/pages.ts';
+import { SORT_KEYS } from '../pages/slots.ts';
+import { NO_KEY, Tree } from '../pages/tree.ts';
+import type { TreeKind, TreeRoot } from '../pages/tree.ts';
 import { slotOf } from './key.ts';
-import { SORT_KEYS } from './page.ts';
-import { beginRecord } from './record.ts';
-import { RecordTree } from './record-tree.ts';
+
+/** The undo log restores the records of keys, and with them their deadlines. */
+export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
 
 /** Deadlines after the year 10889 compare as equal, which doesn't matter in practice. */
 function orderOf(deadlineMs: number): number {
@@ -12,25 +17,33 @@ function orderOf(deadlineMs: number): number {
 }
 
 export class Deadlines {
-  #tree = new RecordTree();
+  readonly tree: Tree;
+
+  constructor(pages: Pages, root: TreeRoot) {
+    this.tree = new Tree(pages, UNDONE_BY_RECORD, root);
+  }
 
   get size(): number {
-    return this.#tree.size;
+    return this.tree.size;
   }
 
-  add(deadlineMs: number, key: Buffer, start = 0, end = key.length): void {
-    this.#tree.locate(orderOf(deadlineMs), key, start, end);
-    this.#tree.setLocated(orderOf(deadlineMs), beginRecord(0, key, 0, start, end));
-  }
-
-  remove(deadlineMs: number, key: Buffer, start = 0, end = key.length): void {
-    if (this.#tree.locate(orderOf(deadlineMs), key, start, end)) this.#tree.deleteLocated();
+  /** @param beforeMs null if the key had none. @param afterMs null if it has none now */
+  move(beforeMs: number | null, afterMs: number | null, key: Buffer, start = 0, end = key.length): void {
+    if (beforeMs === afterMs) return;
+    if (beforeMs !== null) this.tree.delete(orderOf(beforeMs), key, start, end);
+    if (afterMs === null) return;
+    this.tree.locate(orderOf(afterMs), key, start, end);
+    this.tree.put(0, 0);
   }
 
   /** The first deadline after a time; null if there is none. */
   after(momentMs: number): number | null {
-    const place = this.#tree.firstFrom(momentMs + 1);
-    return place && place.page.sortKeyAt(place.at);
+    return this.tree.locateRank(this.#countUntil(momentMs))?.order ?? null;
+  }
+
+  #countUntil(momentMs: number): number {
+    if (momentMs < 0) return 0;
+    return momentMs >= SORT_KEYS - 1 ? this.size : this.tree.rankOf(momentMs + 1, NO_KEY);
   }
 
   /**
@@ -40,10 +53,8 @@ export class Deadlines {
    */
   countUntil(momentMs: number, canContinue: () => boolean, slots?: readonly SlotRange[]): number {
     let count = 0;
-    for (const { page, at } of this.#tree.recordsFrom(0)) {
-      if (page.sortKeyAt(at) > momentMs || !canContinue()) break;
-      if (!slots || rangeAround(slots, slotOf(page.keyAt(at)))) count += 1;
-    }
+    for (const cursor = new Cursor(this.tree, 0); cursor.next() && cursor.order <= momentMs && canContinue();)
+      if (!slots || rangeAround(slots, slotOf(cursor.key(this.tree.pages)))) count += 1;
     return count;
   }
 
@@ -51,18 +62,9 @@ export class Deadlines {
   expiredAt(momentMs: number, countMax: number): Buffer[] {
     const due: Buffer[] = [];
     // Every entry asks, and mostly nothing is due.
-    const first = this.#tree.placeAt(0);
-    if (!first || first.page.sortKeyAt(first.at) > momentMs) return due;
-    for (const { page, at } of this.#tree.recordsFrom(0)) {
-      if (page.sortKeyAt(at) > momentMs || due.length === countMax) break;
-      due.push(page.keyAt(at));
-    }
+    if ((this.tree.locateRank(0)?.order ?? Infinity) > momentMs) return due;
+    for (const cursor = new Cursor(this.tree, 0); due.length < countMax && cursor.next() && cursor.order <= momentMs;)
+      due.push(cursor.key(this.tree.pages));
     return due;
-  }
-
-  clone(): Deadlines {
-    const copy = new Deadlines();
-    copy.#tree = this.#tree.clone();
-    return copy;
   }
 }

@@ -108,5 +108,7 @@ export function writeDirectly(keyspace: Keyspace, call: DirectCall, out: ReplySi
   const bytesMax = 2 * sentBytes + 4 * words.lengthOf(1) + words.count * ACCOUNTED_WORD_BYTES_MAX;
   if (!keyspace.takesDirectWrites || !budget.hasRoom(bytesMax)) return false;
   const key = cursorFor(keyspace, call, keyspace.nowMs);
-  return key !== null && call.command.run(words, key, out, keyspace);
+  const hasRun = key !== null && call.command.run(words, key, out, keyspace);
+  keyspace.settle();
+  return hasRun;
 }

@@ -29,6 +29,7 @@ import type { Spaces } from './spaces/spaces.ts';
 import type { StateHash } from './state-hash.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
+import type { Journal } from '../pages/journal.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -73,6 +74,8 @@ interface Draft {
   readonly lastPayload: Buffer | undefined;
   /** The spaces before it; null if it hasn't changed them. */
   readonly spaces: Spaces | null;
+  /** Gets its index, or null if it is undone. */
+  onEnded?: (index: number | null) => void;
 }
 
 export class Drafts {
@@ -190,7 +193,9 @@ export class Drafts {
     const draft = this.#sealed[0];
     if (draft?.lastPayload !== payload) return false;
     this.#sealed.shift();
+    this.#keyspace.pages.commit(draft.undo.journal);
     draft.undo.clear();
+    draft.onEnded?.(index);
     this.#spareUndo = draft.undo;
     this.#committed = factsOf(draft.facts, index, draft.facts.hash);
     if (this.#keyspace.index < index) this.#keyspace.index = index;
@@ -211,21 +216,41 @@ export class Drafts {
   /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
   undo(sealedCount = this.#sealed.length): void {
     const keyspace = this.#keyspace;
-    keyspace.endRecording();
+    keyspace.endRecording(true);
     this.#recorder.out.clear();
-    this.#open?.undo.revert(keyspace);
+    const undone: Pick<Draft, 'undo' | 'onEnded'>[] = this.#sealed.splice(Math.max(0, this.#sealed.length - sealedCount));
+    if (this.#open) undone.push(this.#open);
     this.#open = null;
-    for (let left = sealedCount; left > 0; left -= 1) this.#sealed.pop()?.undo.revert(keyspace);
+    for (const { undo, onEnded } of undone.reverse()) {
+      undo.revert(keyspace);
+      keyspace.pages.rollBack(undo.journal);
+      onEnded?.(null);
+    }
     this.#forgetIfNone();
   }
 
-  /** An independent keyspace without the drafts. It takes time for their changes only. */
-  committedClone(): Keyspace {
-    const copy = this.#keyspace.clone();
-    this.#open?.undo.revert(copy);
-    for (const { undo } of this.#sealed.toReversed()) undo.revert(copy);
+  /** An independent keyspace without the drafts. It takes time for their changes only. The caller must end it. */
+  committedFork(): Keyspace {
+    const copy = this.#keyspace.fork();
+    try {
+      this.#open?.undo.revert(copy);
+      for (const { undo } of this.#sealed.toReversed()) undo.revert(copy);
+    } catch (error) {
+      copy.end();
+      throw error;
+    }
     copy.index = this.committed.index;
     return copy;
+  }
+
+  /** Those of the sealed drafts, oldest first. */
+  get journals(): readonly Journal[] {
+    return this.#sealed.map(({ undo }) => undo.journal);
+  }
+
+  /** Calls back with the index of the newest sealed draft once that is committed, or with null if it is undone. One caller at a time. */
+  whenEnded(onEnded: (index: number | null) => void): void {
+    present(this.#sealed.at(-1), 'there is a sealed draft').onEnded = onEnded;
   }
 
   #forgetIfNone(): void {

@@ -1,20 +1,23 @@
 /**
- * The elements of a large collection, sorted by (order, key). Each element is a record of a RecordTree: its key, and its value
- * unless that is long. So it takes O(log n) to find an element by key or by rank, and a clone takes constant time.
+ * The elements of a large collection, or the rows of a table, sorted by (order, key). Each is a record of a tree: its key, and its value
+ * unless that is long. So it takes O(log n) to find an element by key or by rank.
  */
 import { present } from '../base/assert.ts';
+import { copyBytes } from '../base/bytes.ts';
+import type { ReplySink } from '../base/words.ts';
+import { Cursor } from '../pages/cursor.ts';
+import type { Pages, Temporary } from '../pages/pages.ts';
+import type { Place } from '../pages/place.ts';
+import { copyOfRange, INDEX_BYTES, lengthBytes } from '../pages/record.ts';
+import { copyAll } from '../pages/references.ts';
+import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
+import type { TreeKind, TreeRoot } from '../pages/tree.ts';
 import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
-import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
-import { INDEX_BYTES } from './page.ts';
-import type { Page } from './page.ts';
-import { beginRecord, copyBytes, copyOfRange, scratchRecord, lengthBytes, partsOf } from './record.ts';
-import { LastKey, RecordTree } from './record-tree.ts';
-import type { RecordLocation } from './record-tree.ts';
-import { LargeValue, valueBytes } from './value.ts';
-import type { StringValue } from './value.ts';
 import { ChangeWriter } from './changes/bytes.ts';
 import { EDIT } from './changes/kinds.ts';
-import type { ReplySink } from '../base/words.ts';
+import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
+import { LargeValue, valueBytes } from './value.ts';
+import type { StringValue } from './value.ts';
 
 export interface Element {
   readonly order: number;
@@ -23,190 +26,237 @@ export interface Element {
 }
 
 /** The first byte of a record. */
-const IN_RECORD = 0;
-const OUTSIDE = 1;
+export const IN_RECORD = 0;
+export const OUTSIDE = 1;
 
 const NO_BYTES = Buffer.alloc(0);
+const NO_WORK = (): void => undefined;
 
-const lastKey = new LastKey();
+const ELEMENTS: TreeKind = {
+  isShadowed: true,
+  weigh: (place) => {
+    const { bytes, payloadStart, end } = place;
+    return elementBytes(place.keyLength, place.tag === OUTSIDE ? LargeValue.lengthAt(bytes, payloadStart) : end - payloadStart);
+  },
+};
 
-export class ElementTree {
-  #tree = new RecordTree(lastKey);
-  #bytes = 0;
+/** Whether the log can say that a range was deleted (rule S16). */
+export type EditFormat = 'with-ranges' | 'single-elements';
+
+export class ElementTree implements Temporary {
+  readonly records: Tree;
   /** What has happened since `trackEdits`; null if nothing. */
   edits: ChangeWriter | null = null;
-  #isTracked = false;
+  /** Null unless the edits are recorded, and complete. */
+  #format: EditFormat | null = null;
+  #isTemporary = false;
 
-  trackEdits(): void {
-    this.#isTracked = true;
+  /** A tree that something stores. */
+  constructor(pages: Pages, root: TreeRoot = EMPTY_ROOT) {
+    this.records = new Tree(pages, ELEMENTS, root);
+  }
+
+  /** An empty tree whose pages are freed when the command ends, unless it is kept. */
+  static temporary(pages: Pages): ElementTree {
+    const tree = new ElementTree(pages);
+    tree.#isTemporary = true;
+    pages.addTemporary(tree);
+    return tree;
+  }
+
+  get isTemporary(): boolean {
+    return this.#isTemporary;
+  }
+
+  keep(): void {
+    this.#isTemporary = false;
+  }
+
+  end(): void {
+    if (this.#isTemporary) this.records.clear();
+  }
+
+  /** Another handle for the same pages. It may only change them through a fork. */
+  openIn(pages: Pages): ElementTree {
+    return new ElementTree(pages, this.records);
+  }
+
+  /** The same with pages of its own. */
+  copyInto(pages: Pages, onPage: () => void = NO_WORK): ElementTree {
+    const { records } = this;
+    return new ElementTree(pages, { ...records.root, ...copyAll(records.pages, records, pages, onPage) });
+  }
+
+  trackEdits(format: EditFormat): void {
+    this.#format = format;
     this.edits = null;
+  }
+
+  get hasAllEdits(): boolean {
+    return this.#format !== null;
   }
 
   /** Begins to record an edit; null unless the tree is tracked. */
   #edit(kind: number, place: number): ChangeWriter | null {
-    return this.#isTracked ? (this.edits ??= new ChangeWriter()).byte(kind).number(place) : null;
+    return this.#format && (this.edits ??= new ChangeWriter()).byte(kind).number(place);
   }
 
   get size(): number {
-    return this.#tree.size;
+    return this.records.size;
   }
 
-  /** How much the elements count towards the memory limit; the same on every member (rule S17). */
+  /** How much the elements count towards the limit for data; the same on every member (rule S17). */
   get bytes(): number {
-    return this.#bytes;
-  }
-
-  clone(): ElementTree {
-    const copy = new ElementTree();
-    copy.#tree = this.#tree.clone();
-    copy.#bytes = this.#bytes;
-    return copy;
+    return this.records.weight;
   }
 
   has(order: number, key: Buffer): boolean {
-    return this.#tree.find(order, key) !== null;
+    return this.records.locate(order, key) !== null;
   }
 
   /** The element's value; undefined if there is no such element. Later changes don't affect it. */
   get(order: number, key: Buffer): Buffer | undefined {
-    const place = this.#tree.find(order, key);
-    return place ? valueAt(place) : undefined;
+    const value = this.getStored(order, key);
+    return value && valueBytes(value);
   }
 
-  /** Like `get`, without copying a long value. Such a value never changes, so `set` can give it to another element. */
+  /** Like `get`, without reading a long value. That stays valid until the command ends. */
   getStored(order: number, key: Buffer): StringValue | undefined {
-    const place = this.#tree.find(order, key);
-    if (!place) return undefined;
-    const outside = place.page.externalAt(place.at);
-    return outside instanceof LargeValue ? outside : valueAt(place);
+    const place = this.records.locate(order, key);
+    return place ? storedAt(this.records.pages, place) : undefined;
   }
 
   /** Like `get`, in place: replies with the value or with null. False, without a reply, if the value is too long. */
   writeValue(order: number, key: Buffer, start: number, end: number, out: ReplySink, bytesMax: number): boolean {
-    if (!this.#tree.locate(order, key, start, end)) {
-      out.null();
-      return true;
-    }
-    const { locatedPage: page, locatedAt: at } = this.#tree;
-    const outside = page.externalAt(at);
-    if (outside instanceof LargeValue) {
-      if (outside.length <= bytesMax) outside.writeTo(out);
-      return outside.length <= bytesMax;
-    }
-    const { payloadStart, end: payloadEnd } = partsOf(page.bytes, page.startAt(at));
-    out.bulk(page.bytes, payloadStart, payloadEnd);
+    const place = this.records.locate(order, key, start, end);
+    if (!place) out.null();
+    else if (place.tag === IN_RECORD) out.bulk(place.bytes, place.payloadStart, place.end);
+    else if (LargeValue.lengthAt(place.bytes, place.payloadStart) > bytesMax) return false;
+    else longValueAt(this.records.pages, place).writeTo(out);
     return true;
   }
 
   /** True if the element is new. */
   set(order: number, key: Buffer, value: StringValue = NO_BYTES): boolean {
     this.#edit(EDIT.set, order)?.bytes(key).bytes(valueBytes(value));
-    const before = this.#tree.find(order, key);
-    if (before) this.#bytes -= bytesAt(before);
-    this.#tree.set(order, key, writeRecord(key, value), outsideOf(value));
-    this.#bytes += elementBytes(key.length, value.length);
-    return before === null;
+    const stored = this.#store(value);
+    const isNew = this.records.locate(order, key) === null;
+    this.#put(key.length, stored, false);
+    return isNew;
   }
 
   /** Inserts an element after the first `rank` ones. Only for sequences: their elements have neither orders nor keys. */
   insertAt(rank: number, value: Buffer): void {
     this.#edit(EDIT.insertAt, rank)?.bytes(value);
-    this.#tree.insertAt(rank, writeRecord(NO_BYTES, value), outsideOf(value));
-    this.#bytes += elementBytes(0, value.length);
+    const stored = this.#store(value);
+    this.records.locateRank(Math.min(rank, this.size));
+    this.#put(0, stored, true);
   }
 
   /** Replaces an element of a sequence. */
   replaceAt(rank: number, value: Buffer): void {
-    this.#bytes -= this.#bytesOf(rank);
     this.#edit(EDIT.replaceAt, rank)?.bytes(value);
-    this.#tree.replaceAt(rank, writeRecord(NO_BYTES, value), outsideOf(value));
-    this.#bytes += elementBytes(0, value.length);
+    const stored = this.#store(value);
+    present(this.records.locateRank(rank), 'the caller has checked the rank');
+    this.#put(0, stored, false);
+  }
+
+  #store(value: StringValue): StringValue {
+    const { pages } = this.records;
+    if (value instanceof LargeValue) return value.copyInto(pages, NO_WORK);
+    return value.length <= COMPACT_VALUE_BYTES_MAX ? value : LargeValue.store(pages, value);
+  }
+
+  #put(keyLength: number, value: StringValue, isInserted: boolean): void {
+    const weight = elementBytes(keyLength, value.length);
+    if (value instanceof LargeValue) {
+      const { bytes, payloadStart } = this.records.put(OUTSIDE, value.encodedLength, value.references, weight, isInserted);
+      value.encode(bytes, payloadStart);
+    } else {
+      const { bytes, payloadStart } = this.records.put(IN_RECORD, value.length, 0, weight, isInserted);
+      copyBytes(value, 0, bytes, payloadStart, value.length);
+    }
   }
 
   deleteAt(rank: number): void {
-    this.#bytes -= this.#bytesOf(rank);
+    present(this.records.locateRank(rank), 'the caller has checked the rank');
     this.#edit(EDIT.deleteAt, rank);
-    this.#tree.deleteAt(rank);
-  }
-
-  #bytesOf(rank: number): number {
-    return bytesAt(present(this.#tree.placeAt(rank), 'the caller has checked the rank'));
+    this.records.remove();
   }
 
   delete(order: number, key: Buffer): boolean {
-    const place = this.#tree.find(order, key);
-    if (!place) return false;
-    this.#bytes -= bytesAt(place);
+    if (!this.records.delete(order, key)) return false;
     this.#edit(EDIT.delete, order)?.bytes(key);
-    return this.#tree.delete(order, key);
+    return true;
+  }
+
+  /**
+   * Deletes `count` elements from a rank on, in a time that hardly depends on their number. Without ranges in the log, that has to name
+   * each one, or all that are left if those are fewer.
+   */
+  deleteRange(rank: number, count: number, isSequence = false): void {
+    if (count <= 0) return;
+    if (this.#format === 'with-ranges') this.#edit(EDIT.deleteRange, rank)?.number(count);
+    else if (count > this.size / 2) [this.#format, this.edits] = [null, null];
+    else if (this.#format && isSequence) for (let left = count; left > 0; left -= 1) this.#edit(EDIT.deleteAt, rank);
+    else if (this.#format) {
+      for (const cursor = new Cursor(this.records, rank); cursor.next() && cursor.rank < rank + count;)
+        this.#edit(EDIT.delete, cursor.order)?.bytes(cursor.key(this.records.pages));
+    }
+    this.records.removeRange(rank, count);
   }
 
   /** The number of elements before (order, key), whether or not it exists. */
   rankOf(order: number, key: Buffer = NO_BYTES): number {
-    return this.#tree.rankOf(order, key);
+    return this.records.rankOf(order, key);
   }
 
   /** The element with `rank` elements before it. */
   at(rank: number): Element | undefined {
-    const place = this.#tree.placeAt(rank);
-    return place ? elementAt(place) : undefined;
+    const place = this.records.locateRank(rank);
+    return place ? elementAt(this.records.pages, place) : undefined;
   }
 
   /** Elements from a rank on, forwards or backwards. Don't change the tree during the iteration. */
   *from(rank = 0, isBackwards = false, valueBytesMax?: number): Generator<Element, void, undefined> {
-    for (const place of this.#tree.placesAt(rank, isBackwards)) yield elementAt(place, valueBytesMax);
+    const { records } = this;
+    for (const cursor = new Cursor(records, rank, isBackwards); cursor.next();)
+      yield elementAt(records.pages, cursor, valueBytesMax);
   }
 
   /** The ranks of this value among the first `lengthMax` elements from one end. Unlike `from`, it copies no element. */
   *ranksOf(value: Buffer, isBackwards: boolean, lengthMax: number): Generator<number, void, undefined> {
-    let seen = 0;
-    for (const { page, at } of this.#tree.placesAt(isBackwards ? this.size - 1 : 0, isBackwards)) {
-      if (seen === lengthMax) return;
-      if (hasValue(page, at, value)) yield isBackwards ? this.size - 1 - seen : seen;
-      seen += 1;
-    }
-  }
-
-  /** Empties the tree, and drops each page once its elements were returned, so that a snapshot doesn't keep old pages alive. */
-  *drain(): Generator<Element, void, undefined> {
-    const pages = Array.from(this.#tree.pages(), ({ page }) => page).reverse();
-    this.#tree = new RecordTree(lastKey);
-    this.#bytes = 0;
-    for (let page = pages.pop(); page; page = pages.pop())
-      for (let at = 0; at < page.count; at += 1) yield elementAt({ page, at });
-  }
-
-  /** The pages in order, for snapshots. */
-  pages(): Generator<RecordLocation, void, undefined> {
-    return this.#tree.pages();
+    const cursor = new Cursor(this.records, isBackwards ? this.size - 1 : 0, isBackwards);
+    for (let left = lengthMax; left > 0 && cursor.next(); left -= 1)
+      if (hasValue(this.records.pages, cursor, value)) yield cursor.rank;
   }
 }
 
-/** Writes a record into `scratchRecord`. Returns its length. */
-function writeRecord(key: Buffer, value: StringValue): number {
-  if (value instanceof LargeValue || value.length > COMPACT_VALUE_BYTES_MAX) return beginRecord(OUTSIDE, key, 0);
-  const payloadStart = beginRecord(IN_RECORD, key, value.length);
-  copyBytes(value, 0, scratchRecord, payloadStart, value.length);
-  return payloadStart + value.length;
+export function longValueAt(pages: Pages, { bytes, payloadStart, end }: Place): LargeValue {
+  return LargeValue.decode(pages, copyOfRange(bytes, payloadStart, end), 0, end - payloadStart);
 }
 
-function outsideOf(value: StringValue): LargeValue | null {
-  if (value instanceof LargeValue) return value;
-  return value.length <= COMPACT_VALUE_BYTES_MAX ? null : LargeValue.of(value, null);
+function storedAt(pages: Pages, place: Place, bytesMax = Infinity): StringValue {
+  if (place.tag === OUTSIDE) return longValueAt(pages, place);
+  const { bytes, payloadStart, end } = place;
+  return end === payloadStart ? NO_BYTES : copyOfRange(bytes, payloadStart, Math.min(end, payloadStart + bytesMax));
 }
 
-function elementAt(place: RecordLocation, valueBytesMax?: number): Element {
-  const { page, at } = place;
-  const outside = valueBytesMax === undefined ? page.externalAt(at) : null;
-  if (outside instanceof LargeValue) return new LongElement(page.sortKeyAt(at), page.keyAt(at), outside);
-  return { order: page.sortKeyAt(at), key: page.keyAt(at), value: valueAt(place, valueBytesMax) };
+function elementAt(pages: Pages, place: Place, valueBytesMax?: number): Element {
+  const { order } = place;
+  const value = storedAt(pages, place, valueBytesMax);
+  const key = place.key(pages);
+  if (!(value instanceof LargeValue)) return { order, key, value };
+  return valueBytesMax === undefined
+    ? new LongElement(order, key, value)
+    : { order, key, value: value.copyPart(0, valueBytesMax) };
 }
 
-/** Its value is only copied if it is used. */
+/** Its value is only read if it is used, which must happen before the command ends. */
 class LongElement implements Element {
   readonly order: number;
   readonly key: Buffer;
-  #value: LargeValue | Buffer;
+  #value: StringValue;
 
   constructor(order: number, key: Buffer, value: LargeValue) {
     this.order = order;
@@ -219,28 +269,14 @@ class LongElement implements Element {
   }
 }
 
-function valueAt({ page, at }: RecordLocation, bytesMax?: number): Buffer {
-  const outside = page.externalAt(at);
-  if (outside instanceof LargeValue) return outside.lend(null, 0, Math.min(outside.length, bytesMax ?? Infinity));
-  const { payloadStart, end } = partsOf(page.bytes, page.startAt(at));
-  if (end === payloadStart) return NO_BYTES;
-  return copyOfRange(page.bytes, payloadStart, Math.min(end, payloadStart + (bytesMax ?? end)));
-}
-
-function hasValue(page: Page, at: number, value: Buffer): boolean {
-  const outside = page.externalAt(at);
-  if (outside instanceof LargeValue) return outside.equals(value);
-  const { bytes } = page;
-  const { payloadStart, end } = partsOf(bytes, page.startAt(at));
+function hasValue(pages: Pages, place: Place, value: Buffer): boolean {
+  const { bytes, payloadStart, end } = place;
+  if (place.tag === OUTSIDE)
+    return LargeValue.lengthAt(bytes, payloadStart) === value.length && longValueAt(pages, place).equals(value);
   if (end - payloadStart !== value.length) return false;
   // IDs and counters mostly differ at the end.
   for (let index = value.length - 1; index >= 0; index -= 1) if (bytes[payloadStart + index] !== value[index]) return false;
   return true;
-}
-
-function bytesAt({ page, at }: RecordLocation): number {
-  const { keyStart, payloadStart, end } = partsOf(page.bytes, page.startAt(at));
-  return elementBytes(payloadStart - keyStart, page.externalAt(at)?.length ?? end - payloadStart);
 }
 
 function elementBytes(keyLength: number, valueLength: number): number {

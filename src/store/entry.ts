@@ -1,41 +1,44 @@
 /**
- * A key with its value, and how it is stored in a record. The upper four bits of the first byte are the value's type, and the
- * lower four say how the record is encoded. The key is followed by the revision, the deadline if there is one, and the value
- * unless it is stored outside the record.
+ * A key with its value, and how it is stored in a record. The upper four bits of the first byte are the value's type, and the lower four
+ * say how the record is encoded. The key is followed by the revision, the deadline if there is one, and a short value.
+ *
+ * In a snapshot, any other value follows the record. In pages, the record continues with the value's serial, the earliest deadline of its
+ * fields, and what leads to its pages. So all that the keyspace counts can be read from the record alone.
  */
 import { assert, present } from '../base/assert.ts';
-import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD } from './accounting.ts';
+import { copyBytes } from '../base/bytes.ts';
+import { numberAt, REFERENCE_BYTES, stampAt, writeReference } from '../pages/layout.ts';
+import { KEY_HEAD_BYTES } from '../pages/leaf.ts';
+import type { Pages } from '../pages/pages.ts';
+import { longKeyAt } from '../pages/place.ts';
+import type { Place } from '../pages/place.ts';
+import { copyOfRange, INDEX_BYTES, INTEGER_BYTES, lengthBytes, partsOf, readInteger, writeInteger } from '../pages/record.ts';
+import { accountedBytes, LARGE_VALUE_BYTES_OVERHEAD, TREE_BYTES_MIN } from './accounting.ts';
 import { Collection } from './collection.ts';
 import { collectionOf, TYPES } from './collections.ts';
 import type { ValueType } from './collections.ts';
+import { ElementTree } from './element-tree.ts';
 import { hasBytesAt } from './key.ts';
-import { INDEX_BYTES } from './page.ts';
 import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { Packed } from './packed.ts';
-import {
-  beginRecord,
-  copyBytes,
-  scratchRecord,
-  INTEGER_BYTES,
-  lengthBytes,
-  partsOf,
-  readInteger,
-  writeInteger,
-} from './record.ts';
-import type { RecordLocation } from './record-tree.ts';
 import type { ReplyMemory } from './reply-memory.ts';
-import { LargeValue } from './value.ts';
-import type { ExternalValue, StringValue, Value } from './value.ts';
+import { LargeValue, valueBytes } from './value.ts';
+import type { StringValue, Value } from './value.ts';
 import { hasPackedDeadlines } from './values/field-deadlines.ts';
 
 export const HAS_DEADLINE = 1;
-/** The value has its own buffer. */
-const IS_LARGE = 2;
+/** The value is a long string, or a packed collection of that length. */
+export const IS_LARGE = 2;
 /** The value is a collection with trees. */
-const HAS_TREES = 4;
+export const HAS_TREES = 4;
 
 /** Its index in TYPES. */
 const HASH = 1;
+
+/** The serial, and the earliest deadline of a field plus one. */
+const FACTS_BYTES = 2 * INTEGER_BYTES;
+/** The size and the weight of each tree follow the collection's header, and their roots end the record. */
+const TOTALS_BYTES = 2 * INTEGER_BYTES;
 
 const NO_BYTES = Buffer.alloc(0);
 
@@ -47,7 +50,7 @@ export function isEntry(bytes: Buffer, start: number): boolean {
   const [isLarge, hasTrees] = [(first & IS_LARGE) !== 0, (first & HAS_TREES) !== 0];
   if (!type || (first & 0xf) > (HAS_DEADLINE | IS_LARGE | HAS_TREES) || (hasTrees && (isLarge || type === 'string')))
     return false;
-  const valueStart = payloadStart + ((first & HAS_DEADLINE) === 0 ? INTEGER_BYTES : 2 * INTEGER_BYTES);
+  const valueStart = payloadStart + valueOffsetOf(first);
   const valueLengthMax = isLarge || hasTrees ? 0 : COMPACT_VALUE_BYTES_MAX;
   if (payloadStart - keyStart > VALUE_BYTES_MAX || end < valueStart || end - valueStart > valueLengthMax) return false;
   if (type !== 'string' && !isLarge && !hasTrees && !Packed.isValid(bytes.subarray(valueStart, end))) return false;
@@ -56,87 +59,156 @@ export function isEntry(bytes: Buffer, start: number): boolean {
   return true;
 }
 
-/** What follows a record in a snapshot. */
-export function trailingDataOf(bytes: Buffer, start: number): 'nothing' | 'bytes' | 'trees' {
-  const first = bytes[start] ?? 0;
-  if ((first & HAS_TREES) !== 0) return 'trees';
-  return (first & IS_LARGE) === 0 ? 'nothing' : 'bytes';
+/** The length of the revision and the deadline in a record with this first byte. */
+export function valueOffsetOf(tag: number): number {
+  return (tag & HAS_DEADLINE) === 0 ? INTEGER_BYTES : 2 * INTEGER_BYTES;
 }
 
-/** A decoded record. It refers to the record's page, so read it before the keyspace changes. */
-export class Entry {
-  readonly #bytes: Buffer;
-  readonly #first: number;
-  readonly #keyStart: number;
-  readonly #keyEnd: number;
-  readonly #valueStart: number;
-  readonly #end: number;
-  /** The value, unless it is in the record. */
-  readonly outside: ExternalValue | null;
-  /** The key's position (see key.ts). */
-  readonly position: number;
+export function typeOfTag(tag: number): ValueType {
+  return TYPES[tag >>> 4] ?? 'string';
+}
+
+/** For a value that isn't short. */
+export function storedFieldDeadlineAt(bytes: Buffer, valueStart: number): number | null {
+  const stored = readInteger(bytes, valueStart + INTEGER_BYTES);
+  return stored === 0 ? null : stored - 1;
+}
+
+/** What follows the key in its record. */
+export class KeyRecord {
+  readonly tag: number;
+  readonly bytes: Buffer;
+  readonly payloadStart: number;
+  readonly end: number;
+  /** How many the payload ends with. */
+  readonly references: number;
   /** The revision of the operation that last changed the key (rule S14). */
   readonly revision: number;
   /** Milliseconds since the Unix epoch; null if the key doesn't expire. */
   readonly deadlineMs: number | null;
+  readonly valueStart: number;
 
-  constructor(bytes: Buffer, start: number, position: number, outside: ExternalValue | null) {
-    const { keyStart, payloadStart, end } = partsOf(bytes, start);
-    const first = bytes[start] ?? 0;
-    const hasDeadline = (first & HAS_DEADLINE) !== 0;
-    this.#bytes = bytes;
-    this.#first = first;
-    this.#keyStart = keyStart;
-    this.#keyEnd = payloadStart;
-    this.#valueStart = payloadStart + (hasDeadline ? 2 * INTEGER_BYTES : INTEGER_BYTES);
-    this.#end = end;
-    this.outside = outside;
-    this.position = position;
+  constructor(tag: number, bytes: Buffer, payloadStart: number, end: number, references = 0) {
+    this.tag = tag;
+    this.bytes = bytes;
+    this.payloadStart = payloadStart;
+    this.end = end;
+    this.references = references;
     this.revision = readInteger(bytes, payloadStart);
-    this.deadlineMs = hasDeadline ? readInteger(bytes, payloadStart + INTEGER_BYTES) : null;
+    this.deadlineMs = (tag & HAS_DEADLINE) === 0 ? null : readInteger(bytes, payloadStart + INTEGER_BYTES);
+    this.valueStart = payloadStart + valueOffsetOf(tag);
   }
 
   get type(): ValueType {
-    return TYPES[this.#first >>> 4] ?? 'string';
+    return typeOfTag(this.tag);
   }
 
-  get keyLength(): number {
-    return this.#keyEnd - this.#keyStart;
+  /** Whether the value is in the record. */
+  get isShort(): boolean {
+    return (this.tag & (IS_LARGE | HAS_TREES)) === 0;
+  }
+
+  get hasTrees(): boolean {
+    return (this.tag & HAS_TREES) !== 0;
+  }
+
+  /** Stays the same while the trees of a collection change, or while a long string doesn't. 0 for a short value. */
+  get serial(): number {
+    return this.isShort ? 0 : readInteger(this.bytes, this.valueStart);
+  }
+
+  /** Length of the value in bytes; for trees, as they count towards the limit for data. */
+  get length(): number {
+    if (this.isShort) return this.end - this.valueStart;
+    if (!this.hasTrees) return LargeValue.lengthAt(this.bytes, this.valueStart + FACTS_BYTES);
+    let bytes = this.#totalsAt(0) - this.valueStart - FACTS_BYTES;
+    for (let at = 0; at < this.references; at += 1)
+      bytes += Math.max(TREE_BYTES_MIN, readInteger(this.bytes, this.#totalsAt(at) + INTEGER_BYTES));
+    return bytes;
+  }
+
+  /** The earliest deadline of a field; null if there is none, and for other types. */
+  get fieldDeadlineMs(): number | null {
+    if (!this.isShort) return storedFieldDeadlineAt(this.bytes, this.valueStart);
+    if (this.tag >>> 4 !== HASH || !hasPackedDeadlines(this.bytes[this.valueStart] ?? 0)) return null;
+    return readInteger(this.bytes, this.end - INTEGER_BYTES);
+  }
+
+  #totalsAt(tree: number): number {
+    return this.end - this.references * (TOTALS_BYTES + REFERENCE_BYTES) + tree * TOTALS_BYTES;
+  }
+
+  #referenceAt(at: number): number {
+    return this.end - (this.references - at) * REFERENCE_BYTES;
+  }
+
+  /** Lets go of the value's pages. */
+  detach(pages: Pages): void {
+    for (let at = 0; at < this.references; at += 1)
+      pages.detach(numberAt(this.bytes, this.#referenceAt(at)), stampAt(this.bytes, this.#referenceAt(at)));
+  }
+
+  /** The bytes of a string or packed collection, which may refer to those of the record. */
+  storedBytes(pages: Pages): StringValue {
+    assert(!this.hasTrees, 'the value has no trees');
+    if (this.isShort) return this.bytes.subarray(this.valueStart, this.end);
+    return LargeValue.decode(pages, this.bytes, this.valueStart + FACTS_BYTES, this.end, this.serial);
+  }
+
+  /** The value as it was when this record was stored. */
+  storedValue(pages: Pages): Value {
+    const { type } = this;
+    if (type === 'string') return this.storedBytes(pages);
+    const packed = this.hasTrees ? null : new Packed(valueBytes(this.storedBytes(pages)));
+    const headerStart = this.valueStart + FACTS_BYTES;
+    const header = packed || this.#totalsAt(0) === headerStart ? NO_BYTES : this.bytes.subarray(headerStart, this.#totalsAt(0));
+    const trees: ElementTree[] = [];
+    for (let at = 0; !packed && at < this.references; at += 1) trees.push(this.#treeAt(pages, at));
+    const collection = present(collectionOf(type, pages, { packed, trees, header }), 'the type of a stored value is known');
+    if (!packed) collection.serial = this.serial;
+    return collection;
+  }
+
+  #treeAt(pages: Pages, at: number): ElementTree {
+    const { bytes } = this;
+    const [size, weight] = [readInteger(bytes, this.#totalsAt(at)), readInteger(bytes, this.#totalsAt(at) + INTEGER_BYTES)];
+    const reference = this.#referenceAt(at);
+    return new ElementTree(pages, { number: numberAt(bytes, reference), stamp: stampAt(bytes, reference), size, weight });
+  }
+}
+
+/** Gives each collection with trees one handle for the whole command. */
+export interface CollectionHandles {
+  open(record: KeyRecord): Value;
+}
+
+/** A copy of a key's record. What it refers to is valid until the command ends (rule S30). */
+export class Entry extends KeyRecord {
+  /** The key's position (see key.ts). */
+  readonly position: number;
+  readonly keyLength: number;
+  readonly pages: Pages;
+  readonly #handles: CollectionHandles | null;
+
+  constructor(place: Place, pages: Pages, handles: CollectionHandles | null = null) {
+    const { keyStart, payloadStart, end } = place;
+    super(place.tag, copyOfRange(place.bytes, keyStart, end), payloadStart - keyStart, end - keyStart, place.references);
+    this.position = place.order;
+    this.keyLength = place.keyLength;
+    this.pages = pages;
+    this.#handles = handles;
   }
 
   startsWith(prefix: Buffer): boolean {
-    return prefix.length <= this.keyLength && hasBytesAt(this.#bytes, this.#keyStart, prefix);
+    return prefix.length <= this.keyLength && hasBytesAt(prefix.length <= KEY_HEAD_BYTES ? this.bytes : this.key, 0, prefix);
   }
 
-  /** Returns a copy. */
   get key(): Buffer {
-    return this.#copy(this.#keyStart, this.#keyEnd);
-  }
-
-  /** Length of the value in bytes; for a collection, when it was last stored. */
-  get length(): number {
-    const outside = this.outside;
-    if (!outside) return this.#end - this.#valueStart;
-    return outside instanceof Collection ? outside.storedLength : outside.length;
-  }
-
-  /** The earliest deadline of a field, when the hash was last stored; null if there is none, and for other types. */
-  get fieldDeadlineMs(): number | null {
-    if (this.#first >>> 4 !== HASH) return null;
-    const { outside } = this;
-    if (outside instanceof Collection) return outside.storedDeadlineMs;
-    if (!hasPackedDeadlines(outside ? outside.byteAt(0) : (this.#bytes[this.#valueStart] ?? 0))) return null;
-    if (outside) return readInteger(outside.copyPart(outside.length - INTEGER_BYTES, outside.length), 0);
-    return readInteger(this.#bytes, this.#end - INTEGER_BYTES);
+    return this.keyLength === this.payloadStart ? this.bytes.subarray(0, this.keyLength) : longKeyAt(this.pages, this.bytes, 0);
   }
 
   get value(): Value {
-    if (this.outside instanceof Collection) return this.outside;
-    const bytes = this.outside ?? this.#copy(this.#valueStart, this.#end);
-    const { type } = this;
-    if (type === 'string') return bytes;
-    const packed = new Packed(bytes instanceof LargeValue ? bytes.lend(null) : bytes);
-    return present(collectionOf(type, { packed, trees: [], header: NO_BYTES }), 'the type of a stored value is known');
+    return this.hasTrees && this.#handles ? this.#handles.open(this) : this.storedValue(this.pages);
   }
 
   /** The value of a string. */
@@ -146,70 +218,64 @@ export class Entry {
 
   /** Copies a short string to this memory. */
   stringIn(memory: ReplyMemory | null): StringValue {
-    assert(this.#first >>> 4 === 0 && !(this.outside instanceof Collection), 'the value must be a string');
-    return this.outside ?? this.#copy(this.#valueStart, this.#end, memory);
+    assert(this.tag >>> 4 === 0, 'the value must be a string');
+    if (!memory || !this.isShort) return this.storedBytes(this.pages);
+    const copy = memory.allocate(this.end - this.valueStart);
+    copyBytes(this.bytes, this.valueStart, copy, 0, copy.length);
+    return copy;
   }
 
   /** Whether these are the bytes of the string or packed collection. */
   hasBytes(bytes: Buffer): boolean {
-    const { outside } = this;
-    if (outside) return outside instanceof LargeValue && outside.equals(bytes);
-    return bytes.compare(this.#bytes, this.#valueStart, this.#end) === 0;
-  }
-
-  /** Writes the record into `scratchRecord`, and returns its length. */
-  copyToScratch(key: Buffer): number {
-    const length = this.#end - this.#keyEnd;
-    const payloadStart = beginRecord(this.#first, key, length);
-    copyBytes(this.#bytes, this.#keyEnd, scratchRecord, payloadStart, length);
-    return payloadStart + length;
-  }
-
-  #copy(from: number, to: number, memory: ReplyMemory | null = null): Buffer {
-    const copy = memory?.allocate(to - from) ?? Buffer.allocUnsafe(to - from);
-    copyBytes(this.#bytes, from, copy, 0, to - from);
-    return copy;
+    if (this.isShort) return bytes.compare(this.bytes, this.valueStart, this.end) === 0;
+    const stored = this.hasTrees ? null : this.storedBytes(this.pages);
+    return stored instanceof LargeValue && stored.equals(bytes);
   }
 }
 
-/** The type of a key's value, without decoding the record. */
-export function typeAt({ page, at }: RecordLocation): ValueType {
-  return TYPES[(page.bytes[page.startAt(at)] ?? 0) >>> 4] ?? 'string';
+/** A value whose pages are written. A buffer is a short one. */
+export interface StoredValue {
+  readonly type: ValueType;
+  readonly content: StringValue | Collection;
+  readonly serial: number;
+  readonly fieldDeadlineMs: number | null;
 }
 
-export function entryAt({ page, at }: RecordLocation): Entry {
-  return new Entry(page.bytes, page.startAt(at), page.sortKeyAt(at), page.externalAt(at));
-}
-
-/** How a value is stored: a buffer in the key's record, or outside of it. */
-export function storedForm(value: Value): Buffer | ExternalValue {
-  if (!(value instanceof Collection) || !value.packed) return value;
-  const { bytes } = value.packed;
-  if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
-  return LargeValue.of(bytes, null, bytes.length === bytes.buffer.byteLength);
-}
-
-/** Writes a record into the draft, and returns its length. */
-export function buildEntry(
-  key: Buffer,
-  type: ValueType,
-  stored: Buffer | ExternalValue,
+export function buildRecord(
+  { type, content, serial, fieldDeadlineMs }: StoredValue,
   deadlineMs: number | null,
   revision: number,
-): number {
-  const isInside = Buffer.isBuffer(stored);
-  const form = isInside ? 0 : stored instanceof Collection ? HAS_TREES : IS_LARGE;
-  const first = (type === 'string' ? 0 : TYPES.indexOf(type) << 4) | (deadlineMs === null ? 0 : HAS_DEADLINE) | form;
-  const valueAt = deadlineMs === null ? INTEGER_BYTES : 2 * INTEGER_BYTES;
-  const payloadStart = beginRecord(first, key, valueAt + (isInside ? stored.length : 0));
-  writeInteger(scratchRecord, payloadStart, revision);
-  if (deadlineMs !== null) writeInteger(scratchRecord, payloadStart + INTEGER_BYTES, deadlineMs);
-  if (!isInside) return payloadStart + valueAt;
-  copyBytes(stored, 0, scratchRecord, payloadStart + valueAt, stored.length);
-  return payloadStart + valueAt + stored.length;
+): KeyRecord {
+  const form = content instanceof Collection ? HAS_TREES : content instanceof LargeValue ? IS_LARGE : 0;
+  const tag = (type === 'string' ? 0 : TYPES.indexOf(type) << 4) | (deadlineMs === null ? 0 : HAS_DEADLINE) | form;
+  const valueStart = valueOffsetOf(tag);
+  const bytes = Buffer.allocUnsafe(valueStart + encodedLengthOf(content));
+  writeInteger(bytes, 0, revision);
+  if (deadlineMs !== null) writeInteger(bytes, INTEGER_BYTES, deadlineMs);
+  if (!(content instanceof Collection || content instanceof LargeValue)) {
+    copyBytes(content, 0, bytes, valueStart, content.length);
+    return new KeyRecord(tag, bytes, 0, bytes.length);
+  }
+  const start = writeInteger(bytes, writeInteger(bytes, valueStart, serial), fieldDeadlineMs === null ? 0 : fieldDeadlineMs + 1);
+  if (content instanceof LargeValue) content.encode(bytes, start);
+  else encodeTrees(content, bytes, start);
+  return new KeyRecord(tag, bytes, 0, bytes.length, content instanceof LargeValue ? content.references : content.trees.length);
 }
 
-/** How much a key and its value count towards the memory limit (rule S17); the same on every member. */
+function encodedLengthOf(content: StoredValue['content']): number {
+  if (content instanceof Collection)
+    return FACTS_BYTES + content.header.length + content.trees.length * (TOTALS_BYTES + REFERENCE_BYTES);
+  return content instanceof LargeValue ? FACTS_BYTES + content.encodedLength : content.length;
+}
+
+function encodeTrees({ header, trees }: Collection, bytes: Buffer, start: number): void {
+  copyBytes(header, 0, bytes, start, header.length);
+  let at = start + header.length;
+  for (const { records } of trees) at = writeInteger(bytes, writeInteger(bytes, at, records.size), records.weight);
+  for (const { records } of trees) at = writeReference(bytes, at, records.number, records.stamp);
+}
+
+/** How much a key and its value count towards the limit for data (rule S17); the same on every member. */
 export function entryBytes(keyLength: number, valueLength: number, hasDeadline: boolean): number {
   const isLarge = valueLength > COMPACT_VALUE_BYTES_MAX;
   const restLength = INTEGER_BYTES + (hasDeadline ? INTEGER_BYTES : 0) + (isLarge ? 0 : valueLength);

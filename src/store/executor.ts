@@ -75,7 +75,7 @@ export abstract class Executor {
     keyspace.callFromScript = this.#runForScript;
     keyspace.directFromScript = this.#directForScript;
     keyspace.advanceTime(timeMs);
-    keyspace.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
+    keyspace.expiry.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
     for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
     if (hasTick) keyspace.waiters.retryAt(keyspace.nowMs);
   }
@@ -90,6 +90,7 @@ export abstract class Executor {
   run(operation: Operation): Reply {
     this.beginOperation(false);
     const reply = this.calls.enter(operation) ?? this.#runEntered(operation);
+    this.keyspace.settle();
     this.serveWaiters();
     return reply;
   }
@@ -199,7 +200,7 @@ export abstract class Executor {
   /** Runs all commands without interruption, or none if a watched key has changed or the memory is full. */
   #runTransaction({ watches, commands }: TransactionOperation): Reply {
     const { keyspace } = this;
-    keyspace.removeExpiredAmong(watches.map(({ key }) => key));
+    keyspace.expiry.removeExpiredAmong(watches.map(({ key }) => key));
     if (watches.some(({ key, modRevision }) => keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
     const growing = commands.filter(({ action }) => action.type === 'write' && action.grows);
     const bytes = growing.reduce((sum, command) => sum + sentBytesMax(command), 0);
@@ -217,6 +218,12 @@ export abstract class Executor {
 
   /** @param mayWait if false, a command that would have to wait returns its `nothing` reply */
   protected runCommand(command: Command, mayWait = false): Reply {
+    const reply = this.#runUnsettled(command, mayWait);
+    this.keyspace.settle();
+    return reply;
+  }
+
+  #runUnsettled(command: Command, mayWait: boolean): Reply {
     const { keyspace } = this;
     const { action, keys, definition } = command;
     if (action.type === 'invalid') return action.reply;
@@ -224,7 +231,7 @@ export abstract class Executor {
     if (refusal) return refusal;
     this.countCommand(command);
     if (action.type === 'read' && action.wholeKeyspace) return this.runScan(action, command);
-    keyspace.removeExpiredAmong(keys);
+    keyspace.expiry.removeExpiredAmong(keys);
     if (!keyspace.haveType(keys, definition.valueType)) return WRONG_TYPE;
     keyspace.countUse(command, keyspace.nowMs);
     if (action.type === 'read') return this.runRead(action);

@@ -3,7 +3,7 @@
  * keyspace, and a SCAN cursor, which is a position, means the same on every member and after a restart.
  */
 import { SLOTS } from '../base/slots.ts';
-import { SORT_KEYS } from './page.ts';
+import { SORT_KEYS } from '../pages/slots.ts';
 
 const HASHES = SORT_KEYS / SLOTS;
 

@@ -1,51 +1,47 @@
 /**
- * Keys, values, deadlines and revisions, and all else that the log replicates. On the leader, each change is also recorded for the log,
- * and so is its inverse. Cloning takes constant time.
+ * The replicated state, as commands and entries change it. On the leader, each change is also recorded for the log, and so is its inverse.
  */
 import { assert, present } from '../base/assert.ts';
-import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
-import type { PrimarySite } from '../base/primary-site.ts';
-import type { SpaceName, WatchedRow } from '../base/space.ts';
+import { DATABASES_MIN } from '../base/databases.ts';
 import { errorReply } from '../base/reply.ts';
+import type { SpaceName, WatchedRow } from '../base/space.ts';
+import type { Pages } from '../pages/pages.ts';
 import type { Announcement } from './announcement.ts';
 import { CommandBudget } from './budget.ts';
 import type { Budget } from './budget.ts';
+import type { Catalog } from './catalog.ts';
 import { ChangedKeys } from './changed-keys.ts';
-import { NO_LINK } from './changes/entry.ts';
 import type { ChainLink } from './changes/entry.ts';
 import { CHANGE } from './changes/kinds.ts';
 import type { ChangeRecorder } from './changes/recorder.ts';
-import type { EarlierValue, UndoLog } from './changes/undo-log.ts';
+import type { UndoLog } from './changes/undo-log.ts';
 import { Collection } from './collection.ts';
 import type { ValueType } from './collections.ts';
 import type { Command, KeyspaceWriter } from './command.ts';
-import { Database } from './database.ts';
-import { buildEntry, Entry, entryAt, entryBytes, storedForm, typeAt } from './entry.ts';
+import type { Database, DatabaseRoots } from './database.ts';
+import { Databases } from './databases.ts';
+import type { DatabasesInverse } from './databases.ts';
+import { buildRecord, Entry, typeOfTag } from './entry.ts';
+import type { KeyRecord } from './entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
-import { EvictionSettings } from './eviction/settings.ts';
-import { hashIn, hasNoFieldLeft, removeExpiredFields, removeExpiredFieldsIn } from './field-expiry.ts';
-import { drawFrom, hashOf, Key, slotAt } from './key.ts';
-import { COMPACT_VALUE_BYTES_MAX, EXPIRIES_PER_ENTRY_MAX, FLUSH_TOMBSTONES_MAX } from './limits.ts';
-import { NotifiedEvents } from './notifications.ts';
+import { Expiry } from './expiry.ts';
+import { hasNoFieldLeft } from './field-expiry.ts';
+import { drawFrom, hashOf, slotAt } from './key.ts';
+import type { Key } from './key.ts';
+import { CURSOR_KEY_BYTES_MAX, KeyCursor } from './key-cursor.ts';
+import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import type { EventClass } from './notifications.ts';
 import { Pace } from './pace.ts';
-import type { RecordLocation } from './record-tree.ts';
-import type { RecordRun } from './record-run.ts';
+import { ReplicatedSettings } from './replicated-settings.ts';
 import { Scripts } from './scripts.ts';
-import type { ShardState } from './shard/shard-state.ts';
-import { SlotWrites } from './shard/slot-writes.ts';
 import { Spaces } from './spaces/spaces.ts';
 import { StateHash } from './state-hash.ts';
-import type { KeyspacePoint } from './state-hash.ts';
-import { LargeValue, valueBytes } from './value.ts';
-import type { EntryToken, ExternalValue, StringValue, Value } from './value.ts';
+import { serialOf, StoredValues } from './stored-values.ts';
+import { EMPTY_VALUE, LargeValue, valueBytes } from './value.ts';
+import type { StringValue, Value } from './value.ts';
 import { Waiters } from './waiters.ts';
 import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
-import type { Catalog } from './catalog.ts';
-import { CURSOR_KEY_BYTES_MAX, KeyCursor } from './key-cursor.ts';
-
-const NO_BYTES = Buffer.alloc(0);
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -58,6 +54,7 @@ const SWAPPED = 5;
 /** A point in the open entry to which the leader can go back. */
 export interface Savepoint {
   readonly undo: number;
+  readonly journal: number;
   readonly changes: number;
   readonly announcements: number;
   readonly changedKeys: number;
@@ -65,33 +62,20 @@ export interface Savepoint {
   readonly needsRevision: boolean;
 }
 
-export class Keyspace implements KeyspaceWriter {
+export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   readonly catalog: Catalog;
-  /** Further ones are added when they are needed. */
-  #databases = [new Database(0)];
+  readonly pages: Pages;
+  readonly #databases: Databases;
+  readonly #values: StoredValues;
+  readonly expiry: Expiry = new Expiry(this);
   #waiters = new Waiters();
   #scripts = new Scripts();
-  spaces = new Spaces();
-  #notifiedEvents = NotifiedEvents.none;
-  #eviction = EvictionSettings.none;
-  #shard: ShardState | null = null;
-  slotWrites = SlotWrites.unused;
-  #featureLevel = 1;
-  #primarySite: PrimarySite | null = null;
-  hash = new StateHash();
-  link = NO_LINK;
+  spaces: Spaces;
   /** The payloads so far of a long entry, which takes effect with its last one. */
   parts: Buffer[] = [];
-  /** That of the last entry that took effect. */
-  index = 0;
-  #timeMs = 0;
-  #revision = 0;
-  #dataBytes = 0;
 
   /** This member's setting, which is not part of the state. It never limits which databases are stored. */
   configuredDatabases = DATABASES_MIN;
-  /** The same: the cluster of this member. */
-  clusterId = '';
   readonly pace = new Pace();
   /** The executor of the current entry sets these two. */
   budget: Budget = new CommandBudget(this, false);
@@ -120,51 +104,37 @@ export class Keyspace implements KeyspaceWriter {
   /** Only called while eviction is enabled. */
   onStored: (key: Key, hasDeadline: boolean) => void = () => undefined;
   #undo: UndoLog | null = null;
-  #changes: ChangeRecorder | null = null;
-  #owner: object = {};
-  /** Like `owner`, for collections. It changes at each savepoint, so that the inverse of a change is just the old collection. */
-  #editor: object = {};
-  #entry: EntryToken = {};
+  /** Counts the points from which the undo log has nothing yet. */
+  #savepoints = 0;
+  /** The serials of the long strings that the current entry of format 2 has put into replies or copies. */
+  readonly #lent = new Set<number>();
   /** The current operation gets a new revision with its first change. */
   #needsRevision = false;
   #draws = 0;
   readonly #cursor = new KeyCursor();
-  /** True if the keyspace may contain a key that has expired and wasn't removed yet. */
-  #mayContainExpired = false;
-  /** Null until it is needed. */
-  #nextDeadlineMs: number | null = null;
 
-  constructor(catalog: Catalog) {
+  constructor(catalog: Catalog, pages: Pages) {
+    super();
     this.catalog = catalog;
-  }
-
-  get owner(): object {
-    return this.#owner;
-  }
-
-  /** Writes use the time of their log entry (rule S13). */
-  get nowMs(): number {
-    return this.#timeMs;
-  }
-
-  /** Increases with every operation that changes a key. */
-  get revision(): number {
-    return this.#revision;
+    this.pages = pages;
+    this.#databases = new Databases(pages);
+    this.#values = new StoredValues(pages, this.pace);
+    this.spaces = new Spaces(pages);
   }
 
   /** Number of keys in all databases, including expired keys that weren't removed yet. */
   get size(): number {
     let size = 0;
-    for (const { records } of this.#databases) size += records.size;
+    for (const { records } of this.#databases.all) size += records.size;
     return size;
   }
 
   get keysWithDeadline(): number {
-    return this.#databases.reduce((sum, { deadlines }) => sum + deadlines.size, 0);
+    return this.#databases.all.reduce((sum, { deadlines }) => sum + deadlines.size, 0);
   }
 
   get dataBytes(): number {
-    return this.#dataBytes + this.spaces.bytes;
+    return this.#databases.dataBytes + this.spaces.bytes;
   }
 
   /** Use `addWaiter` and `removeWaiter` for changes that must be recorded. */
@@ -176,58 +146,14 @@ export class Keyspace implements KeyspaceWriter {
     return this.#scripts;
   }
 
-  get featureLevel(): number {
-    return this.#featureLevel;
-  }
-
-  set featureLevel(level: number) {
-    this.#changes?.record(CHANGE.featureLevel, level);
-    this.#featureLevel = level;
-  }
-
-  /** Null unless the cluster is one of two sites. */
-  get primarySite(): PrimarySite | null {
-    return this.#primarySite;
-  }
-
-  set primarySite(record: PrimarySite | null) {
-    this.#changes?.text(CHANGE.primarySite, JSON.stringify(record && { ...record, awaits: undefined }));
-    const awaits = record?.awaits ?? this.#primarySite?.awaits;
-    this.#primarySite = record && awaits ? { ...record, awaits } : record;
-  }
-
-  /** Only entries of the other site may change the data (rule S28). */
-  get isStandby(): boolean {
-    return this.#primarySite !== null && this.#primarySite.cluster?.id !== this.clusterId;
-  }
-
-  get notifiedEvents(): NotifiedEvents {
-    return this.#notifiedEvents;
-  }
-
-  set notifiedEvents(events: NotifiedEvents) {
-    this.#changes?.text(CHANGE.notifiedEvents, events.text);
-    this.#notifiedEvents = events;
-  }
-
-  get eviction(): EvictionSettings {
-    return this.#eviction;
-  }
-
-  set eviction(settings: EvictionSettings) {
-    this.#changes?.text(CHANGE.eviction, settings.text);
-    if (!settings.isEnabled) this.#usage = null;
-    this.#eviction = settings;
-  }
-
   /** Null unless eviction is enabled. */
   get usage(): KeyUsage | null {
-    return this.#eviction.isEnabled ? (this.#usage ??= new KeyUsage()) : null;
+    return (this.#usage = this.eviction.isEnabled ? (this.#usage ?? new KeyUsage()) : null);
   }
 
   /** The part of `dataBytes` that may be evicted. */
   get evictableBytes(): number {
-    const eviction = this.#eviction;
+    const eviction = this.eviction;
     const covered = eviction.isEnabled ? this.databases.filter(({ number }) => eviction.coversDatabase(number)) : [];
     return covered.reduce((sum, database) => sum + database.bytesMatching(eviction.filter, this.pace), 0);
   }
@@ -236,87 +162,73 @@ export class Keyspace implements KeyspaceWriter {
   countUse({ definition, keys }: Command, nowMs: number): void {
     const { usage } = this;
     if (!usage || !definition.usesKeys) return;
-    for (const key of keys) if (this.databaseAt(key.database).records.find(key.position, key.bytes)) usage.use(key, nowMs);
-  }
-
-  /** Null if this is the only shard, and always was. */
-  get shard(): ShardState | null {
-    return this.#shard;
-  }
-
-  set shard(shard: ShardState | null) {
-    if (shard && !this.#shard) this.slotWrites = new SlotWrites();
-    if (shard && shard !== this.#shard) this.#changes?.text(CHANGE.shard, shard.toText());
-    this.#shard = shard;
+    for (const key of keys) if (this.databaseAt(key.database).records.locateAgain(key.position, key.bytes)) usage.use(key, nowMs);
   }
 
   databaseAt(number: number): Database {
-    return this.#databases[number] ?? this.#addDatabases(number);
-  }
-
-  #addDatabases(last: number): Database {
-    assert(last >= 0 && last < DATABASES_MAX, 'the number of a database was checked before');
-    while (this.#databases.length <= last) this.#databases.push(new Database(this.#databases.length));
-    return this.databaseAt(last);
+    return this.#databases.at(number);
   }
 
   /** How many databases clients can select. That includes all with keys, so that a lower setting hides nothing. */
   get databaseCount(): number {
-    if (this.#featureLevel === 1) return DATABASES_MIN;
-    return Math.max(this.configuredDatabases, this.#databases.findLastIndex(({ records }) => records.size > 0) + 1);
+    if (this.featureLevel === 1) return DATABASES_MIN;
+    return Math.max(this.configuredDatabases, this.#databases.all.findLastIndex(({ records }) => records.size > 0) + 1);
   }
 
   /** The databases that were used, by number. */
   get databases(): readonly Database[] {
-    return this.#databases.filter(({ isUnused }) => !isUnused);
+    return this.#databases.used;
   }
 
-  clone(): Keyspace {
-    const copy = new Keyspace(this.catalog);
-    copy.#databases = this.#databases.map((database) => database.clone());
+  /** The same with unused ones among them. */
+  get allDatabases(): readonly Database[] {
+    return this.#databases.all;
+  }
+
+  /** An independent keyspace with the same content, in constant time. The caller must end it (rule S30). */
+  fork(): Keyspace {
+    const copy = new Keyspace(this.catalog, this.pages.fork());
+    for (const { number, roots } of this.databases) copy.openDatabase(number, roots);
     copy.#waiters = this.#waiters.clone();
     copy.#scripts = this.#scripts.clone();
-    copy.spaces = this.spaces.clone();
+    copy.spaces = this.spaces.openIn(copy.pages);
     copy.configuredDatabases = this.configuredDatabases;
     copy.clusterId = this.clusterId;
     copy.parts = [...this.parts];
-    copy.#dataBytes = this.#dataBytes;
     copy.#usage = this.#usage;
-    this.#settings()(copy);
-    if (this.#shard) copy.slotWrites = this.slotWrites.clone();
-    // The clone shares the values that this keyspace changed in place so far, so it no longer owns them.
-    [this.#owner, this.#editor] = [{}, {}];
+    this.#saved()(copy);
+    if (this.shard) copy.slotWrites = this.slotWrites.clone();
     return copy;
   }
 
+  /** Frees its pages, once no fork needs them any more. */
+  end(): void {
+    this.pages.end();
+  }
+
+  /** Call this between commands. Entries and values from before are no longer valid (rule S30). */
+  settle(): void {
+    this.#values.settle();
+  }
+
   /** Returns a function that gives a keyspace the single values that this one has now. */
-  #settings(): (keyspace: Keyspace) => void {
-    const { index, link, nowMs, revision, featureLevel, notifiedEvents, eviction, shard, primarySite } = this;
-    const hash = this.hash.clone();
-    const mayContainExpired = this.#mayContainExpired;
+  #saved(): (keyspace: Keyspace) => void {
+    const restore = this.savedSettings();
+    const { mayBeBehind } = this.expiry;
     return (keyspace) => {
-      keyspace.index = index;
-      keyspace.link = link;
-      keyspace.hash = hash.clone();
-      keyspace.#timeMs = nowMs;
-      keyspace.#revision = revision;
-      keyspace.#featureLevel = featureLevel;
-      keyspace.#shard = shard;
-      keyspace.#notifiedEvents = notifiedEvents;
-      keyspace.#mayContainExpired = mayContainExpired;
-      keyspace.#nextDeadlineMs = null;
-      keyspace.#eviction = eviction;
-      keyspace.#primarySite = primarySite;
+      restore(keyspace);
+      keyspace.expiry.reset(mayBeBehind);
       keyspace.#waiters.forgetChanges();
     };
   }
 
   /** Begins an entry that holds commands. Each of its operations has a revision, and so do the keys that expire before them. */
   beginCommands(index: number): void {
-    [this.index, this.#entry, this.announcements, this.hashesChanges] = [index, {}, [], true];
+    [this.index, this.announcements, this.hashesChanges] = [index, [], true];
+    this.#lent.clear();
     [this.#needsRevision, this.hasChanged] = [false, false];
     this.changedKeys = this.listsChangedKeys ? new ChangedKeys() : null;
-    this.#revision += 1;
+    this.revision += 1;
   }
 
   /** Begins an entry that holds changes. */
@@ -330,27 +242,33 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Begins an entry of the leader. @param changes null if the entry holds commands */
   beginRecording(undo: UndoLog, changes: ChangeRecorder | null): void {
+    this.settle();
     this.beginChanges();
     this.#undo = undo;
-    this.#changes = changes;
+    this.pages.journal = undo.journal;
+    this.changes = changes;
     this.#scripts.journal = { undo, changes };
     this.savepoint();
   }
 
-  endRecording(): void {
-    this.#undo = this.#changes = this.#scripts.journal = this.spaces.changes = this.spacesBefore = null;
-    this.#editor = {};
+  /** @param isAbandoned the entry will be undone, so a command may have stopped halfway */
+  endRecording(isAbandoned = false): void {
+    if (isAbandoned) this.#values.forget();
+    this.settle();
+    this.#undo = this.changes = this.pages.journal = this.#scripts.journal = this.spaces.changes = this.spacesBefore = null;
   }
 
   savepoint(): Savepoint {
     const undo = present(this.#undo, 'only the leader goes back');
-    const changes = this.#changes?.out.length ?? 0;
+    const changes = this.changes?.out.length ?? 0;
     const announcements = this.announcements.length;
     const changedKeys = this.changedKeys?.names?.length ?? 0;
     const watchedRows = this.watchedRows.length;
-    const savepoint = { undo: undo.length, changes, announcements, changedKeys, watchedRows, needsRevision: this.#needsRevision };
-    undo.add(this.#settings());
-    this.#editor = {};
+    this.settle();
+    const [journal, needsRevision] = [this.pages.savepoint(), this.#needsRevision];
+    const savepoint = { undo: undo.length, journal, changes, announcements, changedKeys, watchedRows, needsRevision };
+    undo.add(this.#saved());
+    this.#savepoints += 1;
     return savepoint;
   }
 
@@ -358,10 +276,13 @@ export class Keyspace implements KeyspaceWriter {
     const { journal } = this.#scripts;
     const undo = present(this.#undo, 'only the leader goes back');
     this.#scripts.journal = null;
+    this.settle();
     undo.revert(this, savepoint.undo);
+    this.pages.rollBack(undo.journal, savepoint.journal);
+    this.#savepoints += 1;
     this.#scripts.journal = journal;
     undo.truncate(savepoint.undo);
-    this.#changes?.out.truncate(savepoint.changes);
+    this.changes?.out.truncate(savepoint.changes);
     this.announcements.length = savepoint.announcements;
     this.changedKeys?.truncate(savepoint.changedKeys);
     this.watchedRows.length = savepoint.watchedRows;
@@ -370,11 +291,10 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Time never runs backwards (rule S13). */
   advanceTime(timeMs: number): void {
-    this.#timeMs = Math.max(this.#timeMs, timeMs);
-    if (this.#nextDeadlineMs !== null && this.#nextDeadlineMs <= this.#timeMs) this.#nextDeadlineMs = null;
-
-    if (this.#shard) this.slotWrites.advanceTo(this.#timeMs);
-    this.usage?.resize(this.size, this.#dataBytes);
+    this.nowMs = Math.max(this.nowMs, timeMs);
+    this.expiry.onTimeAdvanced();
+    if (this.shard) this.slotWrites.advanceTo(this.nowMs);
+    this.usage?.resize(this.size, Math.min(this.#databases.dataBytes, this.pages.cache.bytesMax));
   }
 
   /** Only for set-time-back.ts. It forgets the statistics, whose times would be in the future, and is never undone. */
@@ -385,41 +305,41 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Runs a read for which keys have expired by a later time. A standby can't remove them itself. */
   readAt<Result>(laterMs: number, read: () => Result): Result {
-    const timeMs = this.#timeMs;
-    this.#timeMs = laterMs;
+    const timeMs = this.nowMs;
+    this.nowMs = laterMs;
     try {
       return read();
     } finally {
-      this.#timeMs = timeMs;
+      this.nowMs = timeMs;
     }
   }
 
   beginOperation(isServingWaiter = false): void {
     this.isServingWaiter = isServingWaiter;
     this.hasChanged = false;
-    if (this.#changes) this.#needsRevision = true;
+    if (this.changes) this.#needsRevision = true;
     else {
-      this.#revision += 1;
+      this.revision += 1;
       this.#draws = 0;
     }
   }
 
   nextRevision(): void {
-    this.#changes?.out.byte(CHANGE.nextRevision);
-    this.#revision += 1;
+    this.changes?.out.byte(CHANGE.nextRevision);
+    this.revision += 1;
     this.#needsRevision = false;
   }
 
   /** The recorder for a change of a key; null unless changes are recorded. */
   #recorder(): ChangeRecorder | null {
     if (this.#needsRevision) this.nextRevision();
-    if (this.#changes) this.hasChanged = true;
-    return this.#changes;
+    if (this.changes) this.hasChanged = true;
+    return this.changes;
   }
 
   draw(count: number): number {
     this.#draws += 1;
-    return drawFrom(count, this.#changes ? this.#timeMs : this.#revision, this.#draws);
+    return drawFrom(count, this.changes ? this.nowMs : this.revision, this.#draws);
   }
 
   subscribersOf(channel: Buffer, isSharded: boolean): number {
@@ -431,14 +351,14 @@ export class Keyspace implements KeyspaceWriter {
   haveType(keys: readonly Key[], type: ValueType | null): boolean {
     if (type === null) return true;
     for (const key of keys) {
-      const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
-      if (place && typeAt(place) !== type && this.find(key)) return false;
+      const place = this.databaseAt(key.database).records.locateAgain(key.position, key.bytes);
+      if (place && typeOfTag(place.tag) !== type && this.find(key)) return false;
     }
     return true;
   }
 
   isExpired(entry: Entry): boolean {
-    return (entry.deadlineMs !== null && entry.deadlineMs <= this.#timeMs) || hasNoFieldLeft(entry, this.#timeMs);
+    return (entry.deadlineMs !== null && entry.deadlineMs <= this.nowMs) || hasNoFieldLeft(entry, this.nowMs);
   }
 
   find(key: Key): Entry | undefined {
@@ -448,8 +368,8 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Finds a key even if it has expired. */
   held(key: Key): Entry | undefined {
-    const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
-    return place ? entryAt(place) : undefined;
+    const place = this.databaseAt(key.database).records.locateAgain(key.position, key.bytes);
+    return place ? new Entry(place, this.pages, this.#values) : undefined;
   }
 
   /** Like `held`, for a key that is a part of some bytes. Each call moves the same cursor. */
@@ -459,48 +379,34 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   bytesOf(value: StringValue): Buffer {
-    return valueBytes(value, this.#entry);
-  }
-
-  /** Returns the value for another key. Later changes of one don't affect the other. */
-  copyOf(value: Value): Value {
-    if (value instanceof Collection) return value.clone();
-    return value instanceof LargeValue ? value.share(this.#entry) : value;
+    this.#lend(value);
+    return valueBytes(value);
   }
 
   partOf(value: StringValue, start: number, end: number): Buffer {
-    return value instanceof LargeValue ? value.lend(this.#entry, start, end) : value.subarray(start, end);
+    this.#lend(value);
+    return value instanceof LargeValue ? value.copyPart(start, end) : value.subarray(start, end);
+  }
+
+  #lend(value: Value | undefined): void {
+    if (this.budget.isFormat2 && value instanceof LargeValue && !value.hasPatches) this.#lent.add(value.serial);
   }
 
   bytesCopiedByChange(value: StringValue): number {
-    return this.budget.isFormat2 && value instanceof LargeValue && value.wasLentIn(this.#entry) ? value.length : 0;
+    const wasLent = value instanceof LargeValue && !value.hasPatches && this.#lent.has(value.serial);
+    return this.budget.isFormat2 && wasLent ? value.length : 0;
   }
 
   changeable<Kind extends Collection>(collection: Kind): Kind {
-    if (collection.isChangeableBy(this.#editor)) return collection;
-    // A clone has the same class.
-    const copy = collection.clone() as Kind;
-    if (this.#changes) copy.trackEdits(collection);
-    return copy;
-  }
-
-  liveKeys(number: number, walk: ScanBudget): number {
-    const [database, slots] = [this.databaseAt(number), this.#shard?.served];
-    const keys = slots ? database.keysIn(slots) : database.records.size;
-    const emptied = database.fieldDeadlines.expiredAt(this.#timeMs, Infinity).filter((bytes) => {
-      const key = new Key(bytes, number);
-      const isCounted =
-        (this.held(key)?.deadlineMs ?? Infinity) > this.#timeMs && this.#shard?.serves(slotAt(key.position)) !== false;
-      return isCounted && !this.find(key);
-    });
-    return keys - emptied.length - database.deadlines.countUntil(this.#timeMs, () => walk.step(0), slots);
+    if (this.changes && !collection.hasUnstoredChanges) collection.trackEdits(this.changes.editFormatAt(this.featureLevel));
+    return collection;
   }
 
   *entriesFrom(number: number, position: number, walk: ScanBudget, prefix?: Buffer): Generator<Entry, void, undefined> {
     const database = this.databaseAt(number);
     if (prefix) this.pace.count(database.records.size >>> 6);
-    for (const place of database.recordsFrom(position, this.#shard?.served, prefix && { prefix, walk })) {
-      const entry = entryAt(place);
+    for (const place of database.recordsFrom(position, this.shard?.served, prefix && { prefix, walk })) {
+      const entry = new Entry(place, this.pages);
       this.pace.count(1);
       if (!walk.step(entry.keyLength)) return;
       if (!this.isExpired(entry)) yield entry;
@@ -510,40 +416,7 @@ export class Keyspace implements KeyspaceWriter {
   /** The position of a random key, chosen by `draw`; 0 if there are no keys. It doesn't depend on the pages, which differ between members. */
   positionBy(database: number, draw: number): number {
     const { records } = this.databaseAt(database);
-    const place = records.placeAt(draw % Math.max(1, records.size));
-    return place ? place.page.sortKeyAt(place.at) : 0;
-  }
-
-  /** No key or field that exists at a time expires before the result; null if none expires. */
-  deadlineAfter(momentMs: number): number | null {
-    let first: number | null = null;
-    for (const { deadlines, fieldDeadlines } of this.#databases) {
-      const next = deadlines.size > 0 ? deadlines.after(momentMs) : null;
-      if (next !== null && (first === null || next < first)) first = next;
-      // While a hash has expired fields, its next deadline isn't listed, and could be any time.
-      const field = fieldDeadlines.size > 0 ? fieldDeadlines.after(-1) : null;
-      if (field !== null) first = Math.min(first ?? Infinity, Math.max(field, momentMs + 1));
-    }
-    return first;
-  }
-
-  /** No key that exists now expires before this time. Every read asks for it. */
-  get nextDeadlineMs(): number {
-    return (this.#nextDeadlineMs ??= this.deadlineAfter(this.#timeMs) ?? Infinity);
-  }
-
-  /** Whether a key or one of its fields exists now and will have expired at a later time. */
-  expiresBefore(key: Key, laterMs: number): boolean {
-    const entry = this.find(key);
-    if (!entry) return false;
-    const fieldMs = (entry.fieldDeadlineMs ?? Infinity) <= laterMs ? hashIn(entry).deadlineAfter(this.#timeMs) : null;
-    return Math.min(entry.deadlineMs ?? Infinity, fieldMs ?? Infinity) <= laterMs;
-  }
-
-  /** Whether a key or one of its fields has expired at a given time and wasn't removed yet. */
-  containsExpired(key: Key, momentMs: number): boolean {
-    const entry = this.held(key);
-    return Math.min(entry?.deadlineMs ?? Infinity, entry?.fieldDeadlineMs ?? Infinity) <= momentMs;
+    return records.locateRank(draw % Math.max(1, records.size))?.order ?? 0;
   }
 
   /** The revision that last changed a key, whether or not the key exists. */
@@ -575,37 +448,48 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   transfer(kind: 'move' | 'copy', from: Key, to: Key): void {
-    const { value, deadlineMs } = present(this.find(from), 'the command has found the key');
+    const entry = present(this.find(from), 'the command has found the key');
     const changes = this.#recorder();
     changes?.keys(CHANGE[kind], from, to);
-    // The inverse of the move keeps the value, so it must not be changed in place any more.
-    if (value instanceof LargeValue) value.freeze(null);
-    this.#changes = null;
-    if (kind === 'move') this.remove(from);
-    const [stored, announced] = [kind === 'move' ? value : this.copyOf(value), this.announcements.length];
-    this.put(to, stored, deadlineMs);
-    this.#changes = changes;
-    if (changes && kind === 'copy' && stored instanceof Collection) stored.trackEdits(null);
+    this.changes = null;
+    const announced = this.announcements.length;
+    const { value, isNew } = this.carry(kind, from, to, entry);
+    if (kind === 'move') this.#waiters.keyChanged(from, null);
+    if (isNew) this.notify('n', 'new', to);
+    this.#wake(to, value);
+    this.changes = changes;
     for (const announcement of this.announcements.slice(announced)) changes?.announce(announcement);
+  }
+
+  /** Like `transfer`, without telling any client. A value that moves keeps its pages. @param entry that of `from` */
+  carry(kind: 'move' | 'copy', from: Key, to: Key, { value, deadlineMs }: Entry): { value: Value; isNew: boolean } {
+    if (kind === 'move') {
+      this.#values.movedSerial = serialOf(value);
+      this.discard(from);
+    }
+    const isNew = !this.store(to, value, deadlineMs);
+    this.#values.movedSerial = 0;
+    if (kind === 'copy' && value instanceof LargeValue) for (const each of [value, this.held(to)?.string]) this.#lend(each);
+    return { value, isNew };
   }
 
   /** Whether `storeShort` may be used, because nothing needs a changed key as an object. */
   get storesInPlace(): boolean {
-    return !this.hashesChanges && this.changedKeys === null && !this.#eviction.isEnabled;
+    return !this.hashesChanges && this.changedKeys === null && !this.eviction.isEnabled;
   }
 
   /** Whether, in addition, changes are recorded and cause no notifications. */
   get takesDirectWrites(): boolean {
-    const { onKeyChannels, onEventChannels } = this.#notifiedEvents;
-    return this.#changes !== null && this.storesInPlace && !onKeyChannels && !onEventChannels;
+    const { onKeyChannels, onEventChannels } = this.notifiedEvents;
+    return this.changes !== null && this.storesInPlace && !onKeyChannels && !onEventChannels;
   }
 
   storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
     this.#recorder()?.putShort(key, value, start, end, deadlineMs);
     this.#undo?.addShort(key);
-    this.#dataBytes += this.databaseAt(key.database).storeShort(key, value, start, end, deadlineMs, this.#revision);
-    if (deadlineMs !== null) this.#expect(deadlineMs);
-    if (this.#shard) this.slotWrites.add(slotAt(key.position));
+    this.#databases.dataBytes += this.databaseAt(key.database).storeShort(key, value, start, end, deadlineMs, this.revision);
+    if (deadlineMs !== null) this.expiry.expect(deadlineMs);
+    if (this.shard) this.slotWrites.add(slotAt(key.position));
     this.hasChanged = true;
   }
 
@@ -622,96 +506,37 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   #storeAny(key: Key, value: Value, deadlineMs: number | null): boolean {
-    const place = this.databaseAt(key.database).records.find(key.position, key.bytes);
-    const before = place ? entryAt(place) : undefined;
-    this.#recorder()?.put(key, before, value, deadlineMs);
+    const before = this.held(key);
+    this.#recorder()?.put(key, before, value, deadlineMs, this.featureLevel);
     // If this operation has stored the collection, the inverse of that already restores the key.
-    const hasInverse = before?.revision === this.#revision && before.type !== 'string' && value instanceof Collection;
-    if (!hasInverse)
-      this.#addInverse(key, place, before, value instanceof LargeValue ? value.inverseTo(before) : before?.outside);
-    const stored = this.#write(key, before, value, deadlineMs, this.#revision);
-    if (before?.outside instanceof LargeValue) before.outside.onReplacedBy(stored);
-    this.#changed(before ? REPLACED : ADDED, key, stored, deadlineMs);
-    if (this.#eviction.isEnabled) {
-      if (!before) this.usage?.created(key, this.#timeMs);
+    const hasInverse = before?.revision === this.revision && before.type !== 'string' && value instanceof Collection;
+    if (!hasInverse) this.#undo?.addRecord(key, before);
+    const stored = this.#values.store(value, before);
+    this.#replace(key, before, buildRecord(stored, deadlineMs, this.revision));
+    this.#changed(before ? REPLACED : ADDED, key, stored.content, deadlineMs);
+    if (this.eviction.isEnabled) {
+      if (!before) this.usage?.created(key, this.nowMs);
       this.onStored(key, deadlineMs !== null);
     }
     return before !== undefined;
   }
 
-  #addInverse(key: Key, place: RecordLocation | null, before: Entry | undefined, value: EarlierValue = null): void {
-    this.#undo?.addRecord(key, place, value);
-    // Older values were in memory anyway, and deleting them must work when the memory is full.
-    if (value instanceof LargeValue && before?.revision === this.#revision) this.#undo?.countKept(value.length);
-  }
-
-  /** Writes a record in place of `before`, and updates the deadlines and the accounted bytes. Returns the stored value. */
-  #write(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, revision: number): Buffer | ExternalValue {
-    const stored = storedForm(value);
-    if (before) this.#forget(key, before, deadlineMs);
-    this.#listHash(key, before, value instanceof Collection ? value.firstDeadlineMs : null);
-    if (stored instanceof Collection) stored.onStored(this.#editor);
-    else if (stored instanceof LargeValue) stored.forgetPatches();
-    this.#remember(key, stored.length, deadlineMs, before?.deadlineMs);
-    const length = buildEntry(key.bytes, value instanceof Collection ? value.type : 'string', stored, deadlineMs, revision);
-    this.databaseAt(key.database).records.set(key.position, key.bytes, length, Buffer.isBuffer(stored) ? null : stored);
-    return stored;
-  }
-
-  /** Adds an entry to the accounted bytes, and adds its deadline unless the previous one was the same. */
-  #remember(key: Key, length: number, deadlineMs: number | null, previousDeadlineMs?: number | null): void {
-    this.#account(key, entryBytes(key.bytes.length, length, deadlineMs !== null), deadlineMs !== null);
-    if (deadlineMs === null) return;
-    if (deadlineMs !== previousDeadlineMs) this.databaseAt(key.database).deadlines.add(deadlineMs, key.bytes);
-    this.#expect(deadlineMs);
-  }
-
-  /** Call this before a key's record changes. @param deadlineMs the earliest one of its fields afterwards */
-  #listHash(key: Key, before: Entry | undefined, deadlineMs: number | null): void {
-    const beforeMs = before?.fieldDeadlineMs ?? null;
-    if (beforeMs === deadlineMs) return;
-    this.#dataBytes += this.databaseAt(key.database).listHash(key, beforeMs, deadlineMs);
-    if (deadlineMs !== null) this.#expect(deadlineMs);
-    if (deadlineMs !== null && deadlineMs <= this.#timeMs) this.#nextDeadlineMs = null;
-  }
-
-  #expect(deadlineMs: number): void {
-    if (deadlineMs <= this.#timeMs) this.#mayContainExpired = true;
-    else if (this.#nextDeadlineMs !== null && deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = deadlineMs;
-  }
-
-  /** The opposite of `#remember`. */
-  #forget(key: Key, { length, deadlineMs }: Entry, nextDeadlineMs: number | null): void {
-    this.#account(key, -entryBytes(key.bytes.length, length, deadlineMs !== null), deadlineMs !== null);
-    if (deadlineMs !== null && deadlineMs !== nextDeadlineMs)
-      this.databaseAt(key.database).deadlines.remove(deadlineMs, key.bytes);
-  }
-
-  #account(key: Key, bytes: number, hasDeadline: boolean): void {
-    this.#dataBytes += bytes;
-    this.databaseAt(key.database).account(key, bytes, hasDeadline);
+  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): void {
+    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after);
+    if (!after) return;
+    const { deadlineMs, fieldDeadlineMs } = after;
+    if (deadlineMs !== null) this.expiry.expect(deadlineMs);
+    if (fieldDeadlineMs !== null && fieldDeadlineMs !== before?.fieldDeadlineMs) this.expiry.expectField(fieldDeadlineMs);
   }
 
   /** The memory that the open entry needs until its commit: its changes and their inverses. */
   get recordedBytes(): number {
-    return (this.#undo?.memoryBytes ?? 0) + (this.#changes?.out.length ?? 0);
+    return (this.#undo?.memoryBytes ?? 0) + (this.changes?.out.length ?? 0);
   }
 
-  /** Undoes a change of a key. @param records has its earlier record at `start`; null if it had none */
-  revertRecord(key: Key, records: Buffer | null, start: number, value: EarlierValue): void {
-    const tree = this.databaseAt(key.database).records;
-    const current = this.held(key);
-    const outside = typeof value === 'function' ? value(current?.outside ?? null, this.#owner) : value;
-    if (current) this.#forget(key, current, null);
-    if (!records) {
-      this.#listHash(key, current, null);
-      tree.delete(key.position, key.bytes);
-      return;
-    }
-    const earlier = new Entry(records, start, key.position, outside);
-    this.#listHash(key, current, earlier.fieldDeadlineMs);
-    this.#remember(key, earlier.length, earlier.deadlineMs);
-    tree.set(key.position, key.bytes, earlier.copyToScratch(key.bytes), outside);
+  /** Undoes a change of a key. The journal looks after the pages of its values. */
+  revertRecord(key: Key, earlier: KeyRecord | undefined): void {
+    this.#replace(key, this.held(key), earlier);
   }
 
   remove(key: Key): boolean {
@@ -720,42 +545,43 @@ export class Keyspace implements KeyspaceWriter {
     return before !== undefined && !this.isExpired(before);
   }
 
-  /** Removes a key without telling any client. Returns what is left of its entry: the length and the deadline. */
+  /** Removes a key without telling any client. Returns its entry. */
   discard(key: Key, kind: number = CHANGE.remove): Entry | undefined {
-    const { records, tombstones, number } = this.databaseAt(key.database);
-    const place = records.find(key.position, key.bytes);
-    if (!place) return undefined;
-    const before = entryAt(place);
+    const before = this.held(key);
+    if (!before) return undefined;
     this.#recorder()?.keys(kind, key);
-    if (this.#undo) {
-      const inverse = tombstones.inverseOfAdd(key.position);
-      this.#addInverse(key, place, before, before.outside);
-      if (inverse) this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));
-      else this.#undo.addTombstone(key);
-    }
-    this.#forget(key, before, null);
-    this.#listHash(key, before, null);
-    records.delete(key.position, key.bytes);
-    tombstones.add(key.position, this.#revision);
-    this.#changed(REMOVED, key, NO_BYTES, null);
+    this.#undo?.addRecord(key, before);
+    this.#values.release(before);
+    this.#replace(key, before, undefined);
+    this.#tombstonesForChange(key.database).add(key.position, this.revision);
+    this.#changed(REMOVED, key, EMPTY_VALUE, null);
     if (kind === CHANGE.evict) this.evictedKeys += 1;
     else this.#usage?.forget(key);
     return before;
   }
 
-  /** As in Redis, watched keys that don't exist don't count as changed. If there are too many keys for tombstones, all keys do. */
-  removeAll(number: number): void {
+  #tombstonesForChange(number: number): Database['tombstones'] {
     const database = this.databaseAt(number);
-    const { records } = database;
+    if (this.#undo && database.tombstonesSavedAt !== this.#savepoints) {
+      database.tombstonesSavedAt = this.#savepoints;
+      this.#addInverse(this.#databases.inverseForTombstones(number));
+    }
+    return database.tombstones;
+  }
+
+  #addInverse(inverse: DatabasesInverse): void {
+    this.#undo?.add((keyspace) => inverse(keyspace.#databases));
+  }
+
+  removeAll(number: number): void {
+    const { shard } = this;
     this.#recorder()?.record(CHANGE.flush, number);
     // The keys that another shard has sent so far are deleted, too, so it has to start over.
-    if (this.#shard?.incoming && database.keysIn(this.#shard.incoming.slots) > 0)
-      this.#shard = this.#shard.with({ incoming: null });
-    const emptied = new Database(number);
-    const tombstones = (emptied.tombstones = database.tombstones.clone());
-    if (records.size > FLUSH_TOMBSTONES_MAX) tombstones.raiseFloor(this.#revision);
-    else for (const { page, at } of records.recordsFrom(0)) tombstones.add(page.sortKeyAt(at), this.#revision);
-    this.#replace(emptied);
+    if (shard?.incoming && this.databaseAt(number).keysIn(shard.incoming.slots) > 0)
+      this.setShardUnrecorded(shard.with({ incoming: null }));
+    this.#tombstonesForChange(number);
+    this.#addInverse(this.#databases.flush(number, this.revision));
+    this.changedKeys?.addAll();
     if (this.hashesChanges) this.hash.add(FLUSHED + 8 * number);
     for (const key of this.#awaitedIn(number)) this.#waiters.keyChanged(key, null);
   }
@@ -772,35 +598,17 @@ export class Keyspace implements KeyspaceWriter {
   /** Swaps two databases without telling any client. */
   exchange(first: number, second: number): void {
     this.#recorder()?.record(CHANGE.swap, first, second);
-    for (const database of [this.databaseAt(first).clone(second), this.databaseAt(second).clone(first)]) {
-      database.tombstones.raiseFloor(this.#revision);
-      this.#replace(database);
-    }
-    // The inverse keeps the old databases, which share their values with the new ones.
-    [this.#owner, this.#editor] = [{}, {}];
+    for (const number of [first, second]) this.#tombstonesForChange(number).raiseFloor(this.revision);
+    this.#databases.swap(first, second);
+    this.#addInverse((databases) => databases.swap(first, second));
+    this.changedKeys?.addAll();
     if (this.hashesChanges) this.hash.add(SWAPPED + 8 * (first + DATABASES_MIN * second));
   }
 
   /** From now on, every key that doesn't exist counts as changed (rule S14). */
   touchMissing(): void {
     this.#recorder()?.record(CHANGE.touchMissing);
-    for (const { number, tombstones } of this.databases) {
-      const before = tombstones.clone();
-      this.#undo?.add((keyspace) => void (keyspace.databaseAt(number).tombstones = before.clone()));
-      tombstones.raiseFloor(this.#revision);
-    }
-  }
-
-  #replace(database: Database): void {
-    const before = this.databaseAt(database.number);
-    this.#undo?.add((keyspace) => keyspace.#install(before.clone()));
-    this.#install(database);
-    this.changedKeys?.addAll();
-  }
-
-  #install(database: Database): void {
-    this.#dataBytes += database.dataBytes - this.databaseAt(database.number).dataBytes;
-    this.#databases[database.number] = database;
+    for (const { number } of this.databases) this.#tombstonesForChange(number).raiseFloor(this.revision);
   }
 
   #awaitedIn(database: number): readonly Key[] {
@@ -809,7 +617,7 @@ export class Keyspace implements KeyspaceWriter {
   }
 
   addWaiter(waiter: Waiter): void {
-    this.#changes?.putWaiter(waiter);
+    this.changes?.putWaiter(waiter);
     this.#undo?.add((keyspace) => keyspace.#waiters.remove(waiter));
     this.#waiters.add(waiter);
   }
@@ -817,59 +625,41 @@ export class Keyspace implements KeyspaceWriter {
   removeWaiter({ id }: Waiter): void {
     const waiter = this.#waiters.get(id);
     if (!waiter) return;
-    this.#changes?.removeWaiter(id);
+    this.changes?.removeWaiter(id);
     this.#undo?.add((keyspace) => keyspace.#waiters.putBack(waiter));
     this.#waiters.remove(waiter);
   }
 
-  /** Other clients must not see changes of the spaces before they are committed, so the leader keeps a clone without them. */
+  /** Other clients must not see changes of the spaces before they are committed, so the leader keeps their earlier roots. */
   spacesForChange(): Spaces {
     if (this.#undo && !this.spacesBefore) {
-      const before = (this.spacesBefore = this.spaces.clone());
-      this.#undo.add((keyspace) => void (keyspace.spaces = before.clone()));
-      this.spaces.changes = this.#changes;
+      const before = (this.spacesBefore = this.spaces.openIn(this.pages));
+      this.#undo.add((keyspace) => void (keyspace.spaces = before.openIn(keyspace.pages)));
+      this.spaces.changes = this.changes;
     }
     return this.spaces;
   }
 
   /** Call this for each row that is added, or removed (with null). */
   noteRow(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void {
-    if (!this.#primarySite || this.#primarySite.isCopying || !this.catalog.spaces[space].watchedTables?.has(table)) return;
+    if (!this.primarySite || this.primarySite.isCopying || !this.catalog.spaces[space].watchedTables?.has(table)) return;
     // An earlier entry may still refer to the empty list.
     if (this.watchedRows.length === 0) this.watchedRows = [];
     this.watchedRows.push({ table, key: key.toString(), value: value?.toString() ?? null });
   }
 
-  /** The counts only guide rebalancing, so they are never undone. */
-  setSlotWrites(first: number, counts: readonly number[]): void {
-    this.#changes?.record(CHANGE.slotWrites, first, counts.length, ...counts);
-    this.slotWrites.counts.set(counts, first);
-  }
-
   announce(announcement: Announcement): void {
-    this.#changes?.announce(announcement);
+    this.changes?.announce(announcement);
     this.announcements.push(announcement);
   }
 
   notify(eventClass: EventClass, event: string, key: Key): void {
-    if (!this.#notifiedEvents.includes(eventClass) || this.#shard?.serves(slotAt(key.position)) === false) return;
+    if (!this.notifiedEvents.includes(eventClass) || this.shard?.serves(slotAt(key.position)) === false) return;
     if (this.budget.spendAnnouncedBytes(key.bytes.length))
       this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
   }
 
-  /** Removes up to `countMax` expired keys from each database, the earliest deadline first, and as many fields. */
-  removeExpired(countMax: number): void {
-    this.#mayContainExpired = false;
-    for (const { number, deadlines, fieldDeadlines } of this.#databases) {
-      if (deadlines.size + fieldDeadlines.size === 0) continue;
-      const due = deadlines.expiredAt(this.#timeMs, countMax);
-      for (const key of due) this.#expire(new Key(key, number));
-      const hasMoreFields = fieldDeadlines.size > 0 && removeExpiredFieldsIn(this, number, countMax);
-      this.#mayContainExpired ||= due.length === countMax || hasMoreFields;
-    }
-  }
-
-  #expire(key: Key): void {
+  expire(key: Key): void {
     const { hasChanged } = this;
     this.discard(key, CHANGE.expire);
     this.#waiters.keyChanged(key, null);
@@ -884,19 +674,9 @@ export class Keyspace implements KeyspaceWriter {
     this.notify('e', 'evicted', key);
   }
 
-  /** Removes the expired keys among a command's arguments, so that they count as changed before the command runs (rule S14). */
-  removeExpiredAmong(keys: readonly Key[]): void {
-    if (!this.#mayContainExpired) return;
-    for (const key of keys) {
-      const entry = this.held(key);
-      if ((entry?.deadlineMs ?? Infinity) <= this.#timeMs) this.#expire(key);
-      else if ((entry?.fieldDeadlineMs ?? Infinity) <= this.#timeMs) removeExpiredFields(this, key, EXPIRIES_PER_ENTRY_MAX);
-    }
-  }
-
-  #changed(kind: number, { database, position, bytes }: Key, value: Buffer | ExternalValue, deadlineMs: number | null): void {
+  #changed(kind: number, { database, position, bytes }: Key, value: Value, deadlineMs: number | null): void {
     this.changedKeys?.add(bytes);
-    if (this.#shard) this.slotWrites.add(slotAt(position));
+    if (this.shard) this.slotWrites.add(slotAt(position));
     this.hasChanged = true;
     if (!this.hashesChanges) return;
     const { hash } = this;
@@ -908,62 +688,54 @@ export class Keyspace implements KeyspaceWriter {
 
   /** Resets everything in database 0 that depends on earlier entries, except for its live keys. */
   forgetHistory(): void {
-    this.removeExpired(Infinity);
+    this.expiry.removeExpired(Infinity);
     this.databaseAt(0).tombstones.raiseFloor(0);
-    [this.#revision, this.hash] = [0, new StateHash()];
+    [this.revision, this.hash] = [0, new StateHash()];
   }
 
   /** Begins a copy of another site's state. It is never undone. */
   clear(): void {
     for (const { number } of this.databases) this.removeAll(number);
-    [this.spaces, this.#scripts, this.#waiters, this.#shard] = [new Spaces(), new Scripts(), new Waiters(), null];
+    this.spaces.clear();
+    [this.#scripts, this.#waiters] = [new Scripts(), new Waiters()];
+    this.setShardUnrecorded(null);
   }
 
   /** Ends such a copy. The next entry of the other site continues from here. */
   resume(timeMs: number, link: ChainLink, hash: StateHash): void {
-    [this.#timeMs, this.link, this.hash] = [timeMs, link, hash];
-    [this.#nextDeadlineMs, this.#mayContainExpired] = [null, true];
+    [this.nowMs, this.link, this.hash] = [timeMs, link, hash];
+    this.expiry.reset();
   }
 
-  /** Creates an empty keyspace; `restoreEntry` then adds the keys. */
-  static restore(catalog: Catalog, at: KeyspacePoint): Keyspace {
-    const restored = new Keyspace(catalog);
-    [restored.#timeMs, restored.index, restored.#revision, restored.hash] = [at.timeMs, at.index, at.revision, at.hash];
-    // Snapshots don't store this flag. The next entry corrects it.
-    restored.#mayContainExpired = true;
-    return restored;
+  /** For a state that is being loaded: gives a database the trees that these pages already have. */
+  openDatabase(number: number, roots?: DatabaseRoots): void {
+    this.#databases.open(number, roots);
+    this.expiry.reset();
   }
 
-  /** Prepares for the keys of another shard during a restore. None may be newer than the keyspace. */
-  catchUpWith({ nowMs, revision, featureLevel }: Keyspace): void {
-    this.#timeMs = Math.max(this.#timeMs, nowMs);
-    this.#revision = Math.max(this.#revision, revision);
-    this.#featureLevel = Math.max(this.#featureLevel, featureLevel);
-  }
-
-  /** Replaces all keys with those of another keyspace during a restore, in constant time. That one has none afterwards. */
+  /** Takes all keys of another keyspace with the same pages during a restore, in constant time. This one must have none. */
   takeKeysOf(other: Keyspace): void {
-    this.#databases = other.#databases;
-    this.#dataBytes = other.#dataBytes;
-    this.#mayContainExpired = true;
-    this.#nextDeadlineMs = null;
-    other.#databases = [new Database(0)];
-    other.#dataBytes = 0;
+    assert(other.pages === this.pages && this.size === 0, 'keys only move between the keyspaces of one restore');
+    for (const { number, tombstones } of this.databases) {
+      tombstones.raiseFloor(0);
+      this.openDatabase(number);
+    }
+    for (const { number, roots } of other.databases) {
+      this.openDatabase(number, roots);
+      other.openDatabase(number);
+    }
   }
 
-  /** Adds a key during a restore, without counting as a change. */
+  /** Adds a key that doesn't exist during a restore, without counting as a change. */
   restoreEntry(key: Key, value: Value, deadlineMs: number | null, revision: number): void {
-    assert(this.held(key) === undefined, 'a snapshot has each key once');
-    this.#write(key, undefined, value, deadlineMs, revision);
+    this.restoreRecord(key, buildRecord(this.#values.store(value, undefined), deadlineMs, revision));
+    this.settle();
   }
 
-  /** Like `restoreEntry`, for a valid record that contains its value. */
-  restoreRecord(key: Key, bytes: Buffer, start: number, length: number): void {
-    this.#dataBytes += this.databaseAt(key.database).restoreRecord(key, bytes, start, length);
-  }
-
-  /** The same for records whose keys follow all others of the database. */
-  restoreRun(database: number, run: RecordRun): void {
-    this.#dataBytes += this.databaseAt(database).restoreRun(run);
+  /** The same for a valid record. */
+  restoreRecord(key: Key, record: KeyRecord): void {
+    const { size } = this.databaseAt(key.database).records;
+    this.#replace(key, undefined, record);
+    assert(this.databaseAt(key.database).records.size > size, 'a snapshot has each key once');
   }
 }

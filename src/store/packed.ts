@@ -3,7 +3,8 @@
  * lengths. A change copies the buffer, so old views stay valid.
  */
 import { assert } from '../base/assert.ts';
-import { compareKeys, copyBytes, lengthBytes, readLength, writeLength } from './record.ts';
+import { compareKeys, lengthBytes, readLength, writeLength } from '../pages/record.ts';
+import { copyBytes } from '../base/bytes.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
 import type { ReplySink } from '../base/words.ts';
 

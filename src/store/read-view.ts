@@ -12,6 +12,8 @@ import type { Scripts } from './scripts.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { StringValue } from './value.ts';
 import { ScanBudget } from './walk.ts';
+import type { ReplyHold } from '../base/reply.ts';
+import type { Pages } from '../pages/pages.ts';
 
 export class ReadView implements WholeKeyspaceView {
   readonly budget: Budget;
@@ -50,6 +52,10 @@ export class ReadView implements WholeKeyspaceView {
     return this.#keyspace.databaseCount;
   }
 
+  get pages(): Pages {
+    return this.#keyspace.pages;
+  }
+
   get scripts(): Scripts {
     return this.#keyspace.scripts;
   }
@@ -67,7 +73,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   get liveKeys(): number {
-    return this.#keyspace.liveKeys(this.database, this.walk);
+    return this.#keyspace.expiry.liveKeys(this.database, this.walk);
   }
 
   find(key: Key): Entry | undefined {
@@ -85,10 +91,13 @@ export class ReadView implements WholeKeyspaceView {
     return value instanceof LargeValue ? value.copyPart(start, end) : value.subarray(start, end);
   }
 
-  frozenEntries(prefix?: Buffer): () => Iterable<Entry> {
-    const [copy, { database }] = [this.#keyspace.clone(), this];
+  frozenEntries(prefix?: Buffer): { readonly entries: () => Iterable<Entry>; readonly hold: ReplyHold } {
+    const [copy, { database }] = [this.#keyspace.fork(), this];
     copy.pace.supervisor = this.#keyspace.pace.supervisor;
-    return () => copy.entriesFrom(database, 0, new ScanBudget(), prefix);
+    return {
+      entries: () => copy.entriesFrom(database, 0, new ScanBudget(), prefix),
+      hold: copy.pages.store.leases.add(copy.pages),
+    };
   }
 
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {

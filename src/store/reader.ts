@@ -91,6 +91,8 @@ export class Reader {
     if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
     this.#keyspace.pace.count(words.length);
     this.#keyspace.countUse(command, this.view.nowMs);
-    return this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
+    const reply = this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
+    this.#keyspace.settle();
+    return reply;
   }
 }

@@ -30,14 +30,17 @@ import { loadOf } from './shard/load.ts';
 import type { LoadPart } from './shard/load.ts';
 import type { ShardState } from './shard/shard-state.ts';
 import { keysIn } from './shard/steps.ts';
-import { keyspaceChunks, KeyspaceReader } from './snapshot.ts';
-import type { Spaces } from './spaces/spaces.ts';
+import { keyspaceChunks } from './snapshot/writer.ts';
+import { KeyspaceReader } from './snapshot/reader.ts';
+import { CommittedSpaces } from './spaces/committed.ts';
 import type { StateHash } from './state-hash.ts';
 import type { Value } from './value.ts';
 import { ScanBudget } from './walk.ts';
 import type { Catalog } from './catalog.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
+import type { Pages } from '../pages/pages.ts';
+import { Checkpoint } from './checkpoint.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -47,9 +50,16 @@ export interface KeyContent {
   readonly deadlineMs: number | null;
 }
 
+export interface PausedRead {
+  readonly resume: PausedScript;
+  end(): void;
+}
+
 export class StateMachine {
   readonly catalog: Catalog;
   readonly drafts: Drafts;
+  /** Committed. */
+  readonly spaces: CommittedSpaces;
   /** The outcomes of the forwarded operations in the last applied entry, if they were asked for. */
   outcomes: readonly ForwardedOutcome[] = [];
   readonly #keyspace: Keyspace;
@@ -64,10 +74,11 @@ export class StateMachine {
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
     this.#format2 = new Format2Executor(keyspace, this.#calls);
     this.drafts = new Drafts(keyspace, this.#calls, this.#format2);
+    this.spaces = new CommittedSpaces(() => this.drafts.committedSpaces);
   }
 
-  static empty(catalog: Catalog): StateMachine {
-    return new StateMachine(new Keyspace(catalog));
+  static empty(catalog: Catalog, pages: Pages): StateMachine {
+    return new StateMachine(new Keyspace(catalog, pages));
   }
 
   /**
@@ -143,13 +154,18 @@ export class StateMachine {
     return arrayReply(operation.commands.map((command) => this.read(command, nowMs)));
   }
 
-  /** Starts a script that only reads on the state as it is now. Later changes don't affect it. */
-  startRead(script: Command, nowMs: number): PausedScript {
-    const copy = this.#keyspace.clone();
+  /** Starts a script that only reads on the state as it is now. Later changes don't affect it. The caller must end it. */
+  startRead(script: Command, nowMs: number): PausedRead {
+    const copy = this.#keyspace.fork();
     copy.pace.supervisor = this.#keyspace.pace.supervisor;
     const reader = new Reader(copy, new ScriptCalls(copy));
     reader.budget.dataBytesMax = this.#reader.budget.dataBytesMax;
-    return reader.start(script, nowMs);
+    try {
+      return { resume: reader.start(script, nowMs), end: () => copy.end() };
+    } catch (error) {
+      copy.end();
+      throw error;
+    }
   }
 
   /** See `Reader.repeated`. */
@@ -157,33 +173,59 @@ export class StateMachine {
     return this.#reader.repeated(command);
   }
 
-  /** Returns an independent state with the committed content. */
-  clone(): StateMachine {
-    return new StateMachine(this.drafts.committedClone());
+  get pages(): Pages {
+    return this.#keyspace.pages;
+  }
+
+  /** An independent keyspace with the committed content. The caller must end it (rule S30). */
+  fork(): Keyspace {
+    return this.drafts.committedFork();
+  }
+
+  /** The keyspace itself, for a state that no member runs. Changing it changes this state. */
+  get offlineKeyspace(): Keyspace {
+    assert(this.drafts.isEmpty, 'only a member has drafts');
+    return this.#keyspace;
+  }
+
+  /** Frees its pages, once no fork needs them any more. */
+  end(): void {
+    this.#keyspace.end();
+  }
+
+  /** The state with all sealed drafts. There must be no open one. */
+  checkpoint(): Checkpoint {
+    assert(!this.drafts.isOpen, 'a checkpoint is taken between entries');
+    return new Checkpoint(this.#keyspace, this.drafts.journals);
   }
 
   /**
-   * Encodes the committed state in chunks of about SNAPSHOT_CHUNK_BYTES. Entries that are applied in the meantime don't affect it.
+   * Encodes the committed state in chunks of about SNAPSHOT_CHUNK_BYTES, as it is when the first one is requested. Iterate to the end, or
+   * call `return`.
    *
    * @param isReusing if true, a chunk is only valid until the next one is requested. This saves garbage of the size of the data
    */
-  chunks({ isReusing = false } = {}): Generator<Buffer, void, undefined> {
-    return keyspaceChunks(this.drafts.committedClone(), isReusing);
+  *chunks({ isReusing = false } = {}): Generator<Buffer, void, undefined> {
+    const copy = this.fork();
+    try {
+      yield* keyspaceChunks(copy, isReusing);
+    } finally {
+      copy.end();
+    }
   }
 
-  /** The committed keys, for copying them to another shard. */
-  frozenKeys(): Keyspace {
-    return this.drafts.committedClone();
-  }
-
-  /** All committed keys with their values, except those that had expired by the last entry. */
+  /** Like `chunks`: all committed keys, except those that had expired by the last entry. A value is valid until the iteration ends. */
   *contents(): Generator<KeyContent, void, undefined> {
-    const copy = this.drafts.committedClone();
+    const copy = this.fork();
     // Sealed slots still count, because the other shard may not have them yet.
     copy.shard = copy.shard?.with({ outgoing: null }) ?? null;
-    for (const { number } of copy.databases) {
-      for (const { key, value, deadlineMs } of copy.entriesFrom(number, 0, new ScanBudget()))
-        yield { database: number, key, value, deadlineMs };
+    try {
+      for (const { number } of copy.databases) {
+        for (const { key, value, deadlineMs } of copy.entriesFrom(number, 0, new ScanBudget()))
+          yield { database: number, key, value, deadlineMs };
+      }
+    } finally {
+      copy.end();
     }
   }
 
@@ -231,11 +273,6 @@ export class StateMachine {
   /** Committed. Null if this is the only shard, and always was. */
   get shard(): ShardState | null {
     return this.drafts.committed.shard;
-  }
-
-  /** Committed. */
-  get spaces(): Pick<Spaces, 'view' | 'bytes' | 'onNewRow'> {
-    return this.drafts.committedSpaces;
   }
 
   /** What the last committed entry announced to other clients. */
@@ -319,7 +356,7 @@ export class StateMachine {
     return used.map(({ number, records, deadlines }) => ({ number, keys: records.size, keysWithDeadline: deadlines.size }));
   }
 
-  /** Statistics since this state was created, restored or cloned. They may differ between members. */
+  /** Statistics since this state was created, or loaded. They may differ between members. */
   get counts(): Readonly<Record<'expiredKeys' | 'evictedKeys' | 'hits' | 'misses', number>> {
     const { found, missed } = this.#reader.view;
     const { expiredKeys, evictedKeys } = this.#keyspace;
@@ -368,10 +405,10 @@ export class StateMachine {
 
   /** Whether the read involves a key that has expired by now. If so, log time must advance before the read is answered (rule S13). */
   mustTickFirst({ action, keys, definition, arguments: words }: Command, nowMs: number): boolean {
-    if (this.#keyspace.nextDeadlineMs > nowMs || action.type !== 'read' || this.isStandby) return false;
+    if (this.#keyspace.expiry.nextDeadlineMs > nowMs || action.type !== 'read' || this.isStandby) return false;
     // A script, or SORT with a pattern, can read keys that it doesn't name.
     if (action.wholeKeyspace || definition.isScript || definition.patternOptionOf?.(words)) return true;
-    return keys.some((key) => this.#keyspace.expiresBefore(key, nowMs));
+    return keys.some((key) => this.#keyspace.expiry.expiresBefore(key, nowMs));
   }
 
   /**
@@ -379,7 +416,7 @@ export class StateMachine {
    * revisions. Otherwise its later removal would count as a change.
    */
   mustTickBeforeWatch(keys: readonly Key[], nowMs: number): boolean {
-    return !this.isStandby && keys.some((key) => this.#keyspace.containsExpired(key, nowMs));
+    return !this.isStandby && keys.some((key) => this.#keyspace.expiry.containsExpired(key, nowMs));
   }
 
   /** Whether EVALSHA can run this script like EVALSHA_RO. */
@@ -390,7 +427,7 @@ export class StateMachine {
 
   /** The earliest deadline of all keys and blocked commands, which may be in the past. */
   nextDeadlineMs(): number | null {
-    const [key, waiter] = [this.#keyspace.deadlineAfter(-1), this.#keyspace.waiters.nextDeadlineMs()];
+    const [key, waiter] = [this.#keyspace.expiry.deadlineAfter(-1), this.#keyspace.waiters.nextDeadlineMs()];
     return key === null || waiter === null ? (key ?? waiter) : Math.min(key, waiter);
   }
 
@@ -415,8 +452,8 @@ export class StateMachineRestorer {
   readonly #reader: KeyspaceReader;
   #finished = false;
 
-  constructor(catalog: Catalog) {
-    this.#reader = new KeyspaceReader(catalog);
+  constructor(catalog: Catalog, pages: Pages) {
+    this.#reader = new KeyspaceReader(catalog, pages);
   }
 
   /** @throws MalformedBytesError if the bytes are not a state, or have an unknown format version */

@@ -4,22 +4,43 @@
  * generations. When the young one is full, it replaces the old one, whose tombstones are reduced to a floor: one revision that
  * applies to every missing key.
  */
+import { placesFrom } from '../pages/cursor.ts';
+import type { Pages } from '../pages/pages.ts';
+import { INTEGER_BYTES, readInteger, writeInteger } from '../pages/record.ts';
+import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
+import type { TreeKind, TreeRoot } from '../pages/tree.ts';
 import { TOMBSTONES_PER_GENERATION_MAX } from './limits.ts';
-import { beginRecord, scratchRecord, INTEGER_BYTES, partsOf, readInteger, writeInteger } from './record.ts';
-import { RecordTree } from './record-tree.ts';
-import type { RecordLocation } from './record-tree.ts';
 
 export interface Tombstone {
   readonly position: number;
   readonly revision: number;
 }
 
-const NO_KEY = Buffer.alloc(0);
+/** All that is needed to open them again. */
+export interface TombstoneRoots {
+  readonly young: TreeRoot;
+  readonly old: TreeRoot;
+  readonly floor: number;
+}
+
+export const NO_TOMBSTONES: TombstoneRoots = { young: EMPTY_ROOT, old: EMPTY_ROOT, floor: 0 };
+
+const SHADOWED: TreeKind = { isShadowed: true, weigh: null };
 
 export class Tombstones {
-  #young = new RecordTree();
-  #old = new RecordTree();
-  #floor = 0;
+  #young: Tree;
+  #old: Tree;
+  #floor: number;
+
+  constructor(pages: Pages, { young, old, floor } = NO_TOMBSTONES) {
+    this.#young = new Tree(pages, SHADOWED, young);
+    this.#old = new Tree(pages, SHADOWED, old);
+    this.#floor = floor;
+  }
+
+  get roots(): TombstoneRoots {
+    return { young: this.#young.root, old: this.#old.root, floor: this.#floor };
+  }
 
   /** Missing keys without a tombstone were last changed at this revision or earlier. */
   get floor(): number {
@@ -47,66 +68,40 @@ export class Tombstones {
   }
 
   modRevision(position: number): number {
-    const place = this.#young.find(position, NO_KEY) ?? this.#old.find(position, NO_KEY);
-    return place ? revisionAt(place) : this.#floor;
+    const place = this.#young.locate(position) ?? this.#old.locate(position);
+    return place ? readInteger(place.bytes, place.payloadStart) : this.#floor;
   }
 
   add(position: number, revision: number): void {
     add(this.#young, position, revision);
     if (this.#young.size < TOMBSTONES_PER_GENERATION_MAX) return;
     for (const tombstone of this.old()) this.#floor = Math.max(this.#floor, tombstone.revision);
-    this.#old = this.#young;
-    this.#young = new RecordTree();
-  }
-
-  /** Call this before `add`. The result undoes it, in the database with these tombstones or in a clone. Null if `removeYoung` does. */
-  inverseOfAdd(position: number): ((database: { tombstones: Tombstones }) => void) | null {
-    if (this.#young.size + 1 >= TOMBSTONES_PER_GENERATION_MAX) {
-      const before = this.clone();
-      return (database) => void (database.tombstones = before.clone());
-    }
-    const place = this.#young.find(position, NO_KEY);
-    if (!place) return null;
-    const revision = revisionAt(place);
-    return ({ tombstones }) => add(tombstones.#young, position, revision);
-  }
-
-  removeYoung(position: number): void {
-    this.#young.delete(position, NO_KEY);
+    this.#old.clear();
+    [this.#old, this.#young] = [this.#young, this.#old];
   }
 
   /** Marks every key as changed. */
   raiseFloor(revision: number): void {
-    this.#young = new RecordTree();
-    this.#old = new RecordTree();
+    this.#young.clear();
+    this.#old.clear();
     this.#floor = revision;
   }
 
-  clone(): Tombstones {
-    const copy = new Tombstones();
-    copy.#young = this.#young.clone();
-    copy.#old = this.#old.clone();
-    copy.#floor = this.#floor;
-    return copy;
-  }
-
-  static restore(floor: number, young: Iterable<Tombstone>, old: Iterable<Tombstone>): Tombstones {
-    const restored = new Tombstones();
-    restored.#floor = floor;
-    for (const { position, revision } of young) add(restored.#young, position, revision);
-    for (const { position, revision } of old) add(restored.#old, position, revision);
-    return restored;
+  /** Replaces all with those of a snapshot. */
+  restore(floor: number, young: Iterable<Tombstone>, old: Iterable<Tombstone>): void {
+    this.raiseFloor(floor);
+    for (const { position, revision } of young) add(this.#young, position, revision);
+    for (const { position, revision } of old) add(this.#old, position, revision);
   }
 }
 
-function add(tree: RecordTree, position: number, revision: number): void {
-  tree.set(position, NO_KEY, writeInteger(scratchRecord, beginRecord(0, NO_KEY, INTEGER_BYTES), revision));
+function add(tree: Tree, position: number, revision: number): void {
+  tree.locate(position);
+  const { bytes, payloadStart } = tree.put(0, INTEGER_BYTES);
+  writeInteger(bytes, payloadStart, revision);
 }
 
-function revisionAt({ page, at }: RecordLocation): number {
-  return readInteger(page.bytes, partsOf(page.bytes, page.startAt(at)).payloadStart);
-}
-
-function* tombstonesIn(tree: RecordTree): Generator<Tombstone, void, undefined> {
-  for (const place of tree.recordsFrom(0)) yield { position: place.page.sortKeyAt(place.at), revision: revisionAt(place) };
+function* tombstonesIn(tree: Tree): Generator<Tombstone, void, undefined> {
+  for (const { order, bytes, payloadStart } of placesFrom(tree, 0))
+    yield { position: order, revision: readInteger(bytes, payloadStart) };
 }

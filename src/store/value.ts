@@ -1,212 +1,235 @@
 /**
- * Strings, as commands see them. A short value is stored in the key's record, and commands get a copy. A long value is a
- * LargeValue in blocks outside the pages. It can be changed in place as long as nothing else refers to its bytes. Each key has its own
- * LargeValue, as it has after a restore from a snapshot (rule S15).
+ * Strings, as commands see them. They get a copy of a short value, and give any new value as a buffer. A long value that is stored is a
+ * LargeValue: whole pages, and an end in its record.
  */
-import { assert } from '../base/assert.ts';
-import type { Collection } from './collection.ts';
-import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
-import { Blocks } from './blocks/blocks.ts';
-import { BLOCK_BYTES } from './blocks/shelves.ts';
+import { asBuffer, copyBytes } from '../base/bytes.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
-import { asBuffer } from '../base/bytes.ts';
-import type { EarlierValue } from './changes/undo-log.ts';
-import type { Entry } from './entry.ts';
 import type { ReplySink } from '../base/words.ts';
+import { BLOB_PAGE_BYTES, blobByteAt, EMPTY_BLOB, readBlob, writeBlob } from '../pages/blob.ts';
+import type { Blob } from '../pages/blob.ts';
+import { NO_REFERENCE, numberAt, REFERENCE_BYTES, referenceAt, writeNumber, writeReference } from '../pages/layout.ts';
+import type { Pages } from '../pages/pages.ts';
+import { copyAll } from '../pages/references.ts';
+import type { Collection } from './collection.ts';
+import type { Entry } from './entry.ts';
+import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 
-/** A string. */
 export type StringValue = Buffer | LargeValue;
 
 export type Value = StringValue | Collection;
 
-/** A value that is stored outside the pages. */
-export type ExternalValue = LargeValue | Collection;
-
 export const EMPTY_VALUE: StringValue = Buffer.alloc(0);
 
-/** For the bytes of a value that are used at once. */
-const scratch = Buffer.allocUnsafeSlow(4 * BLOCK_BYTES);
+/** A longer end gets a page of its own. With all else that a key's record has, this fits into its payload. */
+const END_BYTES_MAX = 2944;
+const LENGTH_BYTES = 4;
 
-/** Identifies a log entry while a keyspace applies it. Clones of a keyspace share values but not tokens. */
-export type EntryToken = object;
+/** For the bytes of a value that are used at once. */
+const scratch = Buffer.allocUnsafeSlow(64 * 1024);
+/** Whole pages, and less than a chunk of a snapshot. */
+const PIECE_BYTES = 15 * BLOB_PAGE_BYTES;
 
 /** A write into a value. */
 export interface Patch {
   readonly offset: number;
   readonly bytes: Buffer;
-  /** What was there before; shorter than `bytes` if the value grew. */
-  readonly overwritten: Buffer;
-  readonly previous: LargeValue;
 }
 
+/** The writes that aren't stored yet. A value shares the list with the ones that it came from, which must not be read any more. */
+interface Pending {
+  readonly patches: Patch[];
+  /** The bytes of the first `indexed` patches by position; only `byteAt` needs them. */
+  bytes: Map<number, number> | null;
+  indexed: number;
+}
+
+/** How much of a value of this length is in pages. */
+function blobLengthOf(length: number): number {
+  const rest = length % BLOB_PAGE_BYTES;
+  return rest > END_BYTES_MAX ? length : length - rest;
+}
+
+/** It is valid until the command ends, or as long as its pages are a fork (rule S30). */
 export class LargeValue {
-  /** How this value came from another one. Only known until it is stored. */
-  #patch: Patch | null = null;
-  /** The keyspace that may change the bytes in place; null once a reply, a copy or a snapshot refers to them. */
-  #owner: object | null;
-  /** They may be longer than the value. */
-  readonly #blocks: Blocks;
-  readonly #length: number;
-  /** The log entry that last lent the bytes to a reply or copy; null if none did. */
-  #lentIn: EntryToken | null = null;
+  readonly pages: Pages;
+  readonly blob: Blob;
+  /** What follows the blob. */
+  readonly end: Buffer;
+  readonly length: number;
+  /** Identifies the content of a key's value before any pending write; 0 for other values. */
+  readonly serial: number;
+  #pending: Pending | null = null;
 
-  constructor(blocks: Blocks, length: number, owner: object | null) {
-    this.#blocks = blocks;
-    this.#length = length;
-    this.#owner = owner;
+  constructor(pages: Pages, blob: Blob, end: Buffer, serial = 0, length = blob.length + end.length) {
+    this.pages = pages;
+    this.blob = blob;
+    this.end = end;
+    this.serial = serial;
+    this.length = length;
   }
 
-  get length(): number {
-    return this.#length;
+  /** Writes the bytes into new pages. The end still refers to them. */
+  static store(pages: Pages, bytes: Buffer): LargeValue {
+    const length = blobLengthOf(bytes.length);
+    const write = { offset: 0, bytes: bytes.subarray(0, length), length, isShadowed: true };
+    return new LargeValue(pages, length === 0 ? EMPTY_BLOB : writeBlob(pages, EMPTY_BLOB, write), bytes.subarray(length));
   }
 
-  /** @param isKept whether the bytes never change, and fill their memory */
-  static of(bytes: Buffer, owner: object | null, isKept = false): LargeValue {
-    return new LargeValue(Blocks.of(bytes, isKept), bytes.length, owner);
+  /** From what `encode` has written. The end is a view of those bytes. */
+  static decode(pages: Pages, bytes: Buffer, start: number, end: number, serial = 0): LargeValue {
+    const length = blobLengthOf(LargeValue.lengthAt(bytes, start));
+    const endsAt = length === 0 ? end : end - REFERENCE_BYTES;
+    const blob = length === 0 ? EMPTY_BLOB : { root: referenceAt(bytes, endsAt), length };
+    return new LargeValue(pages, blob, bytes.subarray(start + LENGTH_BYTES, endsAt), serial);
   }
 
-  /**
-   * From now on, changes leave this value as it is.
-   *
-   * @param entry null for reads outside the log. Other members don't run them, so they must not affect `wasLentIn`.
-   */
-  freeze(entry: EntryToken | null): this {
-    this.#owner = null;
-    if (entry) this.#lentIn = entry;
-    return this;
+  static lengthAt(bytes: Buffer, start: number): number {
+    return numberAt(bytes, start);
   }
 
-  /** Freezes the value, and returns its bytes in one buffer. For most values, that is a copy. */
-  lend(entry: EntryToken | null, start = 0, end = this.#length): Buffer {
-    return this.freeze(entry).#blocks.viewOf(start, end) ?? this.copyPart(start, end);
+  /** How many references its record ends with. */
+  get references(): number {
+    return this.blob.length === 0 ? 0 : 1;
   }
 
-  /** Freezes the value, and returns its bytes in pieces of at most a block, without copying the whole ones. */
-  pieces(start = 0, end = this.#length): Iterable<Buffer> {
-    this.freeze(null);
-    return this.#piecesOf(start, end);
+  get encodedLength(): number {
+    return LENGTH_BYTES + this.end.length + this.references * REFERENCE_BYTES;
   }
 
-  *#piecesOf(start: number, end: number): Generator<Buffer, void, undefined> {
+  /** The length, the end, and the root if there are pages. It uses no pages, so it can write into a leaf. */
+  encode(target: Buffer, start: number): void {
+    const { end, blob } = this;
+    copyBytes(end, 0, target, writeNumber(target, start, this.length), end.length);
+    if (blob.length > 0) writeReference(target, start + LENGTH_BYTES + end.length, blob.root.number, blob.root.stamp);
+  }
+
+  /** The same value in a fork of its pages. */
+  openIn(pages: Pages): LargeValue {
+    return new LargeValue(pages, this.blob, Buffer.from(this.end));
+  }
+
+  /** The same with pages of its own. */
+  copyInto(pages: Pages, onPage: () => void): LargeValue {
+    const blob = { root: copyAll(this.pages, this.blob.root, pages, onPage), length: this.blob.length };
+    const copy = new LargeValue(pages, blob, this.end, 0, this.length);
+    copy.#pending = this.#pending;
+    return copy;
+  }
+
+  get hasPatches(): boolean {
+    return this.#pending !== null;
+  }
+
+  /** Applies the pending writes to the pages, which must be the caller's. */
+  withPatchesStored(): LargeValue {
+    const { pages } = this;
+    const length = blobLengthOf(this.length);
+    const end = Buffer.alloc(this.length - length);
+    let { blob } = this;
+    for (const { offset, bytes } of [{ offset: blob.length, bytes: this.end }, ...(this.#pending?.patches ?? [])]) {
+      const inBlob = Math.max(0, Math.min(bytes.length, length - offset));
+      blob = writeBlob(pages, blob, { offset, bytes: bytes.subarray(0, inBlob), length, isShadowed: true });
+      if (inBlob < bytes.length) end.set(bytes.subarray(inBlob), offset + inBlob - length);
+    }
+    return new LargeValue(pages, blob, end);
+  }
+
+  copyTo(start: number, end: number, target: Buffer, to: number): void {
+    const { blob } = this;
+    if (start < blob.length) readBlob(this.pages, blob, start, Math.min(end, blob.length), target, to);
+    const storedEnd = Math.min(end, blob.length + this.end.length);
+    const from = Math.max(start, blob.length);
+    if (from < storedEnd) copyBytes(this.end, from - blob.length, target, to + from - start, storedEnd - from);
+    if (!this.#pending) return;
+    target.fill(0, to + Math.max(0, storedEnd - start), to + end - start);
+    for (const { offset, bytes } of this.#pending.patches) {
+      const [first, last] = [Math.max(start, offset), Math.min(end, offset + bytes.length)];
+      if (first < last) copyBytes(bytes, first - offset, target, to + first - start, last - first);
+    }
+  }
+
+  /** Later changes don't affect the result. */
+  copyPart(start: number, end: number): Buffer {
+    const length = Math.max(0, Math.min(end, this.length) - start);
+    if (this.blob.length === 0 && !this.#pending) return this.end.subarray(start, start + length);
+    willAllocate(length);
+    const copy = Buffer.allocUnsafe(length);
+    if (length > 0) this.copyTo(start, start + length, copy, 0);
+    return copy;
+  }
+
+  /** Copies, each of at most 60 KiB. */
+  *pieces(start = 0, end = this.length): Generator<Buffer, void, undefined> {
     for (let at = start; at < end;) {
-      const next = Math.min(end, at - (at % BLOCK_BYTES) + BLOCK_BYTES);
-      yield this.lend(null, at, next);
+      const next = Math.min(end, at - (at % PIECE_BYTES) + PIECE_BYTES);
+      yield this.copyPart(at, next);
       at = next;
     }
   }
 
-  /** The bytes, until the next call or change. Unlike `lend`, this allocates nothing for a value of up to 64 KiB. */
-  peek(): Buffer {
-    const length = this.#length;
-    const view = this.#blocks.viewOf(0, length);
-    if (view || length > scratch.length) return view ?? this.copyPart(0, length);
-    this.#blocks.copy(0, length, scratch, 0);
-    return scratch.subarray(0, length);
+  /** Like `pieces`, but each is only valid until any value is read again. */
+  *peekedPieces(): Generator<Buffer, void, undefined> {
+    for (let at = 0; at < this.length; at += PIECE_BYTES) yield this.peek(at, Math.min(at + PIECE_BYTES, this.length));
   }
 
-  /** Returns a value for another key. It has the same bytes until either value changes. */
-  share(entry: EntryToken): LargeValue {
-    return new LargeValue(this.freeze(entry).#blocks, this.#length, null).freeze(entry);
-  }
-
-  /** Copies a part, so that the value can still be changed in place. */
-  copyPart(start: number, end: number): Buffer {
-    const length = Math.max(0, Math.min(end, this.#length) - start);
-    willAllocate(length);
-    const copy = Buffer.allocUnsafe(length);
-    this.#blocks.copy(start, length, copy, 0);
-    return copy;
+  /** A part, until the next call. That allocates nothing for up to 64 KiB. */
+  peek(start = 0, end = this.length): Buffer {
+    if (this.blob.length === 0 || end - start > scratch.length) return this.copyPart(start, end);
+    this.copyTo(start, end, scratch, 0);
+    return scratch.subarray(0, end - start);
   }
 
   equals(bytes: Buffer): boolean {
-    if (bytes.length !== this.#length) return false;
-    for (let at = 0; at < bytes.length; at += scratch.length) {
-      const count = Math.min(scratch.length, bytes.length - at);
-      this.#blocks.copy(at, count, scratch, 0);
-      if (scratch.compare(bytes, at, at + count, 0, count) !== 0) return false;
+    if (bytes.length !== this.length) return false;
+    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
+      const end = Math.min(at + PIECE_BYTES, bytes.length);
+      if (this.peek(at, end).compare(bytes, at, end) !== 0) return false;
     }
     return true;
   }
 
-  /** The sink copies the bytes, so the value can still be changed in place. */
   writeTo(out: ReplySink): void {
-    out.bulk(this.peek(), 0, this.#length);
-  }
-
-  /** Call this when its key has got another value. */
-  onReplacedBy(value: Value): void {
-    if (!(value instanceof LargeValue) || value.#blocks !== this.#blocks) this.#blocks.onReplaced();
-  }
-
-  /** Whether this log entry has lent the bytes, so that changing the value copies it. The result is the same on every member. */
-  wasLentIn(entry: EntryToken): boolean {
-    return this.#lentIn === entry;
+    out.bulk(this.peek(), 0, this.length);
   }
 
   /** 0 after the end. */
   byteAt(position: number): number {
-    return position < this.#length ? this.#blocks.byteAt(position) : 0;
+    const { blob } = this;
+    const patched = this.#pending && patchedByteAt(this.#pending, position);
+    return patched ?? (position < blob.length ? blobByteAt(this.pages, blob, position) : (this.end[position - blob.length] ?? 0));
   }
 
-  /** Returns the changed value. It may reuse the bytes of this one, which must not be read afterwards, except for its length. */
-  write(offset: number, bytes: Uint8Array, owner: object): LargeValue {
-    const length = Math.max(this.#length, offset + bytes.length);
-    const overwritten = this.copyPart(Math.min(offset, this.#length), Math.min(offset + bytes.length, this.#length));
-    const target = this.#owner === owner ? this.#blocks : this.#blocks.fork();
-    this.#owner = null;
-    if (offset > this.#length) target.write(this.#length, offset - this.#length, null);
-    target.write(offset, bytes.length, asBuffer(bytes));
-    const changed = new LargeValue(target, length, owner);
-    changed.#patch = { offset, bytes: asBuffer(bytes), overwritten, previous: this };
+  /** Returns the changed value. The pages only change when that is stored. The bytes must stay as they are until then. */
+  write(offset: number, bytes: Uint8Array): LargeValue {
+    const changed = new LargeValue(this.pages, this.blob, this.end, this.serial, Math.max(this.length, offset + bytes.length));
+    changed.#pending = this.#pending ?? { patches: [], bytes: null, indexed: 0 };
+    changed.#pending.patches.push({ offset, bytes: asBuffer(bytes) });
     return changed;
   }
 
   /** The writes that turn a key's value into this one, in order; null if it didn't come from there. */
   patchesSince(before: Entry | undefined): readonly Patch[] | null {
-    const patches: Patch[] = [];
-    for (let patch = this.#patch; patch; patch = patch.previous.#patch) patches.push(patch);
-    const first = patches.at(-1)?.previous ?? this;
-    if (before?.outside === first) return patches.toReversed();
-    // A short value has no object of its own.
-    const start = first.length <= COMPACT_VALUE_BYTES_MAX ? first.copyPart(0, first.length) : null;
-    const isSame = start && (before?.type === 'string' ? before.hasBytes(start) : start.length === 0);
-    return isSame ? patches.toReversed() : null;
-  }
-
-  /** How to get the value back that this one replaces, whose memory it may have taken over. */
-  inverseTo(before: Entry | undefined): EarlierValue {
-    const earlier = before?.outside ?? null;
-    const patches = earlier instanceof LargeValue && before?.type === 'string' ? this.patchesSince(before) : null;
-    if (!earlier || !patches) return earlier;
-    const { length } = earlier;
-    const writes = patches.map(({ offset, overwritten }) => ({ offset, overwritten })).toReversed();
-    return (current, owner) => {
-      assert(current instanceof LargeValue, 'changes are undone in reverse order');
-      let value = current;
-      for (const { offset, overwritten } of writes) if (overwritten.length > 0) value = value.write(offset, overwritten, owner);
-      // Somebody may still read the bytes after the end, unless they are ours.
-      return new LargeValue(value.#blocks, length, value.#owner === owner ? owner : null);
-    };
-  }
-
-  forgetPatches(): void {
-    this.#patch = null;
+    const patches = this.#pending?.patches ?? [];
+    if (this.serial !== 0) return this.serial === before?.serial ? patches : null;
+    if (this.blob.root !== NO_REFERENCE || this.end.length > COMPACT_VALUE_BYTES_MAX) return null;
+    return (before?.type === 'string' ? before.hasBytes(this.end) : this.end.length === 0) ? patches : null;
   }
 }
 
-/** Wraps a value that a client sent. A short value still refers to the client's buffer until `put` copies it. */
-export function valueOf(bytes: Buffer, owner: object): StringValue {
-  if (bytes.length <= COMPACT_VALUE_BYTES_MAX) return bytes;
-  assert(bytes.length <= VALUE_BYTES_MAX, 'values longer than the limit are rejected earlier');
-  return LargeValue.of(bytes, owner);
+function patchedByteAt(pending: Pending, position: number): number | null {
+  const known = (pending.bytes ??= new Map<number, number>());
+  for (const { offset, bytes } of pending.patches.slice(pending.indexed))
+    bytes.forEach((byte, at) => known.set(offset + at, byte));
+  pending.indexed = pending.patches.length;
+  return known.get(position) ?? null;
 }
 
 /** The value's bytes. Later changes of the value don't affect them. */
-export function valueBytes(value: StringValue, entry: EntryToken | null = null): Buffer {
-  return value instanceof LargeValue ? value.lend(entry) : value;
+export function valueBytes(value: StringValue): Buffer {
+  return value instanceof LargeValue ? value.copyPart(0, value.length) : value;
 }
 
-/** Like `valueBytes`, in pieces that need no copy. */
+/** Like `valueBytes`, in pieces. */
 export function valuePieces(value: StringValue, start = 0, end = value.length): Iterable<Buffer> {
   return value instanceof LargeValue ? value.pieces(start, end) : [value.subarray(start, end)];
 }
@@ -217,10 +240,10 @@ export function byteAt(value: StringValue, position: number): number {
 }
 
 /** Overwrites the value from `offset` on. Any gap between the end of the value and `offset` is filled with zeros. */
-export function writeIntoValue(value: StringValue, offset: number, bytes: Uint8Array, owner: object): StringValue {
-  if (value instanceof LargeValue) return value.write(offset, bytes, owner);
+export function writeIntoValue(value: StringValue, offset: number, bytes: Uint8Array, pages: Pages): StringValue {
+  if (value instanceof LargeValue) return value.write(offset, bytes);
   const length = Math.max(value.length, offset + bytes.length);
-  if (length > COMPACT_VALUE_BYTES_MAX) return LargeValue.of(value, owner).write(offset, bytes, owner);
+  if (length > COMPACT_VALUE_BYTES_MAX) return new LargeValue(pages, EMPTY_BLOB, value).write(offset, bytes);
   const whole = Buffer.alloc(length);
   whole.set(value);
   whole.set(bytes, offset);

@@ -1,30 +1,22 @@
 /**
  * Collects garbage before the process reaches its memory limit (rule S17). V8 lets unused buffers grow to a multiple of those in use, and
- * doesn't know that the kernel kills a pod long before that. What survives a collection tells the budget how much old data is still read.
+ * doesn't know that the kernel kills a pod long before that.
  */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Clock } from '../base/clock.ts';
 import { watchAllocations } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
-import { releaseGaps } from './gaps.ts';
 import { residentBytes } from './resident.ts';
 
 const CHECK_MS = 50;
 const CROWDED_CHECK_MS = 5;
-/** Old data becomes garbage without any growth, so while it takes memory that others need, it is measured this often. */
-const MEASURE_MS = 500;
 /** Near the limit, the garbage may be this share of the usual. */
 const TIGHT_GARBAGE_SHARE = 1 / 2;
-/** Releasing gaps is followed by a pause of this many times its duration, unless the process is about to reach its limit. */
-const PAUSE_PER_RELEASE = 10;
-/** It is only repeated once the gaps may have grown by this share of the garbage. */
-const RELEASED_SHARE = 1 / 3;
 /** The compiled code, and the objects that a member needs for its work. */
 const WORKING_BYTES = 12 * 1024 * 1024;
 /** About how long a full collection takes. */
 const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
-const RELEASE_MS_PER_BYTE = 0.1 / (1024 * 1024);
 
 export interface ProcessMemory {
   residentBytes(): number;
@@ -32,15 +24,12 @@ export interface ProcessMemory {
   usedBytes(): number;
   /** Stops the thread for a garbage collection. `minor` only frees what was created since the last two. */
   collect(type: 'minor' | 'major'): void;
-  /** Stops the thread to give freed memory back to the kernel. */
-  releaseGaps(): void;
 }
 
-/** @param expectWork called before each full collection and release, with its likely duration in milliseconds */
+/** @param expectWork called before each full collection, with its likely duration in milliseconds */
 export function processMemory(expectWork: (ms: number) => void = () => undefined): ProcessMemory {
   // Only a process that couldn't restart with its flags sets these two late (v8-flags.ts).
   if (!globalThis.gc) setFlagsFromString('--no-concurrent-array-buffer-sweeping');
-  let releaseMs = 0;
   return {
     residentBytes,
     usedBytes: () => {
@@ -50,12 +39,6 @@ export function processMemory(expectWork: (ms: number) => void = () => undefined
     collect: (type) => {
       if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
       collect(type);
-    },
-    releaseGaps: () => {
-      const startMs = performance.now();
-      expectWork(Math.max(releaseMs, process.memoryUsage.rss() * RELEASE_MS_PER_BYTE));
-      releaseGaps();
-      releaseMs = performance.now() - startMs;
     },
   };
 }
@@ -103,13 +86,9 @@ export class MemoryGuard {
   readonly #crowdedBytes: number;
   /** The least that was used since the last full collection. */
   #leastBytes: number;
-  #collectedAtMs: number;
-  /** What survived the last full collection, apart from all that the budget counts; null once the budget knows. */
-  #uncountedBytes: number | null = null;
+  /** What survived the last full collection, apart from all that the budget counts. */
+  #unexplainedBytes = 0;
   #isTight = false;
-  #released = { endMs: -Infinity, tookMs: 0 };
-  /** The least that was resident without being used since the last release. */
-  #slackBytes = -Infinity;
   #cancel: () => void = () => undefined;
 
   constructor(shares: GuardedShares, clock: Clock, memory = processMemory()) {
@@ -121,7 +100,6 @@ export class MemoryGuard {
     this.#leastBytes = memory.usedBytes();
     this.#idleBytes = this.#leastBytes + WORKING_BYTES;
     this.#crowdedBytes = this.#leastBytes + shares.dataBytesMax;
-    this.#collectedAtMs = clock.monotonicMs();
     watchAllocations((bytes) => void this.#makeRoom(bytes));
     this.#check();
   }
@@ -133,58 +111,30 @@ export class MemoryGuard {
 
   #check(): void {
     const { budget } = this;
-    const untouchedBytes = this.#untouchedBytes();
+    const untouchedBytes = this.#limitBytes - 2 * this.#garbageBytes - this.#memory.residentBytes();
     this.#isTight = untouchedBytes < -this.#garbageBytes / 2;
     if (budget) {
       budget.untouchedBytes = untouchedBytes;
       budget.isNearLimit = untouchedBytes < -this.#garbageBytes;
-      this.#measureCopies(budget);
+      this.#unexplainedBytes = Math.min(this.#unexplainedBytes, this.#uncounted(budget));
+      if (this.#isTight) this.#collectUnexplained(budget);
       budget.holders.relieve();
     }
     const isCrowded = this.#makeRoom(0);
     this.#cancel = this.#clock.schedule(isCrowded ? CROWDED_CHECK_MS : CHECK_MS, () => this.#check());
   }
 
-  /** Below the part of the limit that is left for garbage. Gaps count as used until they are in the way. */
-  #untouchedBytes(): number {
-    const [memory, clock] = [this.#memory, this.#clock];
-    const usableBytes = this.#limitBytes - 2 * this.#garbageBytes;
-    const [takenBytes, startMs] = [memory.residentBytes(), clock.monotonicMs()];
-    const slackBytes = takenBytes - memory.usedBytes();
-    this.#slackBytes = Math.min(this.#slackBytes, slackBytes);
-    const hasNewGaps = slackBytes - this.#slackBytes >= RELEASED_SHARE * this.#garbageBytes;
-    const isUrgent = takenBytes > this.#limitBytes - this.#garbageBytes / 2;
-    const isDue =
-      startMs - this.#released.endMs >= Math.max(CHECK_MS, this.#released.tookMs * (isUrgent ? 1 : PAUSE_PER_RELEASE));
-    if (takenBytes <= usableBytes || !hasNewGaps || !isDue) return usableBytes - takenBytes;
-    memory.releaseGaps();
-    const [leftBytes, endMs] = [memory.residentBytes(), clock.monotonicMs()];
-    this.#released = { endMs, tookMs: endMs - startMs };
-    this.#slackBytes = leftBytes - memory.usedBytes();
-    return usableBytes - leftBytes;
-  }
-
-  /** Only now, because the ends of values are freed in the turn after a collection. */
-  #measureCopies(budget: MemoryBudget): void {
-    const copiesBytes = Math.min(this.#uncountedBytes ?? budget.bytesOf('copies'), this.#uncounted(budget));
-    budget.set('copies', copiesBytes);
-    this.#uncountedBytes = null;
-    const isInTheWay = copiesBytes >= this.#garbageBytes / 2 && (budget.isShort || budget.claims.waiting > 0);
-    if (isInTheWay && this.#clock.monotonicMs() - this.#collectedAtMs >= MEASURE_MS) this.#collectAll();
-    else if (this.#isTight) this.#collectUnexplained(budget);
-  }
-
-  /** What ended clients have held becomes garbage without any growth, and copies can grow by as much as the rest shrinks. */
+  /** What ended clients have held becomes garbage without any growth. */
   #collectUnexplained(budget: MemoryBudget): void {
-    const bytesMax = budget.bytesOf('copies') + this.#garbageBytes * TIGHT_GARBAGE_SHARE;
+    const bytesMax = this.#unexplainedBytes + this.#garbageBytes * TIGHT_GARBAGE_SHARE;
     if (this.#uncounted(budget) <= bytesMax) return;
     this.#memory.collect('minor');
     if (this.#uncounted(budget) > bytesMax) this.#collectAll();
   }
 
   #uncounted(budget: MemoryBudget): number {
-    const { data, log, requests, replies, connections } = budget.report();
-    return Math.max(0, this.#memory.usedBytes() - this.#idleBytes - data - log - requests - replies - connections);
+    const { log, requests, replies, connections } = budget.report();
+    return Math.max(0, this.#memory.usedBytes() - this.#idleBytes - budget.cacheBytes - log - requests - replies - connections);
   }
 
   /** Collects if the garbage would be too much after an allocation. Returns whether that can happen soon. */
@@ -203,7 +153,6 @@ export class MemoryGuard {
   #collectAll(): void {
     this.#memory.collect('major');
     this.#leastBytes = this.#memory.usedBytes();
-    this.#collectedAtMs = this.#clock.monotonicMs();
-    this.#uncountedBytes = this.budget && this.#uncounted(this.budget);
+    this.#unexplainedBytes = this.budget ? this.#uncounted(this.budget) : 0;
   }
 }

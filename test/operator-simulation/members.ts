@@ -35,6 +35,7 @@ const LIMITS: NodeConfig['limits'] = {
   requestsMax: 256,
   requestBytesMax: MIB,
   dataBytesMax: 16 * MIB,
+  cacheBytesMax: 64 * 1024,
   segmentBytes: 64 * 1024,
   snapshotLogBytes: 32 * 1024,
   logMemoryBytesMax: MIB,

@@ -19,6 +19,7 @@ import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { isCacheKey } from './cache.ts';
+import { memoryPages } from '../support/memory-pages.ts';
 
 /** An election timeout of 1 s on a slow clock, plus the interval between two ticks. */
 const STALE_MS = 1500;
@@ -140,7 +141,7 @@ export class AsynchronousChecker {
   }
 
   #replay(log: readonly Entry[]): void {
-    const keyspace = new ObservedKeyspace(CATALOG);
+    const keyspace = new ObservedKeyspace(CATALOG, memoryPages());
     const state = new StateMachine(keyspace);
     for (const entry of log) {
       this.#effects.set(keyOf(entry), (keyspace.effects = []));

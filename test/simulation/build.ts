@@ -24,5 +24,5 @@ export { Backend as EtcdBackend } from '../../src/etcd/server/backend.ts';
 export { keyMethods } from '../../src/etcd/server/data-methods.ts';
 export { WatchService } from '../../src/etcd/server/watch-method.ts';
 export { PROTOCOLS } from '../../src/consensus/protocols.ts';
-export { keyspaceChunks } from '../../src/store/snapshot.ts';
+export { keyspaceChunks } from '../../src/store/snapshot/writer.ts';
 export { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../../src/base/build.ts';

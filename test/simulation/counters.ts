@@ -23,7 +23,6 @@ export class Counters {
     if (event === 'removed') this.count('folders set aside');
     if (event === 'rolled-back') this.count('members rolled back');
     if (event === 'snapshot-taken') this.count('snapshots taken');
-    if (event === 'snapshot-reloading') this.count('reloaded snapshots');
     if (event === 'snapshot-damaged') this.count('damaged snapshots skipped');
   }
 

@@ -75,12 +75,12 @@ export class DurableLog implements DurableView {
     return index === last ? term : null;
   }
 
-  /** Snapshots are named by the index and the term of their last entry. */
+  /** Snapshots and checkpoints are named by the index and the term of their last entry. */
   get #newestSnapshot(): { readonly index: number; readonly term: number } {
     const newest = durableFilesIn(this.#disk, SNAPSHOTS_FOLDER)
-      .filter(({ name }) => name.endsWith('.snapshot'))
+      .filter(({ name }) => /\.(snapshot|checkpoint)$/.test(name))
       .at(-1);
-    const [index = 0, term = 0] = newest?.name.replace('.snapshot', '').split('-').map(Number) ?? [];
+    const [index = 0, term = 0] = newest?.name.replace(/\..*/, '').split('-').map(Number) ?? [];
     return { index, term };
   }
 

@@ -264,6 +264,7 @@ export class Machine {
       clock,
       random: random.split(),
       announcedGeneration: this.announcedGeneration,
+      poisonsFrames: true,
       openNetwork: (handler) => this.#openNetwork(process, handler),
     };
     const node = new build.StorageNode({

@@ -8,6 +8,7 @@ import { holdsChanges, isPart } from '../../src/store/changes/entry.ts';
 import { StateMachine } from '../../src/store/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
 import { CATALOG } from '../../src/catalog.ts';
+import { memoryPages } from '../support/memory-pages.ts';
 
 interface Sample {
   /** That of the last entry in the state. */
@@ -43,7 +44,7 @@ export class ReplayChecker {
 
   /** @param mayLoseEntries if so, a sample may be of entries that a failover has discarded */
   check(termOfCommitted: (index: number) => number | null, mayLoseEntries: boolean): void {
-    const state = StateMachine.empty(CATALOG);
+    const state = StateMachine.empty(CATALOG, memoryPages());
     for (let index = 1, term = termOfCommitted(1); term !== null; term = termOfCommitted((index += 1))) {
       const entry = this.#entries.get(`${index}@${term}`);
       hold(entry !== undefined, `nobody applied the committed entry ${index}`);

@@ -45,6 +45,7 @@ const LIMITS: NodeConfig['limits'] = {
   requestsMax: 512,
   requestBytesMax: 256 * 1024,
   dataBytesMax: 4 * 1024 * 1024,
+  cacheBytesMax: 64 * 1024,
   segmentBytes: 8192,
   snapshotLogBytes: 8192,
   logMemoryBytesMax: 64 * 1024,

@@ -32,6 +32,7 @@ import type { Replica } from '../../src/member/replica.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
 import { wholeFrame } from './encoded-message.ts';
+import { SMALL_CACHE_BYTES } from './memory-pages.ts';
 
 const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
@@ -81,7 +82,7 @@ export class NodeGroup {
     protocol: ProtocolName = 'Raft',
   ) {
     this.protocol = protocol;
-    this.#limits = { ...defaultLimits(null), segmentBytes: 64 * 1024, ...limits };
+    this.#limits = { ...defaultLimits(null), segmentBytes: 64 * 1024, cacheBytesMax: SMALL_CACHE_BYTES, ...limits };
     this.members = Array.from({ length: size }, (_, position) => ({
       name: `node-${position + 1}`,
       disk: new SimulatedDisk(diskOptions(position)),

@@ -10,7 +10,9 @@ import { crc32 } from 'node:zlib';
 import { assert, present } from '../../src/base/assert.ts';
 import type { Random } from '../../src/base/random.ts';
 import { DiskError } from '../../src/disk/disk.ts';
-import type { Disk, DiskFile } from '../../src/disk/disk.ts';
+import type { Disk, DiskFile, OpenPageFile } from '../../src/disk/disk.ts';
+import { PAGE_BYTES } from '../../src/pages/layout.ts';
+import { MemoryPageFile } from './memory-pages.ts';
 
 export const TEAR_UNIT_BYTES = 512;
 
@@ -299,6 +301,45 @@ export class SimulatedDisk implements Disk {
     return this.#handle(path, node);
   }
 
+  async openPages(path: string): Promise<OpenPageFile> {
+    const file = await this.open(path, { create: !this.isThere(path) });
+    const node = this.#file(path);
+    return {
+      bytes: node.current.length,
+      read: (first, target) => {
+        const operation = this.#beginNow('read', path);
+        const offset = first * PAGE_BYTES;
+        const elsewhere = operation && this.#options.misdirect?.(operation, offset, target.length);
+        const bytes = elsewhere ? this.#stray(elsewhere.path, elsewhere.offset, target.length) : node.current.subarray(offset);
+        target.fill(0, bytes.copy(target));
+      },
+      write: (first, pages) => {
+        const operation = this.#beginNow('write', path);
+        // A process that has crashed still runs to the end of its turn, and must then keep its pages.
+        if (operation) this.#writeMaybeElsewhere(operation, node, first * PAGE_BYTES, Buffer.concat(pages));
+        else throw this.#error('EIO', `write ${path}: the machine has crashed`);
+      },
+      readLater: async (first, count, use) => {
+        const bytes = await file.read(first * PAGE_BYTES, count * PAGE_BYTES);
+        use(Buffer.concat([bytes], count * PAGE_BYTES));
+      },
+      writeLater: (first, pages) => file.write(first * PAGE_BYTES, [Buffer.concat(pages)]),
+      sync: () => file.datasync(),
+      truncate: (count) => {
+        if (!this.#beginNow('write', path)) return;
+        this.shorten(path, count * PAGE_BYTES);
+        node.unsynced = node.unsynced
+          .filter(({ offset }) => offset < count * PAGE_BYTES)
+          .map(({ offset, bytes }) => ({ offset, bytes: bytes.subarray(0, count * PAGE_BYTES - offset) }));
+      },
+      close: () => file.close(),
+    };
+  }
+
+  scratchPages(): OpenPageFile {
+    return new MemoryPageFile();
+  }
+
   async makeFolder(path: string): Promise<void> {
     await this.#begin('makeFolder', path);
     let folder = this.#state.root;
@@ -373,10 +414,7 @@ export class SimulatedDisk implements Disk {
       },
       write: async (offset, chunks) => {
         const operation = await this.#begin('write', path);
-        const bytes = Buffer.concat(chunks);
-        const elsewhere = this.#options.misdirect?.(operation, offset, bytes.length);
-        if (elsewhere === null || elsewhere === undefined) this.#write(path, node, offset, bytes);
-        else this.#writeElsewhere(elsewhere.path, elsewhere.offset, bytes);
+        this.#writeMaybeElsewhere(operation, node, offset, Buffer.concat(chunks));
       },
       writeDurably: async (offset, chunks) => {
         await file.write(offset, chunks);
@@ -398,6 +436,12 @@ export class SimulatedDisk implements Disk {
 
   #stray(path: string, offset: number, length: number): Buffer {
     return Buffer.from(this.#file(path).current.subarray(offset, offset + length));
+  }
+
+  #writeMaybeElsewhere(operation: Operation, node: FileNode, offset: number, bytes: Buffer): void {
+    const elsewhere = this.#options.misdirect?.(operation, offset, bytes.length);
+    if (elsewhere === null || elsewhere === undefined) this.#write(operation.path, node, offset, bytes);
+    else this.#writeElsewhere(elsewhere.path, elsewhere.offset, bytes);
   }
 
   /** The write is lost if the wrong file was removed in the meantime. */
@@ -432,6 +476,19 @@ export class SimulatedDisk implements Disk {
     if (code === null) return operation;
     onFault();
     throw this.#error(code, `${kind} ${path}: injected`);
+  }
+
+  /** Like `#begin`, for a call that blocks the thread. Null if the disk is frozen. */
+  #beginNow(kind: 'read' | 'write', path: string): Operation | null {
+    if (this.#frozen) return null;
+    if (kind === 'write') this.#operations += 1;
+    const operation: Operation = { number: kind === 'write' ? this.#operations : 0, kind, path, site: '' };
+    if (kind === 'write' && this.#operations >= this.#crashAt) this.freeze();
+    else this.#options.beforeOperation?.(operation);
+    if (this.#isFrozen()) return null;
+    const code = this.#options.fault?.(operation) ?? null;
+    if (code !== null) throw this.#error(code, `${kind} ${path}: injected`);
+    return operation;
   }
 
   #isFrozen(): boolean {

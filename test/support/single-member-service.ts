@@ -27,6 +27,7 @@ import { assert } from '../../src/base/assert.ts';
 import { arrayReply, integerReply } from '../../src/base/reply.ts';
 import type { Reply } from '../../src/base/reply.ts';
 import { CATALOG } from '../../src/catalog.ts';
+import { memoryPages } from './memory-pages.ts';
 
 type Call = () => void;
 
@@ -52,7 +53,7 @@ export class SingleMemberService implements CommandService {
   #calls: Call[] = [];
 
   constructor(dataBytesMax = 256 * 1024 * 1024, featureLevel = 1) {
-    const keyspace = new Keyspace(CATALOG);
+    const keyspace = new Keyspace(CATALOG, memoryPages());
     keyspace.featureLevel = featureLevel;
     this.state = new StateMachine(keyspace);
     this.#dataBytesMax = dataBytesMax;

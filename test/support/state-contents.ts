@@ -1,7 +1,10 @@
 /** All that clients can see of a state, in a form that tests can compare. Unlike a snapshot, it doesn't depend on the revisions of keys. */
 import { createHash } from 'node:crypto';
 import { dumpOf } from '../../src/redis/rdb/write-value.ts';
+import { StateMachineRestorer } from '../../src/store/state-machine.ts';
 import type { StateMachine } from '../../src/store/state-machine.ts';
+import { CATALOG } from '../../src/catalog.ts';
+import { memoryPages } from './memory-pages.ts';
 
 const digestOf = (bytes: Buffer | null): string =>
   createHash('sha1')
@@ -9,10 +12,12 @@ const digestOf = (bytes: Buffer | null): string =>
     .digest('hex');
 
 export function contentsOf(state: StateMachine): readonly string[] {
-  const { spaces, scripts, notifiedEvents, eviction, size, dataBytes } = state.frozenKeys();
-  return [
+  const fork = state.fork();
+  const { spaces, scripts, notifiedEvents, eviction, size, dataBytes } = fork;
+  const contents = [
     `${size} keys, ${dataBytes} bytes, ${notifiedEvents.text} ${eviction.text}`,
-    ...[...state.contents()].map(
+    ...Array.from(
+      state.contents(),
       ({ database, key, value, deadlineMs }) =>
         `${database} ${key.toString()} ${deadlineMs} ${digestOf(dumpOf(value, 'redis', () => true))}`,
     ),
@@ -23,4 +28,13 @@ export function contentsOf(state: StateMachine): readonly string[] {
       ),
     ...scripts.stored().map(({ kind, source }) => `${kind} ${digestOf(source)}`),
   ];
+  fork.end();
+  return contents;
+}
+
+/** The committed state in pages of its own, so that it outlives the member. */
+export function copyOf(state: StateMachine): StateMachine {
+  const restorer = new StateMachineRestorer(CATALOG, memoryPages());
+  for (const chunk of state.chunks()) restorer.push(chunk);
+  return restorer.finish();
 }

@@ -18,7 +18,7 @@ const LAYERS = [
   'member',
   'users',
   'store disk net advisor',
-  'consensus lua kubernetes',
+  'consensus lua kubernetes pages',
   'api system',
   'base',
 ].map((row) => row.split(' '));

@@ -20,6 +20,7 @@ import { checkFeatureLevel } from './state-checks.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { folderOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 /** At the end of a replay, the member may have to copy all keys that it keeps. */
 const COPIED_BYTES_PER_MS_MIN = 2000;
@@ -109,7 +110,7 @@ class MemberReplay extends Playback implements StateBuilder {
     await this.#ask({ type: 'end', memberId, crc32, slots, keepsEtcd }, timeoutMs);
     relay.checksum = crc32;
     relay.endedBytes += this.#sentBytes;
-    const head = new StateMachineRestorer(CATALOG);
+    const head = new StateMachineRestorer(CATALOG, scratchPages());
     const next = (): Promise<Buffer> => this.#explained(member.replayHead(memberId));
     for (let bytes = await next(); bytes.length > 0; bytes = await next()) head.push(bytes);
     const state = head.finish();

@@ -14,6 +14,7 @@ import { Playback, reportingDamage, stateChunksOf } from './playback.ts';
 import type { Snapshot } from './playback.ts';
 import type { LoadBackup, StateBuilder } from './source.ts';
 import { checkFeatureLevel, checkState } from './state-checks.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
@@ -42,7 +43,7 @@ export class Replay extends Playback implements StateBuilder {
   static async of(archive: Archive, backup: Snapshot, isVerified = false): Promise<Replay> {
     return reportingDamage(manifestName(backup), async () => {
       const chunks = await stateChunksOf(archive, backup);
-      const restorer = new StateMachineRestorer(CATALOG);
+      const restorer = new StateMachineRestorer(CATALOG, scratchPages());
       const [saved, restored] = [createHash('sha256'), createHash('sha256')];
       for await (const chunk of chunks) {
         if (!isVerified) saved.update(chunk);

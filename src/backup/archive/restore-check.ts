@@ -133,7 +133,7 @@ function withoutState({ first, readChunk, further }: ShardData): CheckedShard & 
 
 function addPart(shard: CheckedShard, part: Part): void {
   shard.dataBytes += dataBytesOf(part);
-  for (const database of part.state.frozenKeys().databases) shard.keys += database.keysIn(part.slots);
+  for (const database of part.state.offlineKeyspace.databases) shard.keys += database.keysIn(part.slots);
 }
 
 async function readContent(

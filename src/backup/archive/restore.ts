@@ -11,8 +11,8 @@ import { CATALOG } from '../../catalog.ts';
 import { locatedBlobs, placeBlobs } from '../../s3/objects/relocation.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { ShardState } from '../../store/shard/shard-state.ts';
-import { keyspaceChunks, KeyspaceReader } from '../../store/snapshot.ts';
-import { Spaces } from '../../store/spaces/spaces.ts';
+import { keyspaceChunks } from '../../store/snapshot/writer.ts';
+import { KeyspaceReader } from '../../store/snapshot/reader.ts';
 import { StateMachine } from '../../store/state-machine.ts';
 import type { Archive } from './archive.ts';
 import type { RestoreTarget } from './choose-backup.ts';
@@ -25,6 +25,7 @@ import { commonSlots } from './shard-summary.ts';
 import type { LoadBackup, RestoreProgress } from './source.ts';
 import type { Manifest } from './timeline.ts';
 import type { Part, ShardData } from './transfer.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 /** Which shard of the new cluster gets the data, and how many there are. */
 export interface NewShard {
@@ -42,15 +43,15 @@ export interface WholeState {
   readonly backup: Manifest;
 }
 
-/** The keys of all shards as the state of one. It needs memory for all of them. */
+/** The keys of all shards as the state of one. */
 export async function restore(archive: Archive, target: RestoreTarget, progress?: RestoreProgress): Promise<WholeState> {
   const cut = await findCut(archive, target);
   const { first, further } = await shardDataOf(cut, ONLY_SHARD, replayHere, progress);
   const whole = { index: first.index, throughMs: cut.timeMs, backup: cut.backup };
   if (cut.exact) return { ...whole, state: first.state };
-  const reader = new KeyspaceReader(CATALOG, true);
+  const reader = new KeyspaceReader(CATALOG, scratchPages(), true);
   const add = ({ state, slots }: Part): void => {
-    for (const chunk of keyspaceChunks(state.frozenKeys(), true, slots)) reader.push(chunk);
+    for (const chunk of keyspaceChunks(state.offlineKeyspace, true, slots)) reader.push(chunk);
   };
   add(first);
   for (const read of further) add(await read());
@@ -89,7 +90,7 @@ export async function shardDataOf(
   const id = restoredDirectoryId({ shards: count, timeMs, clusterId: backup.clusterId });
   const first = changed(part, (keyspace) => {
     keyspace.shard = ShardState.restored(number, id, claims);
-    if (number > 0) keyspace.spaces = new Spaces();
+    if (number > 0) keyspace.spaces.clear();
     placeBlobs(objectsOf(keyspace), number, placed);
   });
   return {
@@ -102,7 +103,7 @@ export async function shardDataOf(
 
 /** The clients of blocked commands are gone, and so is the rest of an unfinished entry. A restored BLPOP would take an element. */
 export function changed(part: Part, change?: (keyspace: Keyspace) => void): Part {
-  const keyspace = part.state.frozenKeys();
+  const keyspace = part.state.fork();
   for (const waiter of [...keyspace.waiters.all()]) keyspace.removeWaiter(waiter);
   keyspace.parts = [];
   change?.(keyspace);
@@ -135,7 +136,7 @@ export function chunkReader(archives: ShardArchives, origins: ReadonlyMap<string
 
 /** Only the keys of each piece. */
 export function readers(archives: ShardArchives, pieces: readonly SourcedPiece[], load: LoadBackup): ShardData['further'] {
-  const dropSpaces = (keyspace: Keyspace): void => void (keyspace.spaces = new Spaces());
+  const dropSpaces = (keyspace: Keyspace): void => keyspace.spaces.clear();
   return pieces.map((piece) => async () => changed(await archives.read(piece, load), dropSpaces));
 }
 

@@ -9,7 +9,7 @@ import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { blobPages, blobText, ownersOf } from '../../s3/objects/contents.ts';
 import type { BlobOwner } from '../../s3/objects/contents.ts';
 import { rowOf } from '../../s3/objects/records.ts';
-import { keyspaceChunks } from '../../store/snapshot.ts';
+import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { applyOffline, dropOperation, removalOperations } from '../offline-spaces.ts';
 import { ByteSender } from './byte-sender.ts';
@@ -48,7 +48,7 @@ export interface ChunkTransfer {
 
 export function dataBytesOf({ state, slots }: Part): number {
   let bytes = state.spaces.bytes;
-  for (const database of state.frozenKeys().databases)
+  for (const database of state.offlineKeyspace.databases)
     for (const { first, last } of slots) for (let slot = first; slot <= last; slot += 1) bytes += database.bytesIn(slot);
   return bytes;
 }
@@ -102,11 +102,11 @@ export class StateUpload {
     this.#cluster = cluster;
   }
 
-  /** Only the first part brings settings. This function keeps no reference to the state, so its memory is freed as it is sent. */
+  /** Only the first part brings settings. */
   add(part: Part): Promise<void> {
     this.#dataBytes += dataBytesOf(part);
     this.#index ??= part.index;
-    return this.#sender.add(keyspaceChunks(part.state.frozenKeys(), true, part.slots));
+    return this.#sender.add(keyspaceChunks(part.state.offlineKeyspace, true, part.slots));
   }
 
   /** @param replayed see `Relay.checksum` */

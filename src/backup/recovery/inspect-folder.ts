@@ -7,20 +7,24 @@ import { MalformedBytesError } from '../../base/bytes.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { ProtocolName } from '../../base/protocol-name.ts';
-import { readIdentity, SNAPSHOTS_FOLDER, WAL_FOLDER } from '../../disk/data-folder.ts';
+import { readIdentity, WAL_FOLDER } from '../../disk/data-folder.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { recoverLog } from '../../disk/recovery.ts';
 import type { RecoveryParts } from '../../disk/recovery.ts';
 import { salvageLog } from '../../disk/salvage.ts';
-import { SnapshotFiles } from '../../disk/snapshot-files.ts';
+import type { SnapshotFiles } from '../../disk/snapshot-files.ts';
 import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Identity, LogDamage, Membership } from '../../disk/types.ts';
 import type { FolderReport, LogFacts, LogReading } from './folder-report.ts';
+import { SavedStates } from '../../disk/saved-states.ts';
 
 /** The content of a folder from which a new generation can start. */
 export interface FolderContent {
+  readonly disk: Disk;
   readonly files: SnapshotFiles;
   readonly snapshot: StoredSnapshot | null;
+  /** Whether that is a checkpoint, which needs the folder's pages. */
+  readonly isCheckpoint: boolean;
   /** Everything after the snapshot, in order. */
   readonly entries: readonly Entry[];
   /** See `Identity`. */
@@ -45,12 +49,9 @@ export async function inspectFolder(disk: Disk, path: string): Promise<Inspectio
 
 async function inspectMember(disk: Disk, path: string, identity: Identity, membership: Membership): Promise<Inspection> {
   const damagedSnapshots: string[] = [];
-  const files = new SnapshotFiles({
-    disk,
-    folder: SNAPSHOTS_FOLDER,
-    damaged: (file, message) => damagedSnapshots.push(`${file}: ${message}`),
-  });
-  const snapshot = await files.newest();
+  const saved = new SavedStates(disk, (file, message) => damagedSnapshots.push(`${file}: ${message}`));
+  const { source: snapshot, isCheckpoint } = await saved.newest();
+  const files = isCheckpoint ? saved.checkpoints : saved.snapshots;
   const base = snapshot?.header.base ?? initialBase(membership);
   const { memberId, formerIds, fenced, lostThroughTerm, isFormat1 = false } = identity;
   const { clusterId, generation } = membership;
@@ -64,7 +65,7 @@ async function inspectMember(disk: Disk, path: string, identity: Identity, membe
   const member = { type: 'member', path, memberId, name, clusterId, generation, protocol: protocolOf(identity) } as const;
   return {
     report: { ...member, formerIds, fenced, lostThroughTerm, log: reading, damagedSnapshots },
-    content: log.content && facts ? { files, snapshot, entries: log.content.entries, isFormat1 } : null,
+    content: log.content && facts ? { disk, files, snapshot, isCheckpoint, entries: log.content.entries, isFormat1 } : null,
   };
 }
 

@@ -20,6 +20,11 @@ import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts'
 import { collectChunks } from './surviving-chunks.ts';
 import type { ChunkSource, RecoveredObjects } from './surviving-chunks.ts';
 import { CATALOG } from '../../catalog.ts';
+import { overlay, scratchCacheBytes } from '../../disk/scratch-pages.ts';
+import { PAGES_FILE } from '../../disk/data-folder.ts';
+import { PageStore } from '../../pages/page-store.ts';
+import { Pages } from '../../pages/pages.ts';
+import { openCheckpoint } from '../../store/checkpoint.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
@@ -93,15 +98,11 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
 
 /** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */
 export async function replayState(content: FolderContent): Promise<Result<StateMachine, string>> {
-  const { files, snapshot, entries, isFormat1 } = content;
-  let state = StateMachine.empty(CATALOG);
+  const { snapshot, entries, isFormat1 } = content;
+  let state: StateMachine;
   try {
     if (isFormat1) return succeed(await folderStateOfFormat1(content));
-    if (snapshot) {
-      const restorer = new StateMachineRestorer(CATALOG);
-      for await (const chunk of files.chunks(snapshot)) restorer.push(chunk);
-      state = restorer.finish();
-    }
+    state = await savedState(content);
   } catch (error) {
     if (!(error instanceof MalformedBytesError || error instanceof SnapshotDamagedError)) throw error;
     return refuse(
@@ -117,6 +118,20 @@ export async function replayState(content: FolderContent): Promise<Result<StateM
     }
   }
   return succeed(state);
+}
+
+/** Changes of the state never reach the folder's own files. */
+async function savedState({ disk, files, snapshot, isCheckpoint }: FolderContent): Promise<StateMachine> {
+  const cache = { bytesMax: scratchCacheBytes() };
+  if (snapshot && isCheckpoint) {
+    const store = new PageStore(overlay(await disk.openPages(PAGES_FILE), disk.scratchPages()), cache);
+    return new StateMachine(openCheckpoint(CATALOG, store, await files.whole(snapshot)).keyspace);
+  }
+  const pages = new Pages(new PageStore(disk.scratchPages(), cache));
+  if (!snapshot) return StateMachine.empty(CATALOG, pages);
+  const restorer = new StateMachineRestorer(CATALOG, pages);
+  for await (const chunk of files.chunks(snapshot)) restorer.push(chunk);
+  return restorer.finish();
 }
 
 async function checkFreeSpace(disk: Disk, state: StateMachine): Promise<string | null> {

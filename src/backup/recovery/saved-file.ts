@@ -20,6 +20,7 @@ import type { Identity, SnapshotHeader } from '../../disk/types.ts';
 import { savedStateOfFormat1 } from './format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 import { CATALOG } from '../../catalog.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 /** An intact saved snapshot, and its state. */
 export interface ReadSnapshot {
@@ -34,7 +35,7 @@ export async function readSaved(file: DiskFile): Promise<Result<ReadSnapshot, st
   try {
     const { origin, header, fileBytes, isFormat1, chunks } = await readSavedSnapshot(file);
     if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(chunks) });
-    const restorer = new StateMachineRestorer(CATALOG);
+    const restorer = new StateMachineRestorer(CATALOG, scratchPages());
     for await (const chunk of chunks) restorer.push(chunk);
     return succeed({ origin, header, fileBytes, state: restorer.finish() });
   } catch (error) {

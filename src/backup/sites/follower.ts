@@ -125,7 +125,7 @@ export class Follower {
   async load({ state: before, confirmed, voters }: SiteAnswer, copy: ShardCopy, onProgress: () => void): Promise<void> {
     let state = before;
     const start = { link: state.link, attempt: this.#clock.wallMs(), timeMs: confirmed.timeMs + 1, awaits: copy.awaits };
-    for (const payloads of callsOf(copyEntries(copy.state.frozenKeys(), start))) {
+    for (const payloads of callsOf(copyEntries(copy.state.offlineKeyspace, start))) {
       state = await this.#store(state, payloads, copy.voters && voters);
       // What the old data had says nothing about that of another history.
       this.progress = this.#position = null;

@@ -7,6 +7,7 @@ import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { describeSite, layoutOf } from './site-state.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 export interface SiteCopy {
   readonly state: StateMachine;
@@ -49,7 +50,7 @@ export async function copyFrom(file: AsyncIterable<Uint8Array>): Promise<SiteCop
   };
   try {
     const { origin, chunks } = await readSavedSnapshot({ size: async () => Infinity, read });
-    const restorer = new StateMachineRestorer(CATALOG);
+    const restorer = new StateMachineRestorer(CATALOG, scratchPages());
     for await (const chunk of chunks) restorer.push(chunk);
     const state = restorer.finish();
     return { state, described: { ...describeSite(state, origin), layout: layoutOf(state) } };

@@ -11,10 +11,9 @@ import { Holders } from './holders.ts';
  * - `requests`: commands and calls from their first byte until their outcome.
  * - `replies`: output that a client or another member hasn't taken yet.
  * - `connections`: sockets, and what they subscribe to, watch or cache.
- * - `copies`: old data that snapshots and readers still need. Only the garbage collector knows that, so it is measured.
  * - `reserved`: what requests will need when they run.
  */
-export const MEMORY_PARTS = ['log', 'requests', 'replies', 'connections', 'copies', 'reserved'] as const;
+export const MEMORY_PARTS = ['log', 'requests', 'replies', 'connections', 'reserved'] as const;
 export type MemoryPart = (typeof MEMORY_PARTS)[number];
 
 export interface MemoryShares {
@@ -22,7 +21,7 @@ export interface MemoryShares {
   readonly poolBytes: number;
 }
 
-export type MemoryReport = MemoryShares & Readonly<Record<MemoryPart | 'data' | 'free', number>>;
+export type MemoryReport = MemoryShares & Readonly<Record<MemoryPart | 'data' | 'copies' | 'free', number>>;
 
 /** A request is also copied into the data and into the log. */
 export const COPIES_PER_REQUEST = 2;
@@ -40,7 +39,10 @@ export class MemoryBudget implements MemoryShares {
   readonly poolBytes: number;
   readonly claims: Claims;
   readonly holders: Holders;
+  /** What the data needs of its share. The cache gives back all that it has beyond that when the pool needs it. */
   dataBytes = 0;
+  /** The size of the cache now. */
+  cacheBytes = 0;
   /**
    * Memory that the process has never used, or has returned. Only that can be borrowed: the gaps of deleted data fit no long buffer.
    * Negative if gaps have taken more than was planned for them. The pool shrinks by twice as much.
@@ -54,7 +56,7 @@ export class MemoryBudget implements MemoryShares {
   writeBytesPerSecondMax = Infinity;
   /** The requests that are running. Ending their connections would free none of that. */
   runningBytes = 0;
-  readonly #parts: Record<MemoryPart, number> = { log: 0, requests: 0, replies: 0, connections: 0, copies: 0, reserved: 0 };
+  readonly #parts: Record<MemoryPart, number> = { log: 0, requests: 0, replies: 0, connections: 0, reserved: 0 };
   #heldBytes = 0;
 
   constructor({ dataBytesMax, poolBytes }: MemoryShares, clock: Clock) {
@@ -96,9 +98,20 @@ export class MemoryBudget implements MemoryShares {
     return Math.max(this.poolBytes / 2, this.poolBytes + this.dataBytesMax - this.dataBytes);
   }
 
+  /** The size that the cache may have now. */
+  get cacheBytesMax(): number {
+    const leftBytes = this.dataBytesMax + (1 - LAST_SHARE) * this.poolBytes - this.#heldBytes;
+    return Math.max(this.dataBytes, Math.min(leftBytes, this.cacheBytes + this.untouchedBytes));
+  }
+
+  /** The same as `untouchedBytes`, once the cache has shrunk as far as it would. */
+  get #obtainableBytes(): number {
+    return this.untouchedBytes + Math.max(0, this.cacheBytes - this.dataBytes);
+  }
+
   /** The capacity, as far as the process really has it. */
   get usableBytes(): number {
-    const { poolBytes, untouchedBytes } = this;
+    const [{ poolBytes }, untouchedBytes] = [this, this.#obtainableBytes];
     // Gaps take shorter buffers, so half of the pool stays until the process is about to reach its limit.
     const leastBytes = Math.max(LAST_SHARE * poolBytes, poolBytes / 2 + Math.min(0, 2 * untouchedBytes + poolBytes));
     return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
@@ -111,7 +124,7 @@ export class MemoryBudget implements MemoryShares {
 
   /** What may still be taken; negative if the budget is overdrawn. */
   get freeBytes(): number {
-    const borrowed = this.untouchedBytes - this.#parts.requests - this.#parts.reserved;
+    const borrowed = this.#obtainableBytes - this.#parts.requests - this.#parts.reserved;
     return Math.min(this.usableBytes - this.#heldBytes, Math.max(this.poolBytes - this.#heldBytes, borrowed));
   }
 
@@ -132,7 +145,7 @@ export class MemoryBudget implements MemoryShares {
   /** What this member could spare for one request if that waited for all others to end. */
   get spareBytes(): number {
     const { connections } = this.#parts;
-    return Math.max(0, Math.min(this.usableBytes - connections, Math.max(this.poolBytes - connections, this.untouchedBytes)));
+    return Math.max(0, Math.min(this.usableBytes - connections, Math.max(this.poolBytes - connections, this.#obtainableBytes)));
   }
 
   /** What the command that runs now may use for its work, its changes and its reply. */
@@ -149,6 +162,7 @@ export class MemoryBudget implements MemoryShares {
     const { dataBytesMax, poolBytes, dataBytes } = this;
     const parts = { ...this.#parts };
     for (const part of MEMORY_PARTS) parts[part] = Math.ceil(parts[part]);
-    return { dataBytesMax, poolBytes, data: dataBytes, ...parts, free: Math.floor(Math.max(0, this.freeBytes)) };
+    // Replaced data is kept on disk, so `copies` only remains for those who read it.
+    return { dataBytesMax, poolBytes, data: dataBytes, ...parts, copies: 0, free: Math.floor(Math.max(0, this.freeBytes)) };
   }
 }

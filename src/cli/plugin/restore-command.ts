@@ -56,7 +56,7 @@ Example:
           const server = { label: name, open: () => openMemberPort(access.server, stored, pod, 'client') };
           return connectAndAuthenticate(server, { password, protocol: 2 });
         };
-        const { scripts } = state.frozenKeys();
+        const { scripts } = state.offlineKeyspace;
         if (!overwrite) {
           const connection = await open();
           const found = await dataIn(connection, scripts.libraries).finally(() => connection.close());

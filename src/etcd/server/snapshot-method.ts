@@ -14,6 +14,7 @@ import type { Backend } from './backend.ts';
 import { READ_SLICE_MS, SNAPSHOT_MESSAGE_BYTES, SNAPSHOTS_MAX } from './limits.ts';
 import { method } from './method.ts';
 import type { Call, Method } from './method.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
 
 /** How often a snapshot checks again while other clients use up the memory for responses. */
 const BLOCKED_MS = 100;
@@ -22,14 +23,11 @@ const TOO_MANY_SNAPSHOTS = new EtcdError(
   `quorate: this member is already sending ${SNAPSHOTS_MAX} snapshots; try again later`,
 );
 
-const NO_MEMORY = new EtcdError(CODES.resourceExhausted, 'quorate: writes replace the data faster than the snapshot is read');
+const NO_SPACE = new EtcdError(CODES.resourceExhausted, 'quorate: the disk has no room for the data that writes have replaced');
 
 export function snapshotMethods(backend: Backend, access: Access): Method[] {
   const { node } = backend;
   let running = 0;
-  // The clone shares its rows with the live state, and has only committed changes (rule S27).
-  const freeze = (): StoreView =>
-    new StoreView(present(node.serving, 'a read has open data').replica.state.clone().spaces.view('etcd'));
   return [
     method({
       grpcPath: 'Maintenance/Snapshot',
@@ -43,13 +41,21 @@ export function snapshotMethods(backend: Backend, access: Access): Method[] {
         access.check(user, 'get', ALL_KEYS);
         if (running >= SNAPSHOTS_MAX) throw TOO_MANY_SNAPSHOTS;
         running += 1;
-        const release = node.memory.holders.addCopy({ kind: 'reader', end: () => call.end(NO_MEMORY) });
+        const release = node.memory.holders.addReader(() => call.end(NO_SPACE));
+        const forks: Keyspace[] = [];
+        // A fork has only committed changes (rule S27).
+        const freeze = (): StoreView => {
+          const fork = present(node.serving, 'a read has open data').replica.state.fork();
+          forks.push(fork);
+          return new StoreView(fork.spaces.view('etcd'));
+        };
         try {
           const store = await backend.read(call, false, freeze);
           await sendFile(store, backend.header(store.revision), call, node.ports.clock);
           call.end(null);
         } finally {
           release();
+          for (const fork of forks) fork.end();
           running -= 1;
         }
       },

@@ -1,5 +1,5 @@
 /**
- * Rule S17: keeps enough free disk space for one snapshot and two segments, so that a member with a full disk can still free
+ * Rule S17: keeps enough free disk space for one snapshot or checkpoint and two segments, so that a member with a full disk can still free
  * space.
  */
 import type { Disk } from '../../disk/disk.ts';
@@ -11,8 +11,8 @@ const SNAPSHOT_OVERHEAD_BYTES = 1024 * 1024;
 export interface DiskWatchParts {
   readonly disk: Disk;
   readonly segmentBytes: number;
-  /** Disk space already used by unfinished snapshots. */
-  readonly unfinishedBytes: () => number;
+  /** Disk space that the next snapshot or checkpoint still needs. */
+  readonly unwrittenBytes: () => number;
 }
 
 export class DiskWatch {
@@ -38,23 +38,23 @@ export class DiskWatch {
     return this.#totalBytes;
   }
 
-  /** Disk space that the next snapshot still needs. */
-  snapshotBytes(dataBytes: number): number {
-    return Math.max(0, dataBytes + SNAPSHOT_OVERHEAD_BYTES - this.#parts.unfinishedBytes());
+  /** What the log has to leave free. */
+  snapshotBytes(): number {
+    return Math.max(0, this.#parts.unwrittenBytes() + SNAPSHOT_OVERHEAD_BYTES);
   }
 
-  reserveBytes(dataBytes: number): number {
-    return this.snapshotBytes(dataBytes) + 2 * this.#parts.segmentBytes;
+  reserveBytes(): number {
+    return this.snapshotBytes() + 2 * this.#parts.segmentBytes;
   }
 
-  async check(dataBytes: number): Promise<void> {
+  async check(): Promise<void> {
     if (this.#checking) return;
     this.#checking = true;
     try {
       const { freeBytes, totalBytes } = await this.#parts.disk.space();
       this.#freeBytes = freeBytes;
       this.#totalBytes = totalBytes;
-      this.#full = freeBytes < this.reserveBytes(dataBytes) * (this.#full ? RECOVERY_FACTOR : 1);
+      this.#full = freeBytes < this.reserveBytes() * (this.#full ? RECOVERY_FACTOR : 1);
     } catch {
       // Report the free space as unknown. If the disk is really full, the log waits by itself.
       this.#freeBytes = null;

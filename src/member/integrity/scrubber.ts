@@ -9,7 +9,7 @@ import { DiskError } from '../../disk/disk.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { scrubSegment } from '../../disk/scrub.ts';
 import type { Throttle } from '../../disk/scrub.ts';
-import type { SnapshotFiles } from '../../disk/snapshot-files.ts';
+import type { SavedStates } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { Log } from '../log.ts';
@@ -23,7 +23,7 @@ export const SCRUB_RETRY_MS = 10_000;
 export interface ScrubberParts {
   readonly disk: Disk;
   readonly log: WriteAheadLog;
-  readonly files: SnapshotFiles;
+  readonly saved: SavedStates;
   readonly clock: Clock;
   readonly bytesPerSecond: number;
   readonly report: Log;
@@ -135,7 +135,8 @@ export class Scrubber {
   }
 
   async #readSnapshot(pace: Throttle): Promise<string | null> {
-    const snapshot = await this.#parts.files.scrubNewest(pace);
+    const { snapshots, checkpoints } = this.#parts.saved;
+    const snapshot = (await checkpoints.scrubNewest(pace)) ?? (await snapshots.scrubNewest(pace));
     return snapshot && `${snapshot.file}: ${snapshot.message}`;
   }
 

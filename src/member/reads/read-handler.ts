@@ -384,8 +384,7 @@ export class ReadHandler implements ReplicaComponent {
     } else {
       const paused = state.startRead(command, nowMs);
       this.#release({ type: 'replied', reply }, (outcome) => {
-        if (outcome.type === 'replied') this.#watchdog.runSlowly(paused, (result) => done({ type: 'replied', reply: result }));
-        else done(outcome);
+        this.#watchdog.continueRead(paused, outcome.type === 'replied' ? null : outcome, done);
       });
     }
   }

@@ -18,6 +18,8 @@ import { Dispatcher } from './dispatcher.ts';
 import { MOVE_RETRY_MS } from './limits.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
+import { isPageError } from '../../pages/page-file.ts';
+import { Pages } from '../../pages/pages.ts';
 
 /** The slots are sealed once a round has copied no more than this, so that the last one is short. */
 const SEAL_BYTES_MAX = 2 * CHUNK_BYTES;
@@ -79,14 +81,14 @@ export class Mover {
     const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
     const { clock } = this.#node;
     const attempt = new Attempt(this.#shards, this.#replica, dispatcher, outgoing);
-    const release = this.#node.memory.holders.addCopy({ kind: 'transfer', end: () => (attempt.lacksMemory = true) });
+    const release = this.#node.memory.holders.addReader(() => (attempt.lacksSpace = true));
     try {
       const claims = await attempt.run(() => (this.#reason = null));
       replyOf(await this.#shards.commitStep({ type: 'learn', claims }));
       if (claims.some(({ shard }) => shard !== this.#shards.number))
         this.#log.info({ event: 'slots-moved', ...move }, 'moved slots');
     } catch (error) {
-      if (!(error instanceof AttemptFailed)) throw error;
+      if (!(error instanceof AttemptFailed || isPageError(error))) throw error;
       if (error.message !== this.#reason)
         this.#log.warn({ event: 'move-interrupted', ...move, reason: error.message }, 'failed to move slots');
       this.#failures += 1;
@@ -96,14 +98,15 @@ export class Mover {
       else this.#retryAtMs = clock.monotonicMs() + MOVE_RETRY_MS;
     } finally {
       release();
+      attempt.end();
       dispatcher.close();
     }
   }
 }
 
 class Attempt {
-  /** Its clones keep too much old data, so it has to start over. */
-  lacksMemory = false;
+  /** Its forks keep old data on a full disk, so it has to start over. */
+  lacksSpace = false;
   readonly #shards: ShardPart;
   readonly #replica: Replica;
   readonly #dispatcher: Dispatcher;
@@ -115,13 +118,17 @@ class Attempt {
   #chunks = 0;
 
   constructor(shards: ShardPart, replica: Replica, dispatcher: Dispatcher, outgoing: Outgoing) {
-    this.#sent = new Keyspace(replica.state.catalog);
+    this.#sent = new Keyspace(replica.state.catalog, new Pages(replica.state.pages.store));
     this.#shards = shards;
     this.#replica = replica;
     this.#dispatcher = dispatcher;
     this.#outgoing = outgoing;
     this.#term = replica.status.term;
     this.#token = shards.random.hex(16);
+  }
+
+  end(): void {
+    this.#sent.end();
   }
 
   /** Returns the target's decision. @throws AttemptFailed */
@@ -157,17 +164,25 @@ class Attempt {
 
   /** Returns the number of bytes. */
   async #copyChanges(): Promise<number> {
-    const now = this.#replica.state.frozenKeys();
+    const before = this.#sent;
+    this.#sent = this.#replica.state.fork();
+    try {
+      return await this.#sendChanges(before, this.#sent);
+    } finally {
+      before.end();
+    }
+  }
+
+  async #sendChanges(before: Keyspace, now: Keyspace): Promise<number> {
     const open: Promise<Outcome>[] = [];
     let bytes = 0;
-    for (const chunk of changeChunks(this.#sent, now, this.#outgoing.slots)) {
+    for (const chunk of changeChunks(before, now, this.#outgoing.slots)) {
       open.push(this.#send({ type: 'chunk', token: this.#token, chunks: this.#chunks }, chunk));
       this.#chunks += 1;
       bytes += chunk.length;
       for (const outcome of open.splice(0, open.length - OPEN_CHUNKS_MAX + 1)) replyOf(await outcome);
     }
     for (const outcome of open) replyOf(await outcome);
-    this.#sent = now;
     return bytes;
   }
 
@@ -180,7 +195,7 @@ class Attempt {
     const current = this.#shards.state?.outgoing;
     const isSame = current?.epoch === epoch && slotsText(current.slots) === slotsText(slots);
     if (!this.#shards.isLeader || this.#replica.status.term !== this.#term) return failure('the leader changed');
-    if (this.lacksMemory && step.type === 'chunk') return failure('writes replace the data faster than it is copied');
+    if (this.lacksSpace && step.type === 'chunk') return failure('the disk has no room for the data that writes have replaced');
     if (!isSame || (current.phase === 'cancelling' && step.type !== 'refuse')) return failure('the move was cancelled');
     return new Promise((resolve) => this.#dispatcher.send({ type: 'shard', step, payload }, resolve, target));
   }

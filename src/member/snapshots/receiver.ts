@@ -14,6 +14,7 @@ import type { PeerAddress } from '../ports.ts';
 import { TRANSFER_STALL_MS } from './sender.ts';
 import { restoreState } from './state.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { PageStore } from '../../pages/page-store.ts';
 
 /** Number of frames that may wait to be processed; the sender keeps fewer in flight. */
 export const CHUNKS_WAITING_MAX = 16;
@@ -32,12 +33,9 @@ export interface SnapshotReceiverParts {
   readonly files: SnapshotFiles;
   readonly clock: Clock;
   readonly catalog: Catalog;
+  readonly store: PageStore;
   readonly reply: (to: PeerAddress, receipt: SnapshotReceipt) => void;
   readonly received: (snapshot: ReceivedSnapshot) => void;
-  /** Whether the memory has room for the state of a file of this size, beside the current one. Missing if it always has. */
-  readonly hasRoomFor?: (fileBytes: number) => boolean;
-  /** It has not, so the member has to close its data, and open it again from this snapshot. */
-  readonly stored?: (from: PeerAddress, transfer: number) => void;
   readonly failed: (from: PeerAddress, reason: string) => void;
 }
 
@@ -177,13 +175,9 @@ export class SnapshotReceiver {
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
     const stored = await sink.complete();
     this.#incoming = null;
-    if (this.#parts.hasRoomFor?.(stored.fileBytes) === false) {
-      await this.#parts.files.retainNewest();
-      this.#parts.stored?.(from, offer.transfer);
-      return;
-    }
-    const state = await restoreState(this.#parts.files, stored, this.#parts.clock, this.#parts.catalog);
-    await this.#parts.files.retainNewest();
+    const { files, clock, catalog, store } = this.#parts;
+    await files.retainNewest();
+    const state = await restoreState(files, stored, clock, catalog, store);
     this.#neededAtMs = null;
     this.#parts.received({ from, transfer: offer.transfer, leaderTerm: offer.term, base: stored.header.base, state });
   }

@@ -3,6 +3,8 @@ import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { PageStore } from '../../pages/page-store.ts';
+import { Pages } from '../../pages/pages.ts';
 
 /** Until V8 has compiled the code, one chunk can take 100 ms. So it is decoded in pieces, and other work runs after this time. */
 const TURN_MS_MAX = 10;
@@ -14,9 +16,19 @@ export async function restoreState(
   snapshot: StoredSnapshot,
   clock: Clock,
   catalog: Catalog,
+  store: PageStore,
 ): Promise<StateMachine> {
-  const restorer = new StateMachineRestorer(catalog);
-  for await (const chunk of files.chunks(snapshot)) {
+  const pages = new Pages(store);
+  try {
+    return await load(files.chunks(snapshot), new StateMachineRestorer(catalog, pages), clock);
+  } catch (error) {
+    pages.end();
+    throw error;
+  }
+}
+
+async function load(chunks: AsyncIterable<Buffer>, restorer: StateMachineRestorer, clock: Clock): Promise<StateMachine> {
+  for await (const chunk of chunks) {
     let turnStartMs = clock.monotonicMs();
     for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
       if (clock.monotonicMs() - turnStartMs >= TURN_MS_MAX) {

@@ -1,11 +1,9 @@
 /**
- * Takes snapshots without pausing: an O(1) clone of the state is written in slices while the original continues to change. When
- * the file is durable, the log up to it is deleted from disk. The newest entries stay in memory, so that members that are
- * slightly behind do not need the snapshot.
+ * Decides when the state is saved: as a checkpoint, or below feature level 4 as a snapshot. Commands continue meanwhile. When it is durable,
+ * the log up to it is deleted from disk. The newest entries stay in memory, so that members that are slightly behind need no snapshot.
  */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { Log } from '../log.ts';
@@ -14,13 +12,23 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import { LogWindow, TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
+import type { LogBase } from '../../consensus/core.ts';
+import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
+import type { SavedStates } from '../../disk/saved-states.ts';
+import type { SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { SnapshotHeader } from '../../disk/types.ts';
+import { keyspaceChunks } from '../../store/snapshot/writer.ts';
+import type { Checkpointer } from './checkpointer.ts';
+import type { Exports } from './exports.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
 
 /** A restart applies the log again. A log of scripts takes minutes long before it is large. */
 export const REPLAY_MS_MAX = 3000;
-/** With more data, the limit rises, so that snapshots take a small part of the time. */
+/** With a checkpoint, whose cost doesn't depend on the data. */
+const CHECKPOINT_REPLAY_MS_MAX = 1500;
+/** With more data, the limit for snapshots rises, so that they take a small part of the time. */
 const REPLAY_MS_PER_BYTE = 1000 / (16 * 1024 * 1024);
 
 /** A snapshot has about this share of the accounted size of the data. */
@@ -28,7 +36,9 @@ const SNAPSHOT_SHARE_OF_DATA = 1 / 2;
 
 export interface SnapshotTakerParts {
   readonly replica: Replica;
-  readonly files: SnapshotFiles;
+  readonly saved: SavedStates;
+  readonly checkpointer: Checkpointer;
+  readonly exports: Exports;
   readonly log: WriteAheadLog;
   readonly limits: NodeLimits;
   readonly memory: MemoryBudget;
@@ -39,15 +49,19 @@ export class SnapshotTaker implements ReplicaComponent {
   readonly #parts: SnapshotTakerParts;
   #running: Promise<void> | null = null;
   #lastIndex: number;
-  #lastStateHash: string | null = null;
+  /** That of the last snapshot that this process has written. */
+  #lastWritten: { readonly index: number; readonly stateHash: string } | null = null;
+  #exporting: Promise<void> | null = null;
+  /** The state has been loaded from a snapshot. The next start would have to do that again, and an older checkpoint may hold pages. */
+  #lacksCheckpoint: boolean;
   /** The replica's `applyingMs` when the last snapshot began. */
   #lastApplyingMs = 0;
   /** The memory of the entries after the last snapshot. */
   #laterBytes = 0;
   #stopped = false;
   #hasFailed = false;
-  /** Called with true once this index is committed, or with false when the member stops. */
-  #awaited: { readonly index: number; readonly resolve: (isCommitted: boolean) => void } | null = null;
+  /** Each is called with true once its index is committed, or with false when the member stops. */
+  readonly #awaited = new Map<(isCommitted: boolean) => void, number>();
   readonly #trailing: TrailingLog;
   readonly #window = new LogWindow();
 
@@ -55,6 +69,20 @@ export class SnapshotTaker implements ReplicaComponent {
     this.#parts = parts;
     this.#trailing = new TrailingLog(parts.limits.trailingEntries, parts.limits.trailingBytesMax);
     this.#lastIndex = parts.replica.status.firstIndex - 1;
+    this.#lacksCheckpoint =
+      parts.replica.state.pages.counts.pins === 0 && parts.replica.state.dataBytes > parts.limits.segmentBytes;
+  }
+
+  get #keepsCheckpoints(): boolean {
+    return this.#parts.replica.state.featureLevel >= CHECKPOINT_LEVEL;
+  }
+
+  /** Disk space that the next snapshot or checkpoint still needs. */
+  get unwrittenBytes(): number {
+    const { replica, saved } = this.#parts;
+    const { store } = replica.state.pages;
+    if (this.#keepsCheckpoints) return Math.max(0, store.usedBytes - store.fileBytes);
+    return replica.state.dataBytes - saved.snapshots.unfinishedBytes;
   }
 
   get isRunning(): boolean {
@@ -73,7 +101,7 @@ export class SnapshotTaker implements ReplicaComponent {
 
   /** Null unless the last snapshot that this process took has this index. */
   stateHashAt(index: number): string | null {
-    return index === this.#lastIndex ? this.#lastStateHash : null;
+    return index === this.#lastWritten?.index ? this.#lastWritten.stateHash : null;
   }
 
   /** A member reads all entries after its snapshot into memory when it starts. This many would not fit; negative if they do. */
@@ -89,7 +117,10 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   installed(): void {
+    this.#lacksCheckpoint = true;
     this.#laterBytes = 0;
+    // What waits for its commit may have been replaced by another entry with the same index.
+    for (const resolve of this.#awaited.keys()) resolve(false);
   }
 
   applied({ index, payload }: Entry): void {
@@ -100,7 +131,7 @@ export class SnapshotTaker implements ReplicaComponent {
     const { dataBytes } = replica.state;
     const windowBytes = Math.max(
       limits.trailingBytesMax * memory.keptShare,
-      Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, limits.dataBytesMax - dataBytes),
+      Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, memory.dataBytesMax - dataBytes),
     );
     const through = this.#window.add(index, payload.length + ENTRY_MEMORY_BYTES, windowBytes);
     if (through !== null) this.#dropUnneeded(through);
@@ -114,7 +145,7 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   settle({ commitIndex }: CoreStatus): void {
-    if (this.#awaited && this.#awaited.index <= commitIndex) this.#awaited.resolve(true);
+    if (this.#awaited.size > 0) for (const [resolve, index] of this.#awaited) if (index <= commitIndex) resolve(true);
   }
 
   /**
@@ -122,8 +153,12 @@ export class SnapshotTaker implements ReplicaComponent {
    * the log.
    */
   check(isDiskFull: boolean): void {
-    const { replica, log, limits } = this.#parts;
+    const { replica, log, limits, exports } = this.#parts;
     const entries = replica.appliedIndex - this.#lastIndex;
+    if (!this.#exporting && (isDiskFull || exports.isOutdated)) exports.drop().catch(() => undefined);
+    // The pages of deleted data are only free once no checkpoint has them.
+    const wouldFreePages = isDiskFull && replica.state.pages.counts.held > 0;
+    if (!this.#stopped && this.#keepsCheckpoints && (wouldFreePages || this.#lacksCheckpoint)) void this.take();
     if (this.#running || this.#stopped || entries <= 0) return;
     if (isDiskFull && log.coldSegments.length > 0) {
       void this.take();
@@ -131,34 +166,40 @@ export class SnapshotTaker implements ReplicaComponent {
     }
     const logBytes = Math.max(limits.snapshotLogBytes, Math.min(replica.state.dataBytes, 4 * limits.logMemoryBytesMax));
     const longEnough = log.diskBytes > logBytes + 2 * limits.segmentBytes;
+    const snapshotMsMax = Math.max(REPLAY_MS_MAX, replica.state.dataBytes * REPLAY_MS_PER_BYTE);
     const isSlow =
-      replica.applyingMs - this.#lastApplyingMs > Math.max(REPLAY_MS_MAX, replica.state.dataBytes * REPLAY_MS_PER_BYTE);
+      replica.applyingMs - this.#lastApplyingMs > (this.#keepsCheckpoints ? CHECKPOINT_REPLAY_MS_MAX : snapshotMsMax);
     if (longEnough || isSlow || this.unreplayableBytes > 0 || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
   }
 
-  /**
-   * The newest snapshot; takes one first if the newest is older than `indexMin`. Null if none can be taken that is new enough.
-   */
+  /** A snapshot for another member or a backup, with at least this index. Null if none can be taken that is new enough. */
   async newestFrom(indexMin: number): Promise<StoredSnapshot | null> {
-    const { replica, files } = this.#parts;
+    const { replica, saved, exports } = this.#parts;
     for (let taken = 0; ; taken += 1) {
-      const newest = await files.newest();
+      const newest = exports.newestFrom(indexMin) ?? (this.#keepsCheckpoints ? null : await saved.snapshots.newest());
       if (newest && newest.header.base.index >= indexMin) return newest;
-      // The first `take` may have joined a snapshot that had already started and is also too old.
-      if (taken === 2 || replica.appliedIndex < indexMin) return null;
-      await this.take();
+      // The first one may have started earlier, and also be too old.
+      if (taken === 2 || replica.appliedIndex < indexMin || this.#stopped) return null;
+      if (this.#keepsCheckpoints) await (this.#exporting ??= this.#export().finally(() => (this.#exporting = null)));
+      else await this.take();
     }
   }
 
+  /** For a result of `newestFrom`. @throws DiskError */
+  open(snapshot: StoredSnapshot): Promise<SnapshotSource> {
+    const { saved, exports } = this.#parts;
+    return (snapshot.header.featureLevel >= CHECKPOINT_LEVEL ? exports.files : saved.snapshots).open(snapshot);
+  }
+
+  /** Saves the state unless that was done at this index or later. False if it fails. */
+  async saveThrough(index: number): Promise<boolean> {
+    if (!this.#keepsCheckpoints) return (await this.newestFrom(index)) !== null;
+    for (let taken = 0; this.#lastIndex < index && taken < 2; taken += 1) await this.take();
+    return this.#lastIndex >= index;
+  }
+
   async take(): Promise<void> {
-    if (!this.#running) {
-      const release = this.#parts.memory.holders.addCopy({ kind: 'transfer' });
-      this.#running = this.#take().finally(() => {
-        release();
-        this.#running = null;
-      });
-    }
-    await this.#running;
+    await (this.#running ??= this.#take().finally(() => (this.#running = null)));
   }
 
   /** Takes a snapshot that starts now. One that is already running may be older than the data that it must replace. */
@@ -169,51 +210,109 @@ export class SnapshotTaker implements ReplicaComponent {
 
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#awaited?.resolve(false);
-    await this.#running;
+    this.#parts.checkpointer.stop();
+    for (const resolve of this.#awaited.keys()) resolve(false);
+    await Promise.all([this.#running, this.#exporting]);
   }
 
   async #take(): Promise<void> {
-    const { replica, files, log, report, memory } = this.#parts;
-    const index = replica.appliedIndex;
-    // Our own log may not be on disk up to this index yet. We need not wait for it: applied entries are committed, and at the
-    // next start a snapshot that is ahead of the log is treated like one received from a leader. If we waited, a disk that is
-    // always slightly behind would never free its log.
-    const term = replica.termAt(index);
-    // After a restart, the applied index can be older than the log in memory. Then the snapshot has to wait until this member has
-    // caught up.
-    if (term === null) return;
-    const base = { index, term, configuration: replica.configurationAt(index) };
-    const { featureLevel, stateHash } = replica.state;
+    const { replica, log, report } = this.#parts;
+    const isCheckpoint = this.#keepsCheckpoints;
     const coveredBytes = this.#laterBytes;
     this.#lastApplyingMs = replica.applyingMs;
-    const chunks = replica.state.chunks({ isReusing: true });
-    if (replica.status.commitIndex < index && !(await this.#isCommitted(index))) return;
-    // Pages are copied while the snapshot is written. They can use the memory of these entries.
-    this.#dropUnneeded(this.#trailing.through(index));
     try {
-      const stored = await files.write({ base, featureLevel }, chunks, () => memory.isShort);
-      await files.retainNewest();
+      const stored = this.#stopped ? null : await (isCheckpoint ? this.#writeCheckpoint() : this.#writeOwnSnapshot());
+      if (!stored) return;
+      const { index, term } = stored.header.base;
       this.#lastIndex = index;
       this.#laterBytes = Math.max(0, this.#laterBytes - coveredBytes);
-      this.#lastStateHash = stateHash;
       this.#hasFailed = false;
       if (this.#stopped) return;
       replica.enqueue({ type: 'compact', through: Math.min(this.#trailing.through(index), this.#lastIndexOnAllMembers()) });
       await log.compact(index);
-      report.info({ event: 'snapshot-taken', index, term, bytes: stored.fileBytes }, 'took a snapshot');
+      const what = isCheckpoint ? 'took a checkpoint' : 'took a snapshot';
+      report.info({ event: 'snapshot-taken', index, term, bytes: stored.fileBytes, isCheckpoint }, what);
     } catch (error) {
       this.#hasFailed = true;
-      report.error({ event: 'snapshot-failed', index, error: errorMessage(error) }, 'failed to take a snapshot');
+      this.#reportFailure(error);
     }
   }
 
-  /** A snapshot can't be rolled back. With an asynchronous protocol, the applied entries may still be discarded. */
-  async #isCommitted(index: number): Promise<boolean> {
-    if (this.#stopped) return false;
-    const isCommitted = await new Promise<boolean>((resolve) => (this.#awaited = { index, resolve }));
-    this.#awaited = null;
-    return isCommitted;
+  #reportFailure(error: unknown): void {
+    const { replica, report } = this.#parts;
+    report.error(
+      { event: 'snapshot-failed', index: replica.appliedIndex, error: errorMessage(error) },
+      'failed to take a snapshot',
+    );
+  }
+
+  async #writeCheckpoint(): Promise<StoredSnapshot | null> {
+    const { checkpointer, replica } = this.#parts;
+    const { state } = replica;
+    const captured = await checkpointer.capture();
+    const base = captured && (await this.#committedBase(captured.index));
+    if (!captured || !base) {
+      captured?.checkpoint.pin.release();
+      return null;
+    }
+    const stored = await checkpointer.write(captured.checkpoint, base);
+    if (replica.state === state) this.#lacksCheckpoint = false;
+    return stored;
+  }
+
+  async #writeOwnSnapshot(): Promise<StoredSnapshot | null> {
+    const { snapshots } = this.#parts.saved;
+    const stored = await this.#writeSnapshot((header, chunks) => snapshots.write(header, chunks));
+    if (stored) await snapshots.retainNewest();
+    if (stored) await this.#parts.checkpointer.dropThrough(stored.header.base.index);
+    return stored;
+  }
+
+  async #export(): Promise<void> {
+    const { exports } = this.#parts;
+    await this.#writeSnapshot((header, chunks) => exports.write(header, chunks)).catch((error: unknown) =>
+      this.#reportFailure(error),
+    );
+  }
+
+  async #writeSnapshot(
+    write: (header: SnapshotHeader, chunks: Iterable<Buffer>) => Promise<StoredSnapshot>,
+  ): Promise<StoredSnapshot | null> {
+    const { state, appliedIndex: index } = this.#parts.replica;
+    const { featureLevel, stateHash } = state;
+    const fork = state.fork();
+    try {
+      const base = await this.#committedBase(index);
+      if (!base) return null;
+      const stored = await write({ base, featureLevel }, keyspaceChunks(fork, true));
+      this.#lastWritten = { index, stateHash };
+      return stored;
+    } finally {
+      fork.end();
+    }
+  }
+
+  /**
+   * Waits until a majority has this applied entry: with an asynchronous protocol, it may still be discarded. Our own log need not be on
+   * disk up to there. At the next start, a saved state that is ahead of the log is treated like one received from a leader. If we waited,
+   * a disk that is always slightly behind would never free its log.
+   *
+   * @returns null if the member stops, or if the log in memory begins later, as it may after a restart
+   */
+  async #committedBase(index: number): Promise<LogBase | null> {
+    const { replica } = this.#parts;
+    const term = replica.termAt(index);
+    if (term === null || this.#stopped) return null;
+    const base = { index, term, configuration: replica.configurationAt(index) };
+    if (replica.status.commitIndex >= index) return base;
+    const isCommitted = await new Promise<boolean>((resolve) => {
+      const end = (outcome: boolean): void => {
+        this.#awaited.delete(end);
+        resolve(outcome);
+      };
+      this.#awaited.set(end, index);
+    });
+    return isCommitted ? base : null;
   }
 
   /**

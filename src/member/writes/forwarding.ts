@@ -16,6 +16,7 @@ import type { OrderedOperation } from './operations.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import { releaseReply } from '../../base/reply.ts';
 
 export interface ForwardedRequest {
   /** Unique since the sender started. */
@@ -101,8 +102,10 @@ function answerParts(answers: readonly ForwardedAnswer[]): BytePart[] {
 }
 
 export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
-  if (outcome.type === 'replied') writeReply(writer.uint8(0), outcome.reply);
-  else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
+  if (outcome.type === 'replied') {
+    writeReply(writer.uint8(0), outcome.reply);
+    releaseReply(outcome.reply);
+  } else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
   else writer.uint8(2).text(outcome.message);
 }
 

@@ -304,10 +304,7 @@ export class Leader implements ReplicaComponent {
     const { watchdog } = this.#parts;
     if (script.action.type !== 'write' || state.isStandby) {
       const paused = state.startRead(script, this.#timeForRead(script));
-      this.round.waiters.push((failure) => {
-        if (failure) done(failure);
-        else watchdog.runSlowly(paused, (reply) => done({ type: 'replied', reply }));
-      });
+      this.round.waiters.push((failure) => watchdog.continueRead(paused, failure, done));
       return;
     }
     this.#seal();

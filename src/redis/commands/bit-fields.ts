@@ -128,7 +128,7 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
   if (!writer.budget.spendGeneratedBytes(Math.max(0, length - value.length) + writer.bytesCopiedByChange(value)))
     return writer.budget.noRoomForResult;
   // The string grows even if OVERFLOW FAIL prevents the change, except in entries of format 2 (rule S16).
-  if (value.length < length && !writer.budget.isFormat2) value = writeIntoValue(value, length - 1, Buffer.of(0), writer.owner);
+  if (value.length < length && !writer.budget.isFormat2) value = writeIntoValue(value, length - 1, Buffer.of(0), writer.pages);
   const replies = fields.map((field) => {
     const before = readField(value, field);
     if (field.operation === 'GET') return integerReply(narrow(before));
@@ -137,7 +137,7 @@ function changeFields(writer: KeyspaceWriter, key: Key, fields: readonly Field[]
     const number = fitted(field, field.operation === 'SET' ? given : before + field.operand);
     if (number === null) return NULL;
     const { at, bytes } = writtenBytes(value, field, number);
-    value = writeIntoValue(value, at, bytes, writer.owner);
+    value = writeIntoValue(value, at, bytes, writer.pages);
     return integerReply(narrow(field.operation === 'SET' ? before : number));
   });
   writer.put(key, value, current?.deadlineMs ?? null);

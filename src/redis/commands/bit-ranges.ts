@@ -8,7 +8,7 @@ import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
-import { EMPTY_VALUE, valueBytes, valueOf, valuePieces } from '../../store/value.ts';
+import { EMPTY_VALUE, valueBytes, valuePieces } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
@@ -174,7 +174,7 @@ function parseBitop(command: CommandArguments, [target, ...sources]: readonly Ke
       else for (let byte = 0; byte < length; byte += 1) result[byte] = combine(result[byte] ?? 0, value[byte] ?? 0);
     }
     for (let byte = 0; byte < repeated.length; byte += 1) result[byte] = (result[byte] ?? 0) & ~(repeated[byte] ?? 0);
-    writer.put(target, valueOf(result, writer.owner), null);
+    writer.put(target, result, null);
     writer.notify('$', 'set', target);
     return integerReply(length);
   });

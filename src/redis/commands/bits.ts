@@ -50,7 +50,7 @@ function parseSetbit(command: CommandArguments, keys: readonly Key[]): Action {
     if (changed !== before || place.byte >= value.length) {
       const zeros = Math.max(0, place.byte - value.length);
       if (!writer.budget.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(value))) return writer.budget.noRoomForResult;
-      writer.put(key, writeIntoValue(value, place.byte, Uint8Array.of(changed), writer.owner), current?.deadlineMs ?? null);
+      writer.put(key, writeIntoValue(value, place.byte, Uint8Array.of(changed), writer.pages), current?.deadlineMs ?? null);
     }
     writer.notify('$', 'setbit', key);
     return integerReply((before & place.mask) === 0 ? 0 : 1);

@@ -12,13 +12,14 @@ import { UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../../store/limit
 import type { EventClass } from '../../store/notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import type { Pages } from '../../pages/pages.ts';
 
-type Kind<Value extends Collection> = new () => Value;
+type Kind<Value extends Collection> = new (pages: Pages) => Value;
 
 /** The collection at a key; an empty one if the key doesn't exist. The command table requires that other keys have this type. */
 export function collectionAt<Value extends Collection>(view: KeyspaceView, key: Key, kind: Kind<Value>): Value {
   const value = view.find(key)?.value;
-  return value instanceof kind ? value : new kind();
+  return value instanceof kind ? value : new kind(view.pages);
 }
 
 /** Returns a collection that may be changed, and its current entry. After a change, pass the collection to `putOrRemove`. */
@@ -30,7 +31,7 @@ export function editable<Value extends Collection>(
   const entry = writer.find(key);
   const value = entry?.value;
   return {
-    value: value instanceof kind ? writer.changeable(value) : new kind(),
+    value: value instanceof kind ? writer.changeable(value) : new kind(writer.pages),
     entry,
     deadlineMs: entry?.deadlineMs ?? null,
   };
@@ -53,7 +54,7 @@ export function elementsReply(view: KeyspaceView, elements: Iterable<Buffer>, ty
 }
 
 /**
- * A reply for `length` elements of a collection that is created while it is sent, from a clone. Null if the reply is short, or can't be
+ * A reply for `length` elements of a collection that is created while it is sent, from a fork. Null if the reply is short, or can't be
  * streamed.
  */
 export function streamedReply<Value extends Collection>(
@@ -61,15 +62,15 @@ export function streamedReply<Value extends Collection>(
   collection: Value,
   shape: LazyReply['shape'],
   length: number,
-  itemsOf: (clone: Value) => Iterator<Reply>,
+  itemsOf: (frozen: Value) => Iterator<Reply>,
 ): Reply | null {
   if (!view.mayStream || collection.packed || length <= 0) return null;
   const encodedBytes = Math.ceil((collection.length / collection.size) * length);
   if (length <= UNSTREAMED_ELEMENTS_MAX && encodedBytes <= UNSTREAMED_BYTES_MAX) return null;
   if (view.budget.spendLazyBytes?.(encodedBytes) === false) return null;
-  // A clone has the same class.
-  const clone = collection.clone() as Value;
-  return { type: 'lazy', shape, length, encodedBytes, iterate: () => itemsOf(clone) };
+  const fork = collection.pages.fork();
+  const frozen = collection.openIn(fork);
+  return { type: 'lazy', shape, length, encodedBytes, iterate: () => itemsOf(frozen), hold: fork.store.leases.add(fork) };
 }
 
 export function* bulkReplies(elements: Iterable<Buffer>): Generator<Reply, void, undefined> {

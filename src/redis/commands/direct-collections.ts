@@ -6,19 +6,23 @@ import { hashIn } from '../../store/key.ts';
 import type { KeyCursor } from '../../store/key-cursor.ts';
 import { writePackedValue } from '../../store/packed.ts';
 import { LargeValue } from '../../store/value.ts';
-import { hasPackedDeadlines } from '../../store/values/field-deadlines.ts';
+import { Collection } from '../../store/collection.ts';
 import type { Parse } from '../command-row.ts';
 
 export const directHget = directRead((words, key, out) => {
-  const { outside } = key;
   const { bytes } = words;
   const start = words.startOf(2);
   const end = words.endOf(2);
   if (!isPlain(key, 'hash')) return false;
   if (!key.exists) out.null();
-  else if (outside === null) writePackedValue(key.bytes, key.valueStart, bytes, start, end, out);
-  else if (outside instanceof LargeValue) writePackedValue(outside.peek(), 0, bytes, start, end, out);
-  else return outside.trees[0]?.writeValue(hashIn(bytes, start, end), bytes, start, end, out, DIRECT_BYTES_MAX) === true;
+  else if (key.isInRecord) writePackedValue(key.bytes, key.valueStart, bytes, start, end, out);
+  else {
+    const entry = key.entry();
+    const stored = entry.hasTrees ? entry.value : entry.storedBytes(entry.pages);
+    if (stored instanceof Collection)
+      return stored.trees[0]?.writeValue(hashIn(bytes, start, end), bytes, start, end, out, DIRECT_BYTES_MAX) === true;
+    writePackedValue(stored instanceof LargeValue ? stored.peek() : stored, 0, bytes, start, end, out);
+  }
   return true;
 });
 
@@ -41,8 +45,5 @@ export function directAddition(type: ValueType, parse: Parse): DirectCommand {
 function isPlain(key: KeyCursor, type: ValueType): boolean {
   if (!key.exists) return true;
   if (key.type !== type) return false;
-  if (type !== 'hash') return true;
-  const { outside } = key;
-  if (outside === null) return !hasPackedDeadlines(key.bytes[key.valueStart] ?? 0);
-  return outside instanceof LargeValue ? !hasPackedDeadlines(outside.byteAt(0)) : outside.header.length === 0;
+  return type !== 'hash' || !key.hasFieldDeadlines;
 }

@@ -7,7 +7,7 @@ import { DIRECT_BYTES_MAX, directRead, directWrite, keyOf } from '../../store/di
 import type { DirectCommand } from '../../store/direct.ts';
 import type { KeyCursor } from '../../store/key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from '../../store/limits.ts';
-import { LargeValue, valueOf } from '../../store/value.ts';
+import { LargeValue } from '../../store/value.ts';
 
 const EX = wordCode('ex');
 const PX = wordCode('px');
@@ -15,11 +15,13 @@ const NX = wordCode('nx');
 const XX = wordCode('xx');
 
 export const directGet = directRead((_words, key, out) => {
-  const { outside } = key;
   if (!key.exists) out.null();
   else if (key.isShortOrMissing) out.bulk(key.bytes, key.valueStart, key.valueEnd);
-  else if (key.type === 'string' && outside instanceof LargeValue && outside.length <= DIRECT_BYTES_MAX) outside.writeTo(out);
-  else return false;
+  else {
+    const value = key.type === 'string' ? key.entry().string : null;
+    if (!(value instanceof LargeValue) || value.length > DIRECT_BYTES_MAX) return false;
+    value.writeTo(out);
+  }
   return true;
 });
 
@@ -70,7 +72,7 @@ function store(
 ): void {
   if (key.isShortOrMissing && words.lengthOf(word) <= COMPACT_VALUE_BYTES_MAX)
     writer.storeShort(key, words.bytes, words.startOf(word), words.endOf(word), deadlineMs);
-  else writer.put(keyOf(words, key), valueOf(words.viewOf(word), writer.owner), deadlineMs);
+  else writer.put(keyOf(words, key), words.viewOf(word), deadlineMs);
   out.ok();
 }
 

@@ -11,7 +11,6 @@ import { NOT_AN_INTEGER, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../
 import type { Key } from '../../store/key.ts';
 import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { BYTES_PER_ELEMENT } from '../../store/pace.ts';
-import { valueOf } from '../../store/value.ts';
 import type { Value } from '../../store/value.ts';
 import { dataCommands, GROW, ONE_KEY, READ } from '../command-row.ts';
 import { buildValue, UnsupportedValueError } from '../rdb/build-value.ts';
@@ -90,7 +89,7 @@ function parseRestore(command: CommandArguments, keys: readonly Key[]): Action {
 class NoRoomError extends Error {}
 
 /** A compressed payload can hold far more than its size, so the memory is checked while the value grows. */
-function valueIn(payload: Buffer, { budget, owner }: KeyspaceWriter): Result<Value, Reply> {
+function valueIn(payload: Buffer, { budget, pages }: KeyspaceWriter): Result<Value, Reply> {
   budget.spendElements(Math.floor(payload.length / CHECKED_BYTES_PER_ELEMENT));
   if (!hasChecksum(payload)) return refuse(WRONG_CHECKSUM);
   const reserve = (bytes: number): void => {
@@ -100,9 +99,9 @@ function valueIn(payload: Buffer, { budget, owner }: KeyspaceWriter): Result<Val
     if (!budget.spendGeneratedBytes(bytes)) throw new NoRoomError();
   };
   try {
-    const value = buildValue(partsOfDump(payload, { elementsMax: budget.collectedItemsMax, reserveString }), reserve);
+    const value = buildValue(pages, partsOfDump(payload, { elementsMax: budget.collectedItemsMax, reserveString }), reserve);
     if (!Buffer.isBuffer(value)) return succeed(value);
-    return value.length > VALUE_BYTES_MAX ? refuse(BAD_FORMAT) : succeed(valueOf(value, owner));
+    return value.length > VALUE_BYTES_MAX ? refuse(BAD_FORMAT) : succeed(value);
   } catch (error) {
     if (error instanceof NoRoomError) return refuse(OUT_OF_MEMORY);
     if (error instanceof UnsupportedValueError) return refuse(errorReply(`ERR Bad data format: ${error.message}`));

@@ -225,7 +225,7 @@ function parseGeo(form: Form): CommandDefinition['parse'] {
       const set = collectionAt(writer, source, SortedSetValue);
       const found = set.size === 0 ? [] : find(writer, set, search);
       if ('type' in found) return found;
-      const result = new SortedSetValue();
+      const result = new SortedSetValue(writer.pages);
       for (const { member, score, metres } of found) result.set(member, search.storesDistance ? metres / search.unit : score);
       return store(writer, target, result, 'z', form.kind === 'search-store' ? 'geosearchstore' : 'georadiusstore');
     });

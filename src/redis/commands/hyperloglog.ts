@@ -18,7 +18,7 @@ import {
 } from './hyperloglog-registers.ts';
 import type { Registers } from './hyperloglog-registers.ts';
 import type { Key } from '../../store/key.ts';
-import { valueOf, writeIntoValue } from '../../store/value.ts';
+import { writeIntoValue } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 
@@ -45,7 +45,7 @@ function patched(writer: KeyspaceWriter, value: StringValue, before: Buffer, aft
   let [first, end] = [0, after.length];
   while (first < end && before[first] === after[first]) first += 1;
   while (end > first && before[end - 1] === after[end - 1]) end -= 1;
-  return writeIntoValue(value, first, after.subarray(first, end), writer.owner);
+  return writeIntoValue(value, first, after.subarray(first, end), writer.pages);
 }
 
 function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
@@ -63,7 +63,7 @@ function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
       current && bytes?.length === DENSE_BYTES && changed.length === DENSE_BYTES
         ? patched(writer, current.string, bytes, changed)
         : null;
-    writer.put(key, value ?? valueOf(changed, writer.owner), current?.deadlineMs ?? null);
+    writer.put(key, value ?? changed, current?.deadlineMs ?? null);
     writer.notify('$', 'pfadd', key);
     return integerReply(1);
   });
@@ -102,7 +102,7 @@ function parsePfmerge(_command: CommandArguments, keys: readonly Key[]): Action 
     const current = writer.find(target);
     const before = current ? writer.partOf(current.string, 0, current.length) : null;
     const value = writeRegisters(all.registers, before, all.isDense);
-    writer.put(target, valueOf(value, writer.owner), current?.deadlineMs ?? null);
+    writer.put(target, value, current?.deadlineMs ?? null);
     // As in Redis, the event is that of PFADD.
     writer.notify('$', 'pfadd', target);
     return OK;

@@ -5,7 +5,7 @@ import type { CommandArguments } from '../../store/command.ts';
 import { NOT_AN_INTEGER, PATTERN_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
 import { Glob } from '../../base/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../store/limits.ts';
-import { SORT_KEYS } from '../../store/page.ts';
+import { SORT_KEYS } from '../../pages/slots.ts';
 
 /** Null if the pattern matches everything. */
 export function globOf(pattern: Buffer | null): Glob | null {

@@ -46,8 +46,8 @@ function parseKeys(command: CommandArguments): Action {
       found.push(bulkReply(key));
     }
     if (length === found.length) return arrayReply(found);
-    const entries = view.frozenEntries(prefix);
-    return { type: 'lazy', shape: 'array', length, iterate: () => bulkReplies(matching(entries())) };
+    const { entries, hold } = view.frozenEntries(prefix);
+    return { type: 'lazy', shape: 'array', length, iterate: () => bulkReplies(matching(entries())), hold };
   });
 }
 

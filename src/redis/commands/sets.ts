@@ -182,7 +182,7 @@ function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffe
   const [first, ...others] = sets;
   if (!first) return;
   if (kind === 'union') {
-    const seen = new SetValue();
+    const seen = new SetValue(first.pages);
     for (const set of sets) for (const member of set.from()) if (seen.add(member)) yield member;
   } else if (kind === 'difference') {
     for (const member of first.from()) if (!others.some((other) => other.has(member))) yield member;
@@ -211,7 +211,7 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
       if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
       const sets = sources.map((key) => collectionAt(writer, key, SetValue));
       if (!writer.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
-      const result = new SetValue();
+      const result = new SetValue(writer.pages);
       for (const member of combine(kind, sets)) result.add(member);
       return target ? store(writer, target, result, 's', name) : NULL;
     });

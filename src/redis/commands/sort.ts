@@ -90,7 +90,7 @@ const BYTES_PER_ELEMENT = 256;
 
 /** The elements of the key, or the error to reply. */
 function elementsAt(view: KeyspaceView, key: Key, { by, get }: Options): readonly Buffer[] | Reply {
-  const value = view.find(key)?.value ?? new ListValue();
+  const value = view.find(key)?.value ?? new ListValue(view.pages);
   if (!(value instanceof ListValue || value instanceof SetValue || value instanceof SortedSetValue)) return WRONG_TYPE;
   // Each pattern is combined with each element.
   const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
@@ -169,7 +169,7 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
     return growingWrite((writer) => {
       const result = run(writer);
       if ('type' in result) return result;
-      const list = new ListValue();
+      const list = new ListValue(writer.pages);
       let spentBytes = 0;
       for (const found of result) {
         const element = found ?? Buffer.alloc(0);

@@ -81,7 +81,7 @@ interface Source {
 
 /** Null if the key has another type. */
 function sourceAt(view: KeyspaceView, key: Key): Source | null {
-  const value = view.find(key)?.value ?? new SortedSetValue();
+  const value = view.find(key)?.value ?? new SortedSetValue(view.pages);
   if (value instanceof SortedSetValue)
     return {
       size: value.size,
@@ -134,23 +134,28 @@ const UNCLONED_MEMBERS_MAX = 1024;
  * keys (rule S16).
  */
 function combine(view: KeyspaceView, kind: Combination, sources: readonly Source[], options: Options): SortedSetValue {
-  if (kind === 'difference' || sources.length < 3 || view.budget.isFormat2) return combineInOrder(kind, sources, options);
+  if (kind === 'difference' || sources.length < 3 || view.budget.isFormat2) return combineInOrder(view, kind, sources, options);
   const bySize = sources
     .map((source, at) => ({ source, weight: options.weights[at] ?? 1 }))
     .sort((one, other) => one.source.size - other.source.size);
   const [ordered, weights] = [bySize.map(({ source }) => source), bySize.map(({ weight }) => weight)];
-  return combineInOrder(kind, ordered, { ...options, weights });
+  return combineInOrder(view, kind, ordered, { ...options, weights });
 }
 
-function combineInOrder(kind: Combination, sources: readonly Source[], { weights, aggregate }: Options): SortedSetValue {
+function combineInOrder(
+  { pages }: KeyspaceView,
+  kind: Combination,
+  sources: readonly Source[],
+  { weights, aggregate }: Options,
+): SortedSetValue {
   const weighted = (score: number, at: number): number => orZero((aggregate === 'COUNT' ? 1 : score) * (weights[at] ?? 1));
   const merge = aggregates[aggregate];
   const [first, ...others] = sources;
   const clone =
     kind === 'union' && aggregate !== 'COUNT' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX
-      ? first.sortedSet?.clone()
+      ? first.sortedSet?.temporaryCopy()
       : null;
-  const result = clone ?? new SortedSetValue();
+  const result = clone ?? new SortedSetValue(pages);
   if (kind === 'union') {
     for (const [at, source] of sources.entries()) {
       if (at === 0 && clone) continue;

@@ -137,7 +137,7 @@ function parseZrangestore(command: CommandArguments, keys: readonly Key[]): Acti
     if (entry && entry.type !== 'zset') return WRONG_TYPE;
     const { size, members } = membersIn(collectionAt(writer, source, SortedSetValue), options);
     if (!writer.budget.spendElements(size)) return ELEMENTS_EXCEEDED;
-    const result = new SortedSetValue();
+    const result = new SortedSetValue(writer.pages);
     for (const { member, score } of members) result.set(member, score);
     return store(writer, target, result, 'z', 'zrangestore');
   });

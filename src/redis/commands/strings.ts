@@ -19,7 +19,7 @@ import {
 import type { Key } from '../../store/key.ts';
 import { UNSTREAMED_STRING_BYTES_MAX, VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { ReplyMemory } from '../../store/reply-memory.ts';
-import { EMPTY_VALUE, LargeValue, valueOf, valuePieces, writeIntoValue } from '../../store/value.ts';
+import { EMPTY_VALUE, LargeValue, writeIntoValue } from '../../store/value.ts';
 import { deadlineOf, parseExpiryOption, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry } from './deadline.ts';
 import { bulkReplies, countAt } from './collections.ts';
@@ -40,14 +40,11 @@ export function valueReply(view: KeyspaceView, entry: Entry | undefined, memory:
 function streamedString(view: KeyspaceView, value: StringValue, start: number, end: number): Reply {
   const length = end - start;
   if (view.budget.spendLazyBytes?.(length) === false) return REPLY_TOO_LONG;
-  if (value instanceof LargeValue) value.freeze(null);
-  return {
-    type: 'lazy',
-    shape: 'bulk',
-    length,
-    encodedBytes: length,
-    iterate: () => bulkReplies(valuePieces(value, start, end)),
-  };
+  if (!(value instanceof LargeValue)) return bulkReply(value.subarray(start, end));
+  const fork = value.pages.fork();
+  const frozen = value.openIn(fork);
+  const iterate = (): Iterator<Reply> => bulkReplies(frozen.pieces(start, end));
+  return { type: 'lazy', shape: 'bulk', length, encodedBytes: length, iterate, hold: fork.store.leases.add(fork) };
 }
 
 function parseGet(_command: CommandArguments, keys: readonly Key[]): Action {
@@ -123,7 +120,7 @@ function parseSetnx(command: CommandArguments, keys: readonly Key[]): Action {
   const bytes = argumentAt(command, 2);
   return growingWrite((writer) => {
     if (writer.find(key)) return integerReply(0);
-    writer.put(key, valueOf(bytes, writer.owner), null);
+    writer.put(key, bytes, null);
     writer.notify('$', 'set', key);
     return integerReply(1);
   });
@@ -154,7 +151,7 @@ function setWrite(key: Key, bytes: Buffer, options: SetOptions, commandName: str
       if (isAllowed !== true) return isAllowed === false ? (before ?? NULL) : isAllowed;
     }
     const kept = keepDeadline ? (current?.deadlineMs ?? null) : null;
-    writer.put(key, valueOf(bytes, writer.owner), deadline ? deadline.value : kept);
+    writer.put(key, bytes, deadline ? deadline.value : kept);
     writer.notify('$', 'set', key);
     if (deadline) writer.notify('g', 'expire', key);
     return before ?? OK;
@@ -183,7 +180,7 @@ function parseMset(name: 'mset' | 'msetnx'): CommandDefinition['parse'] {
       if (name === 'msetnx' && keys.some((key) => writer.find(key))) return integerReply(0);
       // Saves the pair that `entries()` would allocate for each key.
       keys.forEach((key, at) => {
-        writer.put(key, valueOf(argumentAt(command, 2 * at + 2), writer.owner), null);
+        writer.put(key, argumentAt(command, 2 * at + 2), null);
         writer.notify('$', 'set', key);
       });
       return name === 'mset' ? OK : integerReply(1);
@@ -211,7 +208,7 @@ function parseMsetex(command: CommandArguments, keys: readonly Key[]): Action {
     if (condition !== null && keys.some((key) => (condition === 'XX') === !writer.find(key))) return integerReply(0);
     for (const [at, key] of keys.entries()) {
       const kept = keepDeadline ? (writer.find(key)?.deadlineMs ?? null) : null;
-      writer.put(key, valueOf(argumentAt(command, 2 * at + 3), writer.owner), deadline ? deadline.value : kept);
+      writer.put(key, argumentAt(command, 2 * at + 3), deadline ? deadline.value : kept);
       writer.notify('$', 'set', key);
       if (deadline) writer.notify('g', 'expire', key);
     }
@@ -228,7 +225,7 @@ function parseAppend(command: CommandArguments, keys: readonly Key[]): Action {
     if (length > writer.budget.valueBytesMax) return STRING_TOO_LONG;
     const value = current?.string ?? EMPTY_VALUE;
     if (!writer.budget.spendGeneratedBytes(writer.bytesCopiedByChange(value))) return writer.budget.noRoomForResult;
-    writer.put(key, writeIntoValue(value, value.length, bytes, writer.owner), current?.deadlineMs ?? null);
+    writer.put(key, writeIntoValue(value, value.length, bytes, writer.pages), current?.deadlineMs ?? null);
     writer.notify('$', 'append', key);
     return integerReply(length);
   });
@@ -248,7 +245,7 @@ function parseSetrange(command: CommandArguments, keys: readonly Key[]): Action 
     const before = current?.string ?? EMPTY_VALUE;
     const zeros = Math.max(0, offset - before.length);
     if (!writer.budget.spendGeneratedBytes(zeros + writer.bytesCopiedByChange(before))) return writer.budget.noRoomForResult;
-    const value = writeIntoValue(before, offset, bytes, writer.owner);
+    const value = writeIntoValue(before, offset, bytes, writer.pages);
     writer.put(key, value, current?.deadlineMs ?? null);
     writer.notify('$', 'setrange', key);
     return integerReply(value.length);

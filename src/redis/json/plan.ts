@@ -137,7 +137,7 @@ export class Plan {
     const [writer, key, root] = [this.#writer, this.#key, this.#newRoot];
     const onRecord = (): boolean => writer.budget.spendElements(2);
     const stored = root === null ? documentAt(writer, key) : null;
-    const document = stored ? writer.changeable(stored) : JsonValue.of(root ?? 'null', onRecord);
+    const document = stored ? writer.changeable(stored) : JsonValue.of(writer.pages, root ?? 'null', onRecord);
     if (stored) document.edit(this.#edits, onRecord);
     writer.put(key, document, writer.find(key)?.deadlineMs ?? null);
     writer.notify('d', event, key);

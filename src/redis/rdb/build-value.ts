@@ -21,6 +21,7 @@ import { encodeFields, StreamValue } from '../../store/values/stream.ts';
 import { DELIVERIES_MAX } from './events.ts';
 import type { HashField, StreamConsumer, StreamMessage, StreamState, ValuePart } from './events.ts';
 import { unknownTypeReason } from './restore.ts';
+import type { Pages } from '../../pages/pages.ts';
 
 /** Streams store times in six bytes, and so does Redis for the deadlines of fields. */
 const TIME_MS_MAX = 2 ** 48 - 1;
@@ -37,8 +38,8 @@ export class UnsupportedValueError extends Error {
  * @param grow called before each element with the size that the value will have; throws to end the work
  * @throws MalformedBytesError, UnsupportedValueError
  */
-export function buildValue(parts: Iterable<ValuePart>, grow: (bytes: number) => void): Value {
-  const builder = new ValueBuilder(grow);
+export function buildValue(pages: Pages, parts: Iterable<ValuePart>, grow: (bytes: number) => void): Value {
+  const builder = new ValueBuilder(pages, grow);
   for (const part of parts) builder.add(part);
   const { value } = builder;
   check(value !== null && (!(value instanceof Collection) || value.size > 0 || value.type === 'stream'), 'a collection is empty');
@@ -63,7 +64,10 @@ class ValueBuilder {
   value: Value | null = null;
   readonly #grow: (bytes: number) => void;
 
-  constructor(grow: (bytes: number) => void) {
+  readonly #pages: Pages;
+
+  constructor(pages: Pages, grow: (bytes: number) => void) {
+    this.#pages = pages;
     this.#grow = grow;
   }
 
@@ -115,8 +119,8 @@ class ValueBuilder {
   }
 
   /** The collection, which is about to store these words. */
-  #growing<Kind extends Collection>(kind: new () => Kind, first?: Buffer, second?: Buffer): Kind {
-    const collection = this.value instanceof kind ? this.value : new kind();
+  #growing<Kind extends Collection>(kind: new (pages: Pages) => Kind, first?: Buffer, second?: Buffer): Kind {
+    const collection = this.value instanceof kind ? this.value : new kind(this.#pages);
     this.value = collection;
     this.#grow(collection.length + (first?.length ?? 0) + (second?.length ?? 0));
     return collection;
@@ -130,7 +134,7 @@ class ValueBuilder {
       const storedBytes = treeBytesOf(text);
       if (storedBytes > JSON_BYTES_MAX) throw new UnsupportedValueError(TOO_LARGE);
       this.#grow(storedBytes);
-      this.value = JsonValue.of(text, () => this.#grow(storedBytes));
+      this.value = JsonValue.of(this.#pages, text, () => this.#grow(storedBytes));
     } catch (error) {
       throw error instanceof JsonError ? new MalformedBytesError(error.message) : error;
     }

@@ -1,9 +1,9 @@
 /** Writes a keyspace as an RDB file, piece by piece. parser.ts reads such files. */
 import { BUILD_VERSION } from '../../base/build.ts';
 import type { Database } from '../../store/database.ts';
-import { entryAt, typeAt } from '../../store/entry.ts';
+import { Entry, typeOfTag } from '../../store/entry.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
-import type { RecordLocation } from '../../store/record-tree.ts';
+import type { Place } from '../../pages/place.ts';
 import { JSON_TYPE } from '../../store/values/json.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbOutput } from './output.ts';
@@ -70,12 +70,13 @@ export function* rdbFile(keyspace: Keyspace, content: RdbContent): Generator<Buf
 function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasFunctions, omitsJson }: RdbContent): Writing {
   const libraries = hasFunctions ? keyspace.scripts.libraries.map(({ source }) => source) : [];
   const databases = hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : [];
-  const recordsOf = (database: Database): Iterable<RecordLocation> => database.recordsFrom(0, keyspace.shard?.owned);
+  const recordsOf = (database: Database): Iterable<Place> => database.recordsFrom(0, keyspace.shard?.owned);
   let version: number = libraries.length > 0 ? RDB_VERSION.redis7 : RDB_VERSION.redis5;
   let keys = 0;
   for (const database of databases) {
     for (const place of recordsOf(database)) {
-      if (typeAt(place) !== 'string') version = Math.max(version, formOf(entryAt(place).value, dialect).version);
+      if (typeOfTag(place.tag) !== 'string')
+        version = Math.max(version, formOf(new Entry(place, keyspace.pages).value, dialect).version);
       if (++keys % KEYS_PER_PAUSE === 0) yield;
     }
   }
@@ -83,9 +84,10 @@ function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasF
   for (const database of databases) {
     writeDatabase(out, database.number);
     for (const place of recordsOf(database)) {
-      const entry = entryAt(place);
+      const entry = new Entry(place, keyspace.pages);
       if (!keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE))
         yield* writeKey(out, entry.key, entry.deadlineMs, formOf(visibleAt(keyspace.nowMs, entry.value), dialect));
+      keyspace.settle();
       if (++keys % KEYS_PER_PAUSE === 0 || out.isFull) yield;
     }
   }

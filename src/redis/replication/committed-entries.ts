@@ -6,18 +6,18 @@ import type { CoreStatus, Entry } from '../../consensus/core.ts';
 import type { Replica } from '../../member/replica.ts';
 import type { ReplicaComponent } from '../../member/replica-component.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
-import { ENTRY_BYTES_PER_CLONE_MAX } from './limits.ts';
+import { ENTRY_BYTES_PER_FORK_MAX } from './limits.ts';
 
 export interface EntryListener {
-  /** A clone with all entries so far. It comes first, and again from time to time. */
-  onClone(keyspace: Keyspace): void;
-  /** Returns true if it needs a new clone. */
+  /** A fork with all entries so far. It comes first, and again from time to time. The listener must end it. */
+  onFork(keyspace: Keyspace): void;
+  /** Returns true if it needs a new fork. */
   onEntry(entry: Entry): boolean;
   /** Entries are missing from here on. */
   onGap(reason: string): void;
 }
 
-type Waiting = { readonly index: number } & ({ readonly entry: Entry } | { readonly clone: Keyspace });
+type Waiting = { readonly index: number } & ({ readonly entry: Entry } | { readonly fork: Keyspace });
 
 export class CommittedEntries implements ReplicaComponent {
   static readonly #byReplica = new WeakMap<Replica, CommittedEntries>();
@@ -35,6 +35,12 @@ export class CommittedEntries implements ReplicaComponent {
     this.#byReplica.set(replica, created);
     replica.register(created);
     return created;
+  }
+
+  /** Gives each listener a new fork soon, so that the old ones stop holding deleted data. */
+  renewForks(): void {
+    for (const follower of this.#followers) follower.renewFork();
+    this.#replica.wake();
   }
 
   /** The listener is called in later turns of the member, until the returned function is. */
@@ -67,46 +73,51 @@ class Follower {
   readonly #waitingBytesMax: number;
   #waiting: Waiting[] = [];
   #waitingBytes = 0;
-  #bytesSinceClone = 0;
-  #needsClone = true;
-  #hasWaitingClone = false;
+  #bytesSinceFork = 0;
+  #needsFork = true;
+  #hasWaitingFork = false;
 
   constructor(replica: Replica, listener: EntryListener, waitingBytesMax: number) {
     this.listener = listener;
     this.#replica = replica;
     this.#waitingBytesMax = waitingBytesMax;
-    this.#maybeClone();
+    this.#maybeFork();
   }
 
   add(entry: Entry): void {
     this.#waiting.push({ index: entry.index, entry });
     this.#waitingBytes += entry.payload.length;
-    this.#bytesSinceClone += entry.payload.length;
-    this.#needsClone ||= this.#bytesSinceClone > ENTRY_BYTES_PER_CLONE_MAX;
+    this.#bytesSinceFork += entry.payload.length;
+    this.#needsFork ||= this.#bytesSinceFork > ENTRY_BYTES_PER_FORK_MAX;
     if (this.#waitingBytes > this.#waitingBytesMax) this.listener.onGap('too many entries are not committed yet');
   }
 
   release(commitIndex: number): void {
     for (let [next] = this.#waiting; next && next.index <= commitIndex; [next] = this.#waiting) {
       this.#waiting.shift();
-      if ('clone' in next) {
-        [this.#needsClone, this.#hasWaitingClone, this.#bytesSinceClone] = [false, false, 0];
-        this.listener.onClone(next.clone);
+      if ('fork' in next) {
+        [this.#needsFork, this.#hasWaitingFork, this.#bytesSinceFork] = [false, false, 0];
+        this.listener.onFork(next.fork);
       } else {
         this.#waitingBytes -= next.entry.payload.length;
-        if (this.listener.onEntry(next.entry)) this.#needsClone = true;
+        if (this.listener.onEntry(next.entry)) this.#needsFork = true;
       }
     }
-    this.#maybeClone();
+    this.#maybeFork();
+  }
+
+  renewFork(): void {
+    this.#needsFork = true;
   }
 
   stop(): void {
-    [this.#waiting, this.#hasWaitingClone] = [[], true];
+    for (const waiting of this.#waiting) if ('fork' in waiting) waiting.fork.end();
+    [this.#waiting, this.#hasWaitingFork] = [[], true];
   }
 
-  #maybeClone(): void {
-    if (!this.#needsClone || this.#hasWaitingClone) return;
-    this.#hasWaitingClone = true;
-    this.#waiting.push({ index: this.#replica.appliedIndex, clone: this.#replica.state.frozenKeys() });
+  #maybeFork(): void {
+    if (!this.#needsFork || this.#hasWaitingFork) return;
+    this.#hasWaitingFork = true;
+    this.#waiting.push({ index: this.#replica.appliedIndex, fork: this.#replica.state.fork() });
   }
 }

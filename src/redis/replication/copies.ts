@@ -34,10 +34,10 @@ export class Copies {
     const { saves } = this;
     const member = this.#node.serving;
     saves.running += 1;
-    const snapshot = await member?.snapshotFrom(member.replica.appliedIndex).catch(() => null);
+    const isSaved = await member?.saveThrough(member.replica.appliedIndex).catch(() => false);
     saves.running -= 1;
-    saves.hasFailed = !snapshot;
-    if (snapshot) saves.succeeded += 1;
+    saves.hasFailed = isSaved !== true;
+    if (isSaved === true) saves.succeeded += 1;
     return !saves.hasFailed;
   }
 }

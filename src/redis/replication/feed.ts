@@ -10,7 +10,7 @@ import { encodeCommand } from '../client/reply-parser.ts';
 import { CommandOutput } from './command-output.ts';
 import { CommittedEntries } from './committed-entries.ts';
 import type { EntryListener } from './committed-entries.ts';
-import { CHANGES_PER_CLONE_MAX, RESUME_BYTES_MAX } from './limits.ts';
+import { CHANGES_PER_FORK_MAX, RESUME_BYTES_MAX } from './limits.ts';
 import { Translator } from './translator.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 
@@ -65,10 +65,10 @@ export class Feed implements EntryListener {
     this.#stopHolding = memory.holders.addClients(() => [{ bytes: this.#countedBytes, end: () => this.end(NO_MEMORY) }]);
   }
 
-  /** The data at the end of the stream, for a new replica. Null unless the feed is ready. */
+  /** The data at the end of the stream, for a new replica. Null unless the feed is ready. The caller must end it. */
   copy(): Keyspace | null {
     this.#output.forgetDatabase();
-    return this.#translator?.keyspace.clone() ?? null;
+    return this.#translator?.keyspace.fork() ?? null;
   }
 
   has(offset: number): boolean {
@@ -84,10 +84,12 @@ export class Feed implements EntryListener {
 
   ping(): void {
     this.#append(PING);
+    if (this.#translator?.changedKeys) CommittedEntries.of(this.member.replica).renewForks();
   }
 
-  onClone(keyspace: Keyspace): void {
+  onFork(keyspace: Keyspace): void {
     keyspace.pace.supervisor = this.member.watchdog;
+    this.#translator?.keyspace.end();
     this.#translator = new Translator(keyspace, this.#output);
     this.#setReady(true);
   }
@@ -97,7 +99,7 @@ export class Feed implements EntryListener {
     if (!translator) return false;
     const problem = holdsChanges(payload) ? this.#translate(translator, index, payload) : 'an entry is of feature level 1';
     if (problem !== null) this.end(problem);
-    return translator.changedKeys > CHANGES_PER_CLONE_MAX;
+    return translator.changedKeys > CHANGES_PER_FORK_MAX;
   }
 
   onGap(reason: string): void {
@@ -108,6 +110,7 @@ export class Feed implements EntryListener {
     this.hasEnded = true;
     this.#stopFollowing();
     this.#setReady(false);
+    this.#translator?.keyspace.end();
     [this.#translator, this.#blocks] = [null, []];
     this.#stopHolding();
     this.#count();

@@ -24,8 +24,8 @@ export function backlogBytesMax(dataBytesMax: number): number {
   return Math.max(16 * MIB, Math.floor(dataBytesMax / 4));
 }
 
-/** After this many changes or bytes of entries, the translation continues on a new clone, so that the two copies share their pages again. */
-export const CHANGES_PER_CLONE_MAX = 2048;
-export const ENTRY_BYTES_PER_CLONE_MAX = 8 * MIB;
+/** After this many changes or bytes of entries, the translation continues on a new fork, so that the two copies share their pages again. */
+export const CHANGES_PER_FORK_MAX = 2048;
+export const ENTRY_BYTES_PER_FORK_MAX = 8 * MIB;
 
 export const PING_MS = 1000;

@@ -87,13 +87,13 @@ export class ReplicaLink implements FeedReader {
   }
 
   /**
-   * Encodes the copy as fast as the disk takes it, so that the clone is soon dropped.
+   * Encodes the copy as fast as the disk takes it, and then ends its fork.
    *
    * @param endMark 40 characters; null if the replica needs the length first, for which the file is encoded twice
    */
   async spoolCopy(keyspace: Keyspace, content: RdbContent, endMark: string | null): Promise<void> {
-    const end = (): void => this.close('writes replace the data faster than it is copied');
-    const release = this.#parts.holders.addCopy({ kind: 'transfer', end });
+    const end = (): void => this.close('the disk has no room for the data that writes have replaced');
+    const release = this.#parts.holders.addReader(end);
     try {
       let length = 0;
       for (const piece of endMark === null ? rdbFile(keyspace, content) : []) {
@@ -114,6 +114,7 @@ export class ReplicaLink implements FeedReader {
       if (endMark !== null) await this.#copy.add(Buffer.from(endMark));
       this.#copy.end();
     } finally {
+      keyspace.end();
       release();
     }
   }

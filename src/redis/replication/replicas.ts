@@ -79,12 +79,8 @@ export class Replicas {
   get #spareDiskBytes(): number {
     const member = this.#node.serving;
     if (!member) return 0;
-    const { diskWatch, replica } = member;
-    return (
-      (diskWatch.freeBytes ?? 0) -
-      1.5 * diskWatch.reserveBytes(replica.state.dataBytes) -
-      Math.min(this.#spooledBytes, RECENT_BYTES)
-    );
+    const { diskWatch } = member;
+    return (diskWatch.freeBytes ?? 0) - 1.5 * diskWatch.reserveBytes() - Math.min(this.#spooledBytes, RECENT_BYTES);
   }
 
   /** Takes the connection over and resolves with null, or resolves with an error. The copy has all that this member has applied. */
@@ -131,7 +127,7 @@ export class Replicas {
   }
 
   get #bytesMax(): number {
-    return backlogBytesMax(this.#node.config.limits.dataBytesMax);
+    return backlogBytesMax(this.#node.memory.dataBytesMax);
   }
 
   #feedOf(member: RunningMember): Feed {
@@ -150,7 +146,7 @@ export class Replicas {
         resolve(copy);
       };
       const refuse = (): void => finish(null);
-      const listener = { onClone: finish, onEntry: () => false, onGap: refuse };
+      const listener = { onFork: finish, onEntry: () => false, onGap: refuse };
       const stop = CommittedEntries.of(member.replica).follow(listener, this.#bytesMax);
       this.#waiting.set(refuse, member);
     });
@@ -179,7 +175,6 @@ export class Replicas {
     return null;
   }
 
-  /** It doesn't get the copy, which would stay in memory as long as it runs. */
   async #send(link: ReplicaLink, request: SyncRequest, answer: string, isFullCopy: boolean): Promise<void> {
     await link.open(request.takeOver);
     // It must get no empty lines, which it would count as part of the stream.

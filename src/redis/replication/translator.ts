@@ -1,6 +1,6 @@
 /**
  * Turns committed entries into commands for Redis. A change only makes sense with the state before it, and the member's own keyspace may be
- * ahead. So the entries are applied to a clone, with this class in the place of the leader's recorder: like that, it can't miss a change.
+ * ahead. So the entries are applied to a fork, with this class in the place of the leader's recorder: like that, it can't miss a change.
  */
 import { assertNever } from '../../base/assert.ts';
 import { CHANGE } from '../../store/changes/kinds.ts';
@@ -31,9 +31,8 @@ import type { CommandOutput } from './command-output.ts';
 import { fieldDeadlineCommands, hashCommands, listCommands, setCommands, sortedSetCommands } from './element-commands.ts';
 import { jsonCommands } from './json-commands.ts';
 import { streamCommands } from './stream-commands.ts';
-
-/** The owner of values that nobody may change in place. */
-const NOBODY = {};
+import type { EditFormat } from '../../store/element-tree.ts';
+import { serialOf } from '../../store/stored-values.ts';
 
 export class Translator extends ChangeRecorder {
   readonly keyspace: Keyspace;
@@ -43,9 +42,9 @@ export class Translator extends ChangeRecorder {
   readonly #output: CommandOutput;
   readonly #undo = new UndoLog();
   /** The last change removed this key. If the next one stores its value, that is a RENAME or MOVE. */
-  #removed: { readonly key: Key; readonly value: unknown } | null = null;
+  #removed: { readonly key: Key; readonly serial: number } | null = null;
 
-  /** @param keyspace a clone of the committed state, which this class changes */
+  /** @param keyspace a fork of the committed state, which this class changes */
   constructor(keyspace: Keyspace, output: CommandOutput) {
     super();
     // Otherwise it would count uses of keys a second time, in the table that it shares with the member.
@@ -61,16 +60,23 @@ export class Translator extends ChangeRecorder {
     this.#state.apply(index, payload);
     this.keyspace.endRecording();
     this.#sendRemoval();
+    this.keyspace.pages.commit(this.#undo.journal);
     this.#undo.clear();
     this.out.clear();
   }
 
+  /** Commands have to name each element. */
+  override editFormatAt(): EditFormat {
+    return 'single-elements';
+  }
+
   override put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null): void {
-    if (this.#removed?.value === value && this.#isOwn(key)) this.#move(this.#removed.key, key);
+    if (this.#removed && this.#removed.serial === serialOf(value) && serialOf(value) !== 0 && this.#isOwn(key))
+      this.#move(this.#removed.key, key);
     else this.#send(key, this.#isOwn(key) ? this.#commandsFor(key.bytes, before, value, deadlineMs) : []);
-    if (value instanceof Collection) value.trackEdits(null);
+    if (value instanceof Collection) value.trackEdits(this.editFormatAt());
     // The next change of a stream is compared with this version.
-    if (value instanceof StreamValue) value.onStored(NOBODY);
+    if (value instanceof StreamValue) this.keyspace.pages.savepoint();
   }
 
   override putShort(at: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
@@ -82,7 +88,7 @@ export class Translator extends ChangeRecorder {
   override keys(_kind: number, key: Key): void {
     this.#sendRemoval();
     this.changedKeys += 1;
-    if (this.#isOwn(key)) this.#removed = { key, value: this.keyspace.held(key)?.outside };
+    if (this.#isOwn(key)) this.#removed = { key, serial: this.keyspace.held(key)?.serial ?? 0 };
   }
 
   override record(kind: number, first = 0, second = 0): void {
@@ -140,7 +146,7 @@ export class Translator extends ChangeRecorder {
 
   /** Null if the whole collection has to be sent. That includes all packed ones, which are short. */
   #edits(key: Buffer, before: Entry | undefined, collection: Collection): Iterable<Words> | null {
-    if (collection.packed || !collection.hasEditsSince(before?.outside)) return null;
+    if (collection.packed || !collection.hasEditsSince(before)) return null;
     const { type } = collection;
     switch (type) {
       case 'hash':
@@ -152,7 +158,7 @@ export class Translator extends ChangeRecorder {
       case 'list':
         return listCommands(key, collection as ListValue, this.#output.marker);
       case 'stream':
-        return streamCommands(key, before?.outside as StreamValue, collection as StreamValue);
+        return streamCommands(key, before?.storedValue(this.keyspace.pages) as StreamValue, collection as StreamValue);
       case JSON_TYPE:
         return jsonCommands(key, collection as JsonValue);
       default:

@@ -9,7 +9,7 @@ import { freeMemory, OWN_MEMORY_BYTES_MIN } from '../../base/free-memory.ts';
 import { willAllocate } from '../../base/memory/allocations.ts';
 import { decimalText, doubleText } from '../../base/double-text.ts';
 import { bytesIn, isPaired, itemsOf } from '../../base/reply.ts';
-import type { LazyReply, Reply } from '../../base/reply.ts';
+import type { LazyReply, Reply, ReplyHold } from '../../base/reply.ts';
 import { LAZY_PIECE_BYTES, copiedBytes } from '../../base/reply-size.ts';
 import { BLOCK_BYTES } from '../../base/block-pool.ts';
 import type { BlockPool } from '../../base/block-pool.ts';
@@ -22,9 +22,11 @@ export interface OutputSink {
   sendPart(part: BytePart): void;
   /** Sends the start of a buffer, which is overwritten after this call. */
   sendBorrowed(bytes: Buffer, length: number): void;
-  /** Each step of the iteration encodes one more piece. */
-  sendLazy(pieces: Iterable<BytePart>): void;
+  sendLazy(pieces: LazyOutput): void;
 }
+
+/** Each step of the iteration encodes one more piece. A sink that takes it must release its hold. */
+export type LazyOutput = Iterable<BytePart> & { readonly hold?: ReplyHold | undefined };
 
 const CAPACITY_MIN = 64;
 /** The next buffer starts with the size of the last output, up to this limit, so that it rarely has to grow. */
@@ -54,7 +56,7 @@ export class ReplyEncoder implements ReplySink {
   #expectedBytes = 0;
   #length = 0;
   /** The output before `#buffer`; null if there is none. */
-  #earlier: (BytePart | Iterable<BytePart>)[] | null = null;
+  #earlier: (BytePart | LazyOutput)[] | null = null;
   #earlierBytes = 0;
   readonly #blocks: BlockPool | null;
   readonly #sinkProtocol: RespVersion;
@@ -95,7 +97,10 @@ export class ReplyEncoder implements ReplySink {
 
   /** Frees everything written so far. */
   discard(): void {
-    for (const output of this.#takeEarlier()) if ('bytes' in output && !output.isShared) freeMemory(output.bytes);
+    for (const output of this.#takeEarlier()) {
+      if (!('bytes' in output)) output.hold?.release();
+      else if (!output.isShared) freeMemory(output.bytes);
+    }
     this.#dropBuffer();
   }
 
@@ -129,7 +134,7 @@ export class ReplyEncoder implements ReplySink {
     this.#lender = null;
   }
 
-  #takeEarlier(): (BytePart | Iterable<BytePart>)[] {
+  #takeEarlier(): (BytePart | LazyOutput)[] {
     const earlier = this.#earlier ?? [];
     this.#earlier = null;
     this.#earlierBytes = 0;
@@ -144,7 +149,7 @@ export class ReplyEncoder implements ReplySink {
     if (this.#length > 0) yield { bytes: this.#takeBuffer(), isShared: false };
   }
 
-  #refer(output: BytePart | Iterable<BytePart>, bytes: number): void {
+  #refer(output: BytePart | LazyOutput, bytes: number): void {
     this.#earlierBytes += this.#length + bytes;
     this.#earlier ??= [];
     if (this.#length > 0) this.#earlier.push({ bytes: this.#takeBuffer(), isShared: false });
@@ -254,7 +259,7 @@ export class ReplyEncoder implements ReplySink {
         this.#bulk(reply.bytes);
         return;
       case 'lazy':
-        this.#refer(new ReplyEncoder().#stream(reply, protocol), LAZY_PIECE_BYTES);
+        this.#refer(Object.assign(new ReplyEncoder().#stream(reply, protocol), { hold: reply.hold }), LAZY_PIECE_BYTES);
         return;
       case 'null':
         this.#shortRaw(NULL_LINE[protocol]);

@@ -24,6 +24,7 @@ import type { Dialect } from '../rdb/write-value.ts';
 import { localCommand, NOT_AN_INTEGER, SYNTAX_ERROR } from './local-command.ts';
 import type { LocalContext } from './local-command.ts';
 import { dialectOfValkey, NOT_IN_TRANSACTION } from './sync-commands.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 const FIRST_OPTION = 6;
 const TIMEOUT_MS_DEFAULT = 1000;
@@ -183,7 +184,7 @@ class Source {
   convert(payload: Buffer, dialect: Dialect): Buffer {
     const expectedMs = payload.length / CONVERTED_BYTES_PER_MS;
     if (expectedMs >= BUSY_NOTICE_MS) this.#context.environment.expectWork?.(expectedMs);
-    return inDialect(payload, dialect);
+    return inDialect(payload, dialect, scratchPages().store);
   }
 
   /** False if the key has changed. */

@@ -1,5 +1,5 @@
 import { Command } from '../../store/command.ts';
-import { copyBytes } from '../../store/record.ts';
+import { copyBytes } from '../../base/bytes.ts';
 import { BufferView, ownCopies } from '../../base/bytes.ts';
 import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
 

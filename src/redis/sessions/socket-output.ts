@@ -8,16 +8,17 @@ import type { Holders } from '../../base/memory/holders.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
-import type { OutputSink } from '../resp/encoder.ts';
+import type { LazyOutput, OutputSink } from '../resp/encoder.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import { LAZY_PIECE_BYTES } from '../../base/reply-size.ts';
 import { PlainWriter } from '../../system/plain-writer.ts';
+import { isPageError } from '../../pages/page-file.ts';
 
 const PART_BYTES = STALLED_CLIENT_BYTES;
 /** The lowest high-water mark of a socket in any release of Node.js. */
 const DRAIN_BYTES_MIN = 16 * 1024;
 
-/** Ends a client that keeps old data in memory by not reading it. */
+/** Ends a client that keeps old data on disk by not reading it. */
 export interface StallWatch {
   readonly clock: Clock;
   readonly holders?: Holders;
@@ -28,7 +29,7 @@ export class SocketOutput implements OutputSink {
   readonly #socket: Socket;
   readonly #plain: PlainWriter;
   readonly #counters: { bytesSent: number };
-  readonly #long: (BytePart | Iterable<BytePart>)[] = [];
+  readonly #long: (BytePart | LazyOutput)[] = [];
   /** Bytes that have not been passed to the socket yet. A lazy reply counts as one piece. */
   #waitingBytes = 0;
   /** Nothing was sent since `unreadBytes` was 0. Each command asks several times, and the socket's state is rarely in the CPU cache. */
@@ -37,9 +38,9 @@ export class SocketOutput implements OutputSink {
   readonly #watch: StallWatch | undefined;
   #finish: () => void = () => undefined;
   #willNotify = false;
-  /** How many of `#long` are lazy. They keep old data in memory, which the limits for unread replies don't count. */
+  /** How many of `#long` are lazy. They keep old data on disk, which the limits for unread replies don't count. */
   #lazy = 0;
-  #releaseCopy: (() => void) | undefined;
+  #releaseReader: (() => void) | undefined;
 
   /**
    * @param counters counts what arrives as an OutputSink; the session counts the output that it returns
@@ -101,11 +102,16 @@ export class SocketOutput implements OutputSink {
     else if (!isShared) freeMemory(bytes);
   }
 
-  sendLazy(pieces: Iterable<BytePart>): void {
+  sendLazy(pieces: LazyOutput): void {
+    if (this.#socket.destroyed) {
+      pieces.hold?.release();
+      return;
+    }
+    pieces.hold?.claim();
     this.#enqueue(pieces, LAZY_PIECE_BYTES);
   }
 
-  #enqueue(output: BytePart | Iterable<BytePart>, bytes: number): void {
+  #enqueue(output: BytePart | LazyOutput, bytes: number): void {
     this.#isEmpty = false;
     this.#waitingBytes += bytes;
     if (!('bytes' in output)) this.#countLazy(1);
@@ -113,10 +119,9 @@ export class SocketOutput implements OutputSink {
   }
 
   #countLazy(change: number): void {
-    if (this.#lazy === 0)
-      this.#releaseCopy = this.#watch?.holders?.addCopy({ kind: 'reader', end: () => this.#watch?.stalled() });
+    if (this.#lazy === 0) this.#releaseReader = this.#watch?.holders?.addReader(() => this.#watch?.stalled());
     this.#lazy += change;
-    if (this.#lazy === 0) this.#releaseCopy?.();
+    if (this.#lazy === 0) this.#releaseReader?.();
   }
 
   /** Calls `done` when everything has been passed to the socket. */
@@ -127,15 +132,24 @@ export class SocketOutput implements OutputSink {
 
   async #sendParts(): Promise<void> {
     for (let [output] = this.#long; output; [output] = this.#long) {
-      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output)))) {
-        this.#releaseCopy?.();
+      if (!(await ('bytes' in output ? this.#writeInParts(output) : this.#writeLazy(output).catch(unlessPagesFailed)))) {
+        this.#abandon();
         return;
       }
       this.#long.shift();
-      if (!('bytes' in output)) this.#countLazy(-1);
+      if ('bytes' in output) continue;
+      output.hold?.release();
+      this.#countLazy(-1);
     }
     this.#finish();
     this.#onSent();
+  }
+
+  /** The socket has failed, so nothing more is sent. */
+  #abandon(): void {
+    this.#socket.destroy();
+    this.#releaseReader?.();
+    for (const output of this.#long) if (!('bytes' in output)) output.hold?.release();
   }
 
   async #writeInParts({ bytes, isShared }: BytePart): Promise<boolean> {
@@ -148,7 +162,7 @@ export class SocketOutput implements OutputSink {
     return true;
   }
 
-  async #writeLazy(pieces: Iterable<BytePart>): Promise<boolean> {
+  async #writeLazy(pieces: LazyOutput): Promise<boolean> {
     for (const piece of pieces) {
       this.#counters.bytesSent += piece.bytes.length;
       this.#waitingBytes += piece.bytes.length;
@@ -175,4 +189,10 @@ export class SocketOutput implements OutputSink {
   #onStalled(): void {
     if (this.#lazy > 0) this.#watch?.stalled();
   }
+}
+
+/** The start of the reply is already sent, so the client can only learn of this by losing its connection. */
+function unlessPagesFailed(error: unknown): false {
+  if (isPageError(error)) return false;
+  throw error;
 }

@@ -14,7 +14,7 @@ import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { NotifiedEvents } from '../notifications.ts';
 import type { ForwardedOutcome } from '../operation.ts';
-import { SORT_KEYS } from '../page.ts';
+import { SORT_KEYS } from '../../pages/slots.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
 import { setTimeBack } from '../set-time-back.ts';
 import { ShardState } from '../shard/shard-state.ts';
@@ -43,6 +43,7 @@ export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes:
       keyspace.store(key, readValue(kind, keyspace, key, reader), deadlineMs);
     } else if (kind === CHANGE.outcome) readOutcome(reader, outcomes);
     else applyOther(kind, keyspace, reader);
+    keyspace.settle();
   }
 }
 
@@ -74,7 +75,7 @@ function applyPut(keyspace: Keyspace, reader: ChangeReader): void {
   const at = isShort && keyspace.storesInPlace ? keyspace.cursorAt(database, position, reader.input, keyStart, keyEnd) : null;
   if (at?.isShortOrMissing) keyspace.storeShort(at, reader.input, start, end, deadlineMs);
   else {
-    const value = known(storedValue(type, reader.view(start, end), keyspace.owner));
+    const value = known(storedValue(type, reader.view(start, end), keyspace.pages));
     keyspace.store(new Key(reader.view(keyStart, keyEnd), database, position), value, deadlineMs);
   }
 }
@@ -82,14 +83,14 @@ function applyPut(keyspace: Keyspace, reader: ChangeReader): void {
 function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeReader): Value {
   if (kind === CHANGE.putTrees) {
     const [type, header] = [known(TYPES[reader.byte()]), Buffer.from(reader.bytes())];
-    const trees = Array.from({ length: reader.number() }, () => edit(new ElementTree(), reader, keyspace));
-    return known(type === 'string' ? undefined : collectionOf(type, { packed: null, trees, header }));
+    const trees = Array.from({ length: reader.number() }, () => edit(ElementTree.temporary(keyspace.pages), reader, keyspace));
+    return known(type === 'string' ? undefined : collectionOf(type, keyspace.pages, { packed: null, trees, header }));
   }
   const before = keyspace.held(key);
   if (kind === CHANGE.patch) {
     let value = before?.type === 'string' ? before.string : EMPTY_VALUE;
     for (let left = reader.number(); left > 0; left -= 1)
-      value = writeIntoValue(value, reader.number(), reader.bytes(), keyspace.owner);
+      value = writeIntoValue(value, reader.number(), reader.bytes(), keyspace.pages);
     return value;
   }
   const collection = keyspace.changeable(collectionIn(before));
@@ -100,7 +101,7 @@ function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeRea
     collection.packed = packed.withCount(reader.number());
   } else {
     collection.header = Buffer.from(reader.bytes());
-    for (const tree of collection.trees) edit(tree, reader, keyspace);
+    for (const tree of collection.trees) edit(tree, reader, keyspace, collection.type === 'list');
   }
   return collection;
 }
@@ -110,7 +111,7 @@ function collectionIn(entry: Entry | undefined): Collection {
   return known(value instanceof Collection ? value : undefined);
 }
 
-function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace): ElementTree {
+function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace, isSequence = false): ElementTree {
   for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
     const place = reader.number();
     pace.count(1);
@@ -119,9 +120,15 @@ function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace): Elem
     else if (kind === EDIT.insertAt) tree.insertAt(place, reader.bytes());
     else if (kind === EDIT.replaceAt) tree.replaceAt(place, reader.bytes());
     else if (kind === EDIT.deleteAt) tree.deleteAt(place);
+    else if (kind === EDIT.deleteRange) deleteRange(tree, place, reader.number(), isSequence);
     else throw new MalformedBytesError(`unsupported edit ${kind}`);
   }
   return tree;
+}
+
+function deleteRange(tree: ElementTree, rank: number, count: number, isSequence: boolean): void {
+  if (rank + count > tree.size) throw new MalformedBytesError('a change reaches beyond the end of a collection');
+  tree.deleteRange(rank, count, isSequence);
 }
 
 function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): void {
@@ -135,9 +142,7 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
     case CHANGE.move:
     case CHANGE.copy: {
       const [from, to] = [readKey(reader), readKey(reader)];
-      const { value, deadlineMs } = known(keyspace.held(from));
-      if (kind === CHANGE.move) keyspace.discard(from);
-      keyspace.store(to, kind === CHANGE.move ? value : keyspace.copyOf(value), deadlineMs);
+      keyspace.carry(kind === CHANGE.move ? 'move' : 'copy', from, to, known(keyspace.held(from)));
       return;
     }
     case CHANGE.flush:

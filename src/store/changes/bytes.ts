@@ -1,6 +1,6 @@
 /** The encoding of changes: bytes, numbers as varints, and byte strings with their length. Every write passes through here. */
 import { BufferView, MalformedBytesError } from '../../base/bytes.ts';
-import { copyBytes } from '../record.ts';
+import { copyBytes } from '../../base/bytes.ts';
 
 /** Longer byte strings aren't copied until the entry is built, so they must not change before. */
 const COPIED_BYTES_MAX = 16 * 1024 - 1;

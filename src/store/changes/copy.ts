@@ -5,7 +5,6 @@
 import type { PrimarySite } from '../../base/primary-site.ts';
 import { SPACE_NAMES } from '../../base/space.ts';
 import { Collection } from '../collection.ts';
-import { entryAt } from '../entry.ts';
 import { Key } from '../key.ts';
 import { Keyspace } from '../keyspace.ts';
 import { sealEntry } from './entry.ts';
@@ -30,7 +29,7 @@ export interface CopyStart {
 
 /** Yields the payloads. @param source it must not change meanwhile */
 export function* copyEntries(source: Keyspace, { link, attempt, timeMs, awaits }: CopyStart): Generator<Buffer, void, undefined> {
-  const [chain, recorder] = [new Keyspace(source.catalog), new ChangeRecorder()];
+  const [chain, recorder] = [new Keyspace(source.catalog, source.pages), new ChangeRecorder()];
   chain.link = link;
   chain.advanceTime(timeMs);
   const seal = (): readonly Buffer[] => {
@@ -53,12 +52,11 @@ export function* copyEntries(source: Keyspace, { link, attempt, timeMs, awaits }
 
 /** Pauses between changes. Keys that have expired are included, because the source's entries still have to remove them. */
 function* recordData(source: Keyspace, recorder: ChangeRecorder): Generator<void, void, undefined> {
-  for (const { number, records } of source.databases) {
-    for (const place of records.recordsFrom(0)) {
-      const { key: bytes, position, value, deadlineMs } = entryAt(place);
-      const key = new Key(bytes, number, position);
+  for (const database of source.databases) {
+    for (const { key: bytes, position, value, deadlineMs } of database.entries()) {
+      const key = new Key(bytes, database.number, position);
       if (value instanceof Collection && !value.packed) yield* recorder.putInSlices(key, value, deadlineMs, ENTRY_BYTES);
-      else recorder.put(key, undefined, value, deadlineMs);
+      else recorder.put(key, undefined, value, deadlineMs, source.featureLevel);
       yield;
     }
   }

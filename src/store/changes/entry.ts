@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Keyspace } from '../keyspace.ts';
 import type { ForwardedOutcome } from '../operation.ts';
-import { INTEGER_BYTES, readInteger, writeInteger } from '../record.ts';
+import { INTEGER_BYTES, readInteger, writeInteger } from '../../pages/record.ts';
 import { applyChanges } from './apply.ts';
 import { ChangeReader, ChangeWriter } from './bytes.ts';
 import { BYTES_PER_ELEMENT } from '../pace.ts';

@@ -86,6 +86,8 @@ export const EDIT = {
   replaceAt: 4,
   /** Rank. */
   deleteAt: 5,
+  /** Rank, number of elements. From feature level 4 on. */
+  deleteRange: 6,
 } as const;
 
 /** The order defines their codes. */

@@ -24,6 +24,11 @@ import type { Waiter } from '../waiters.ts';
 import { ChangeWriter } from './bytes.ts';
 import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
 import type { KeyCursor } from '../key-cursor.ts';
+import { DIRECT_BYTES_MAX } from '../direct.ts';
+import type { EditFormat } from '../element-tree.ts';
+
+/** Below this feature level, the log has no `EDIT.deleteRange`. */
+const RANGES_LEVEL = 4;
 
 export class ChangeRecorder {
   readonly out = new ChangeWriter();
@@ -34,11 +39,16 @@ export class ChangeRecorder {
     for (const number of numbers) this.out.number(number);
   }
 
+  editFormatAt(featureLevel: number): EditFormat {
+    return featureLevel >= RANGES_LEVEL ? 'with-ranges' : 'single-elements';
+  }
+
   /** Records the smallest change that turns `before` into this value. Call it before the value is stored. */
-  put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null): void {
+  put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, featureLevel: number): void {
     if (value instanceof Collection) {
       if (value.packed) this.#putPacked(key, before, value, value.packed, deadlineMs);
       else this.#putTrees(key, before, value, deadlineMs);
+      value.trackEdits(this.editFormatAt(featureLevel));
       return;
     }
     const patches = value instanceof LargeValue ? value.patchesSince(before) : null;
@@ -47,7 +57,9 @@ export class ChangeRecorder {
       for (const { offset, bytes } of patches) this.out.number(offset).bytes(bytes);
     } else if (value instanceof LargeValue)
       this.#begin(CHANGE.put, key, deadlineMs).byte(0).inPieces(value.length, value.pieces());
-    else this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(value);
+    else if (value.length > DIRECT_BYTES_MAX) this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(value);
+    // A view of a short value would keep the whole input of its connection in memory.
+    else this.#begin(CHANGE.put, key, deadlineMs).byte(0).part(value, 0, value.length);
   }
 
   /** The same as `put`, for a short string. */
@@ -72,7 +84,7 @@ export class ChangeRecorder {
   #putTrees(key: Key, before: Entry | undefined, collection: Collection, deadlineMs: number | null): void {
     const { out } = this;
     const { type, header, trees } = collection;
-    const isEdit = collection.hasEditsSince(before?.outside);
+    const isEdit = collection.hasEditsSince(before);
     if (isEdit) this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
     else this.#begin(CHANGE.putTrees, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(header).number(trees.length);
     for (const tree of trees) {
@@ -81,7 +93,6 @@ export class ChangeRecorder {
       for (const element of isEdit ? [] : tree.from()) this.#element(type, rank++, element);
       out.byte(EDIT.end);
     }
-    collection.trackEdits(null);
   }
 
   /** Records a new collection with trees in several changes, and pauses after each. The caller may then begin another entry. */

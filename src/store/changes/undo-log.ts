@@ -1,20 +1,20 @@
 /** The inverses of the changes that the leader has made for one entry, until that entry is committed (rule S27). */
+import { copyBytes } from '../../base/bytes.ts';
+import { Journal } from '../../pages/journal.ts';
+import { KeyRecord } from '../entry.ts';
 import { Key } from '../key.ts';
-import type { Keyspace } from '../keyspace.ts';
-import { copyBytes } from '../record.ts';
-import type { RecordLocation } from '../record-tree.ts';
-import type { ExternalValue } from '../value.ts';
 import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
 import type { KeyCursor } from '../key-cursor.ts';
+import type { Keyspace } from '../keyspace.ts';
 
-/** It may run more than once, on clones, so it must change nothing but the keyspace that it gets. */
+/** It may run more than once, on forks, so it must change nothing but the keyspace that it gets. */
 type Inverse = (keyspace: Keyspace) => void;
-
-/** The value outside a key's record before a change; or, if the change reused its memory, how to get it from the value afterwards. */
-export type EarlierValue = ExternalValue | null | ((current: ExternalValue | null, owner: object) => ExternalValue | null);
 
 const NO_RECORD = -1;
 const KEPT_BYTES_MAX = 1024 * 1024;
+
+/** An earlier record begins with its tag, its number of references, and the length of its payload. */
+const RECORD_HEADER_BYTES = 4;
 
 /** After this many steps, short keys are copied into the records, where they need a fraction of the memory of their objects. */
 const OBJECT_STEPS_MAX = 4096;
@@ -23,15 +23,15 @@ const STEP_BYTES = 30;
 const OBJECT_BYTES = 200;
 
 export class UndoLog {
+  /** Keeps the pages that the earlier records refer to. */
+  readonly journal = new Journal();
   /**
-   * Parallel lists, so that a change creates no object. A key comes with the start of its earlier record in `#records`. A number from 0 is
-   * the start of a key there. A negative one is the complement of a database, and comes with the position of a new tombstone.
+   * Parallel lists, so that a change creates no object. A key comes with the start of its earlier record in `#records`. A number is the
+   * start of a key there.
    */
   #steps: (Key | Inverse | number)[] = [];
   #objects = 0;
-  #keptBytes = 0;
   #starts: number[] = [];
-  #values: EarlierValue[] = [];
   #records = Buffer.alloc(0);
   #recordsEnd = 0;
 
@@ -47,47 +47,51 @@ export class UndoLog {
 
   /** Approximate memory of all steps. */
   get memoryBytes(): number {
-    return this.#recordsEnd + this.length * STEP_BYTES + this.#objects * OBJECT_BYTES + this.#keptBytes;
-  }
-
-  /** For a value that only this log keeps in memory. */
-  countKept(bytes: number): void {
-    this.#keptBytes += bytes;
-  }
-
-  /** For a position that had no tombstone in the young generation. */
-  addTombstone({ database, position }: Key): void {
-    this.#push(~database, position, null);
+    return this.#recordsEnd + this.length * STEP_BYTES + this.#objects * OBJECT_BYTES + this.journal.memoryBytes;
   }
 
   add(inverse: Inverse): void {
-    this.#push(inverse, NO_RECORD, null);
+    this.#push(inverse, NO_RECORD);
   }
 
-  /** Call before a key's record changes. @param place null if there is none yet */
-  addRecord(key: Key, place: RecordLocation | null, value: EarlierValue): void {
+  /** Call before a key's record changes. */
+  addRecord(key: Key, before: KeyRecord | undefined): void {
     const step =
       this.length > OBJECT_STEPS_MAX && key.bytes.length <= CURSOR_KEY_BYTES_MAX
         ? this.#pack(key.database, key.bytes, 0, key.bytes.length)
         : key;
-    if (!place) {
-      this.#push(step, NO_RECORD, null);
-      return;
-    }
-    const { page, at } = place;
-    const length = page.lengthAt(at);
-    const start = this.#reserve(length);
-    copyBytes(page.bytes, page.startAt(at), this.#records, start, length);
-    this.#push(step, start, value);
+    this.#push(
+      step,
+      before ? this.#copy(before.tag, before.references, before.bytes, before.payloadStart, before.end) : NO_RECORD,
+    );
   }
 
   /** The same for a key that is missing or has a short string. */
   addShort(key: KeyCursor): void {
     const step = this.#pack(key.database, key.keyBytes, key.keyStart, key.keyEnd);
-    const length = key.valueEnd - key.recordStart;
-    const start = key.exists ? this.#reserve(length) : NO_RECORD;
-    if (key.exists) copyBytes(key.bytes, key.recordStart, this.#records, start, length);
-    this.#push(step, start, null);
+    this.#push(step, key.exists ? this.#copy(key.tag, 0, key.bytes, key.payloadStart, key.valueEnd) : NO_RECORD);
+  }
+
+  #copy(tag: number, references: number, bytes: Buffer, from: number, to: number): number {
+    const start = this.#reserve(RECORD_HEADER_BYTES + to - from);
+    const records = this.#records;
+    records[start] = tag;
+    records[start + 1] = references;
+    records[start + 2] = to - from;
+    records[start + 3] = (to - from) >>> 8;
+    copyBytes(bytes, from, records, start + RECORD_HEADER_BYTES, to - from);
+    return start;
+  }
+
+  #recordAt(start: number): KeyRecord {
+    const [records, from] = [this.#records, start + RECORD_HEADER_BYTES];
+    return new KeyRecord(
+      records.readUInt8(start),
+      records,
+      from,
+      from + records.readUInt16LE(start + 2),
+      records.readUInt8(start + 1),
+    );
   }
 
   #pack(database: number, key: Buffer, from: number, to: number): number {
@@ -114,38 +118,35 @@ export class UndoLog {
     return start;
   }
 
-  /** Undoes the changes after a position, the last one first. The log stays as it is. */
+  /** Undoes the changes after a position, the last one first. The log and its journal stay as they are. */
   revert(keyspace: Keyspace, position = 0): void {
     for (let at = this.length - 1; at >= position; at -= 1) {
       const [step, start = NO_RECORD] = [this.#steps[at], this.#starts[at]];
       keyspace.pace.count(1);
       if (typeof step === 'function') step(keyspace);
-      else if (typeof step === 'number' && step < 0) keyspace.databaseAt(~step).tombstones.removeYoung(start);
-      else if (step !== undefined) {
-        const key = typeof step === 'number' ? this.#unpack(step) : step;
-        keyspace.revertRecord(key, start === NO_RECORD ? null : this.#records, start, this.#values[at] ?? null);
-      }
+      else if (step !== undefined)
+        keyspace.revertRecord(
+          typeof step === 'number' ? this.#unpack(step) : step,
+          start === NO_RECORD ? undefined : this.#recordAt(start),
+        );
     }
   }
 
   truncate(position: number): void {
-    this.#steps.length = this.#starts.length = this.#values.length = position;
+    this.#steps.length = this.#starts.length = position;
   }
 
   /** For the next entry. The lists are new, because old ones would move all that they refer to into the old generation of the heap. */
   clear(): void {
     this.#steps = [];
     this.#starts = [];
-    this.#values = [];
-    this.#recordsEnd = this.#objects = this.#keptBytes = 0;
+    this.#recordsEnd = this.#objects = 0;
     if (this.#records.length > KEPT_BYTES_MAX) this.#records = Buffer.alloc(0);
   }
 
-  #push(step: Key | Inverse | number, start: number, value: EarlierValue): void {
+  #push(step: Key | Inverse | number, start: number): void {
     if (typeof step !== 'number') this.#objects += 1;
-    if (value) this.#objects += 1;
     this.#steps.push(step);
     this.#starts.push(start);
-    this.#values.push(value);
   }
 }

@@ -1,10 +1,9 @@
 /** Chooses the keys to evict: it ranks a sample of the keys that may be evicted, and takes the worst of it. */
 import type { Database } from '../database.ts';
-import { entryAt, entryBytes } from '../entry.ts';
-import type { Entry } from '../entry.ts';
+import { placesFrom } from '../../pages/cursor.ts';
+import { Entry, entryBytes } from '../entry.ts';
 import { drawFrom, Key, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
-import type { RecordLocation } from '../record-tree.ts';
 import type { Use } from './key-usage.ts';
 import type { EvictionSettings } from './settings.ts';
 
@@ -129,19 +128,13 @@ export class Victims {
   /** Adds matching keys from a rank on, until there are `keysMax`. Returns how many records it has looked at. */
   #collect({ records, number }: Database, rank: number, recordsMax: number, keys: Key[], keysMax: number): number {
     let seen = 0;
-    for (const place of records.placesAt(rank)) {
+    for (const place of placesFrom(records, rank)) {
       if (keys.length >= keysMax || seen++ >= recordsMax) break;
       if (seen % 16 === 1) this.#keyspace.pace.count(2);
-      if (this.#matchesAt(place)) keys.push(new Key(place.page.keyAt(place.at), number, place.page.sortKeyAt(place.at)));
+      const entry = new Entry(place, records.pages);
+      if (this.settings.filter.matches(entry, entry.deadlineMs !== null)) keys.push(new Key(entry.key, number, entry.position));
     }
     return seen;
-  }
-
-  #matchesAt(place: RecordLocation): boolean {
-    const { filter } = this.settings;
-    if (filter.matchesAll) return true;
-    const entry = entryAt(place);
-    return filter.matches(entry, entry.deadlineMs !== null);
   }
 
   #draw(count: number): number {

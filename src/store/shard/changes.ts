@@ -1,5 +1,5 @@
 /**
- * Copies slots to another shard: what has changed in them between two clones of the source, in chunks for the log of the target. Clones
+ * Copies slots to another shard: what has changed in them between two forks of the source, in chunks for the log of the target. Forks
  * share the pages that haven't changed, so the source needn't track its writes.
  */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
@@ -9,19 +9,18 @@ import { Collection } from '../collection.ts';
 import { collectionOf, storedValue, TYPES } from '../collections.ts';
 import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
-import { entryAt } from '../entry.ts';
-import type { Entry } from '../entry.ts';
-import { Key, positionOfSlot, slotAt, slotOf } from '../key.ts';
+import { Key, slotAt, slotOf } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { VALUE_BYTES_MAX } from '../limits.ts';
 import { NotifiedEvents } from '../notifications.ts';
-import type { Page } from '../page.ts';
-import type { RecordTree } from '../record-tree.ts';
 import { SCRIPT_KINDS } from '../scripts.ts';
 import { valueBytes } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { Element } from '../element-tree.ts';
 import { KEY_BYTES_MAX } from '../format-2/limits.ts';
+import { unsharedPlaces } from '../../pages/cursor.ts';
+import type { Database } from '../database.ts';
+import { Entry } from '../entry.ts';
 
 /** Applying a chunk of this size takes a few milliseconds. A single value may be longer. */
 export const CHUNK_BYTES = 128 * 1024;
@@ -40,7 +39,7 @@ const SCRIPT = 4;
 const EVENTS = 5;
 const EVICTION = 6;
 
-/** @param before what the target has already; an empty keyspace at first. Neither clone may change. */
+/** @param before what the target has already; an empty keyspace at first. Neither may change. */
 export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<Buffer, void, undefined> {
   let chunk: Buffer[] = [];
   let bytes = 0;
@@ -63,12 +62,11 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
   for (const { kind, source } of now.scripts.stored())
     if (!sent.has(source)) yield new ByteWriter().uint8(SCRIPT).uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
   for (const database of new Set([...before.databases, ...now.databases].map(({ number }) => number))) {
-    const [old, current] = [before.databaseAt(database).records, now.databaseAt(database).records];
+    const [old, current] = [before.databaseAt(database), now.databaseAt(database)];
     for (const range of slots) {
-      const [oldPages, currentPages] = [pagesIn(old, range), pagesIn(current, range)];
-      for (const { position, key } of entriesOnlyIn(oldPages, currentPages, range))
-        if (!current.find(position, key)) yield changeOf(REMOVED, database, key);
-      for (const entry of entriesOnlyIn(currentPages, oldPages, range))
+      for (const { position, key } of unsharedEntries(old, current, range))
+        if (!current.records.locate(position, key)) yield changeOf(REMOVED, database, key);
+      for (const entry of unsharedEntries(current, old, range))
         if (entry.revision > before.revision) yield* keyChanges(database, entry);
     }
   }
@@ -84,27 +82,11 @@ function levelCheck(slots: readonly SlotRange[]): ByteWriter {
   return changeOf(REMOVED, 0, Buffer.from(`{${tag}}`.padEnd(KEY_BYTES_MAX + 1)));
 }
 
-function pagesIn(records: RecordTree, { first, last }: SlotRange): ReadonlySet<Page> {
-  const pages = new Set<Page>();
-  for (const { page } of records.pagesFrom(positionOfSlot(first))) {
-    if (page.count > 0 && slotAt(page.sortKeyAt(0)) > last) break;
-    pages.add(page);
-  }
-  return pages;
-}
-
-function* entriesOnlyIn(
-  pages: ReadonlySet<Page>,
-  others: ReadonlySet<Page>,
-  range: SlotRange,
-): Generator<Entry, void, undefined> {
-  for (const page of pages) {
-    if (others.has(page)) continue;
-    for (let at = 0; at < page.count; at += 1) {
-      const slot = slotAt(page.sortKeyAt(at));
-      if (slot >= range.first && slot <= range.last) yield entryAt({ page, at });
-    }
-  }
+/** The keys in these slots, except for those in leaves that the other version of the database has, too. */
+function* unsharedEntries(database: Database, other: Database, { first, last }: SlotRange): Generator<Entry, void, undefined> {
+  const { records } = database;
+  for (const place of unsharedPlaces(records, other.records, database.rankOfSlot(first), database.rankOfSlot(last + 1)))
+    yield new Entry(place, records.pages);
 }
 
 function changeOf(kind: number, database: number, key: Buffer): ByteWriter {
@@ -169,10 +151,10 @@ function putKey(keyspace: Keyspace, key: Key, kind: number, reader: ByteReader):
   const [type, hasDeadline, deadlineMs, bytes] = [TYPES[reader.uint8()], reader.boolean(), reader.uint53(), reader.bytes()];
   let value: Value | undefined;
   if (kind === VALUE)
-    value = type && bytes.length <= keyspace.budget.valueBytesMax ? storedValue(type, bytes, keyspace.owner) : undefined;
+    value = type && bytes.length <= keyspace.budget.valueBytesMax ? storedValue(type, bytes, keyspace.pages) : undefined;
   else if (kind === COLLECTION && type && type !== 'string') {
-    const trees = Array.from({ length: reader.uint32() }, () => new ElementTree());
-    value = collectionOf(type, { packed: null, trees, header: Buffer.from(bytes) });
+    const trees = Array.from({ length: reader.uint32() }, () => ElementTree.temporary(keyspace.pages));
+    value = collectionOf(type, keyspace.pages, { packed: null, trees, header: Buffer.from(bytes) });
   }
   if (!value) throw new MalformedBytesError('a key has an unsupported value');
   keyspace.put(key, value, hasDeadline ? deadlineMs : null);

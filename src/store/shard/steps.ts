@@ -170,8 +170,8 @@ function decision(shard: ShardState, { slots }: Pick<Move, 'slots'>): Reply {
 export function keysIn(keyspace: Keyspace, slots: readonly SlotRange[], countMax: number): readonly Key[] {
   const keys: Key[] = [];
   for (const database of keyspace.databases) {
-    for (const { page, at } of database.recordsFrom(0, slots))
-      if (keys.push(new Key(page.keyAt(at), database.number, page.sortKeyAt(at))) === countMax) return keys;
+    for (const place of database.recordsFrom(0, slots))
+      if (keys.push(new Key(place.key(keyspace.pages), database.number, place.order)) === countMax) return keys;
   }
   return keys;
 }

@@ -14,6 +14,8 @@ import type { Budget } from '../budget.ts';
 import type { ChangeRecorder } from '../changes/recorder.ts';
 import type { Catalog } from '../catalog.ts';
 import { LargeValue } from '../value.ts';
+import type { Pages } from '../../pages/pages.ts';
+import type { TreeRoot } from '../../pages/tree.ts';
 
 /** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
@@ -42,7 +44,7 @@ export interface StoredTable {
 }
 
 export class Spaces {
-  /** What all tables count towards the memory limit (rule S17). */
+  /** What all tables count towards the limit for data (rule S17). */
   bytes = 0;
   /** Counts the changed rows. Not part of the state. */
   #changes = 0;
@@ -56,21 +58,40 @@ export class Spaces {
   #hash: StateHash | null = null;
   readonly #tables = new Map<SpaceName, Map<string, SpaceTable>>();
 
-  /** Takes constant time for each table. */
-  clone(): Spaces {
-    const copy = new Spaces();
-    copy.bytes = this.bytes;
-    for (const [space, tables] of this.#tables)
-      for (const [name, table] of tables) if (table.size > 0) copy.#tablesOf(space).set(name, table.cloneFor(copy));
+  readonly #pages: Pages;
+
+  constructor(pages: Pages) {
+    this.#pages = pages;
+  }
+
+  /** Other handles for the same tables. They may only change them through a fork, or in place of these. */
+  openIn(pages: Pages): Spaces {
+    const copy = new Spaces(pages);
+    for (const [space, tables] of this.#tables) for (const [name, { tree }] of tables) copy.open(space, name, tree.records);
     return copy;
   }
 
-  /** Adds the tables of a space that has no rows here, in constant time for each. */
-  copyFrom(other: Spaces, space: SpaceName): void {
-    for (const [name, table] of other.#tablesOf(space)) {
-      this.#tablesOf(space).set(name, table.cloneFor(this));
-      this.bytes += table.tree.bytes;
+  /** Adds a table that has no rows here from its root. */
+  open(space: SpaceName, name: string, root: TreeRoot): void {
+    if (root.size === 0) return;
+    this.#tablesOf(space).set(name, new SpaceTable(this, space, name, new ElementTree(this.#pages, root)));
+    this.bytes += root.weight;
+  }
+
+  /** Takes the tables of a space that has no rows here from other spaces with the same pages, in constant time for each. */
+  takeFrom(other: Spaces, space: SpaceName): void {
+    assert(other.#pages === this.#pages, 'tables only move between the keyspaces of one restore');
+    for (const [name, { tree }] of other.#tablesOf(space)) {
+      this.open(space, name, tree.records);
+      other.bytes -= tree.bytes;
     }
+    other.#tables.delete(space);
+  }
+
+  /** Removes all rows, in constant time for each table. It isn't recorded. */
+  clear(): void {
+    for (const { tree } of this.stored()) tree.records.clear();
+    this.bytes = 0;
   }
 
   #tablesOf(space: SpaceName): Map<string, SpaceTable> {
@@ -82,11 +103,11 @@ export class Spaces {
   table(space: SpaceName, name: string): SpaceTable {
     const tables = this.#tablesOf(space);
     let table = tables.get(name);
-    if (!table) tables.set(name, (table = new SpaceTable(this, space, name, new ElementTree())));
+    if (!table) tables.set(name, (table = new SpaceTable(this, space, name, new ElementTree(this.#pages))));
     return table;
   }
 
-  /** Both rows share the bytes of a long value, and the log gets only their names. False if `from` doesn't exist. */
+  /** The log gets only the names of the rows. False if `from` doesn't exist. */
   shareRow(space: SpaceName, from: RowName, to: RowName): boolean {
     const value = this.table(space, from.table).tree.getStored(ORDER, from.key);
     if (value === undefined) return false;
@@ -202,6 +223,7 @@ class Writer extends View implements SpaceCopier {
     const value = this.table(table).tree.getStored(ORDER, key);
     if (value === undefined) return 0;
     if (!this.#sharesRows) return COPIES_WITHOUT_SHARING * value.length;
+    // A long value goes from page to page.
     return value instanceof LargeValue ? 0 : value.length;
   }
 
@@ -221,16 +243,12 @@ class SpaceTable implements Table {
   readonly #name: string;
   readonly #checksum: number;
 
-  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree, checksum = crc32(name)) {
+  constructor(spaces: Spaces, space: SpaceName, name: string, tree: ElementTree) {
     this.#space = space;
     this.#name = name;
     this.#spaces = spaces;
-    this.#checksum = checksum;
+    this.#checksum = crc32(name);
     this.tree = tree;
-  }
-
-  cloneFor(spaces: Spaces): SpaceTable {
-    return new SpaceTable(spaces, this.#space, this.#name, this.tree.clone(), this.#checksum);
   }
 
   get size(): number {

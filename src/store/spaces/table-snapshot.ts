@@ -6,7 +6,7 @@ import { ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import type { ByteReader } from '../../base/bytes.ts';
 import { SPACE_NAMES, TABLE_KEY_BYTES_MAX, TABLE_VALUE_BYTES_MAX } from '../../base/space.ts';
 import type { Table } from '../../base/space.ts';
-import type { Chunks } from '../chunks.ts';
+import type { Chunks } from '../snapshot/chunks.ts';
 import type { Spaces, StoredTable } from './spaces.ts';
 
 /** Takes the place of a database number. */
@@ -16,14 +16,13 @@ const SECTION_BYTES = 1 + 4;
 const TABLE_BYTES = 1 + 8 + 1;
 const ROW_BYTES = 4 + 4;
 
-/** @param tables must be clones, because this empties them */
 export function* tableChunks(tables: readonly StoredTable[], chunks: Chunks): Generator<Buffer, void, undefined> {
   chunks.add(new ByteWriter().uint8(SPACES_MARK).uint32(tables.length).view());
   const lengths = Buffer.alloc(ROW_BYTES);
   for (const { space, name, tree } of tables) {
     const writer = new ByteWriter().uint8(SPACE_NAMES.indexOf(space)).uint53(tree.size);
     chunks.add(writer.uint8(Buffer.byteLength(name)).raw(Buffer.from(name)).view());
-    for (const { key, value } of tree.drain()) {
+    for (const { key, value } of tree.from()) {
       lengths.writeUInt32LE(value.length, lengths.writeUInt32LE(key.length));
       chunks.add(lengths);
       chunks.add(key);

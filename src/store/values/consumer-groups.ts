@@ -2,7 +2,7 @@
  * The consumer groups of a stream. Groups and consumers have numbers, so that a pending entry doesn't repeat their names. Each
  * pending entry has two records: by group, with its details, and by consumer.
  */
-import { SORT_KEYS } from '../page.ts';
+import { SORT_KEYS } from '../../pages/slots.ts';
 import { idText, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { present } from '../../base/assert.ts';

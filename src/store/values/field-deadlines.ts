@@ -2,8 +2,8 @@
 import type { ElementTree } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
-import { SORT_KEYS } from '../page.ts';
-import { INTEGER_BYTES, readInteger, writeInteger } from '../record.ts';
+import { SORT_KEYS } from '../../pages/slots.ts';
+import { INTEGER_BYTES, readInteger, writeInteger } from '../../pages/record.ts';
 
 /** Whether the packed hash with this first byte has deadlines: its number of elements is odd. */
 export function hasPackedDeadlines(firstByte: number): boolean {

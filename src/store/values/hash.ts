@@ -2,8 +2,10 @@
  * Hashes: fields with values, and optionally with deadlines. Small ones keep their fields in the order in which they were added, as in
  * Redis. A stored hash still has the expired fields that the leader hasn't removed yet, so read it through `asOf`.
  */
+import type { Pages } from '../../pages/pages.ts';
+import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { present } from '../../base/assert.ts';
@@ -49,15 +51,15 @@ export class HashValue extends Collection {
     return this.packed ? packedDeadlineAt(this.packed, this.#storedSize) : this.#deadlines.after(NEVER);
   }
 
-  clone(): HashValue {
-    const copy = new HashValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): HashValue {
+    const copy = new HashValue(pages, stored);
     copy.#hiddenUntilMs = this.#hiddenUntilMs;
     return copy;
   }
 
   /** The hash without the fields that have expired at this time. Only for reading, and only until the hash changes. */
   asOf(nowMs: number): HashValue {
-    return this.mayHaveDeadlines ? new HashValue(this).expireAt(nowMs) : this;
+    return this.mayHaveDeadlines ? new HashValue(this.pages, this).expireAt(nowMs) : this;
   }
 
   /** Like `asOf`, for a hash that may be changed. It holds until the hash is stored. */
@@ -66,9 +68,9 @@ export class HashValue extends Collection {
     return this;
   }
 
-  override onStored(owner: object): void {
+  override onStored(): void {
     this.#hiddenUntilMs = NEVER;
-    super.onStored(owner);
+    super.onStored();
   }
 
   *recreate(key: Buffer): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -82,7 +84,7 @@ export class HashValue extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const [tree, deadlines] = [new ElementTree(), packedDeadlines(packed)];
+    const [tree, deadlines] = [this.newTree(), packedDeadlines(packed)];
     let rank = 0;
     for (const [field, value] of packed.pairsFrom(0, false, fieldOf)) {
       tree.set(hashOf(field), field, value);
@@ -186,7 +188,8 @@ export class HashValue extends Collection {
   /** A hash with the same visible fields that supports `at`. It takes time for the hidden ones. */
   ranked(): HashValue {
     if (this.#hiddenUntilMs === NEVER) return this;
-    const copy = new HashValue(this.shared());
+    const copy = this.temporaryCopy();
+    copy.#hiddenUntilMs = NEVER;
     copy.removeExpired(this.#hiddenUntilMs, Infinity);
     return copy;
   }

@@ -3,8 +3,10 @@
  * tree of branches (../json/branch.ts).
  */
 import { present } from '../../base/assert.ts';
+import type { Pages } from '../../pages/pages.ts';
+import type { StoredCollection } from '../collection.ts';
 import { Collection, PACKED_BYTES_MAX } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import { Branch, rootOf, setRoot } from '../json/branch.ts';
 import type { Json } from '../json/branch.ts';
 import { childOf, kindOf, textOfJson } from '../json/nodes.ts';
@@ -32,8 +34,8 @@ export class JsonValue extends Collection {
   readonly size = 1;
 
   /** @param text canonical. @param onRecord called for each record that is written or removed, so that the caller can keep time */
-  static of(text: string, onRecord: () => unknown = () => undefined): JsonValue {
-    const document = new JsonValue();
+  static of(pages: Pages, text: string, onRecord: () => unknown = () => undefined): JsonValue {
+    const document = new JsonValue(pages);
     document.#setRoot(text, onRecord);
     return document;
   }
@@ -52,8 +54,8 @@ export class JsonValue extends Collection {
     return this.header.length === 0 ? [[]] : (JSON.parse(this.header.toString('latin1')) as JsonChange);
   }
 
-  clone(): JsonValue {
-    return new JsonValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): JsonValue {
+    return new JsonValue(pages, stored);
   }
 
   *recreate(key: Buffer): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -61,7 +63,7 @@ export class JsonValue extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const tree = new ElementTree();
+    const tree = this.newTree();
     setRoot(tree, textIn(packed), () => undefined);
     return [tree];
   }
@@ -84,7 +86,7 @@ export class JsonValue extends Collection {
       this.repack(withText(this.packed, root));
       return;
     }
-    if (this.packed) [this.packed, this.trees] = [null, [new ElementTree()]];
+    if (this.packed) [this.packed, this.trees] = [null, [this.newTree()]];
     setRoot(this.#tree, root, onRecord);
   }
 }

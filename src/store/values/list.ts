@@ -1,6 +1,8 @@
 /** Lists. The elements of a large one have no stored positions: the tree counts them, so an insert changes no other element. */
+import type { Pages } from '../../pages/pages.ts';
+import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import type { Packed } from '../packed.ts';
 import { present } from '../../base/assert.ts';
 
@@ -17,8 +19,8 @@ export class ListValue extends Collection {
     return present(this.trees[0], 'a list that is not packed has a tree');
   }
 
-  clone(): ListValue {
-    return new ListValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): ListValue {
+    return new ListValue(pages, stored);
   }
 
   *recreate(key: Buffer): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -26,7 +28,7 @@ export class ListValue extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const tree = new ElementTree();
+    const tree = this.newTree();
     for (const element of packed.from()) tree.insertAt(tree.size, element);
     return [tree];
   }
@@ -70,29 +72,15 @@ export class ListValue extends Collection {
     else this.#tree.deleteAt(index);
   }
 
-  /**
-   * Keeps the elements from `start` up to, but not including, `end`. The time depends on the smaller part: the kept or the
-   * removed elements.
-   */
+  /** Keeps the elements from `start` up to, but not including, `end`. */
   trim(start: number, end: number): void {
     if (this.packed) {
       this.repack(this.packed.splice(end, this.packed.count - end).splice(0, start));
       return;
     }
     const tree = this.#tree;
-    if (end - start < tree.size / 2) {
-      const kept = new ElementTree();
-      let left = end - start;
-      for (const { value } of left > 0 ? tree.from(start) : []) {
-        kept.insertAt(kept.size, value);
-        left -= 1;
-        if (left === 0) break;
-      }
-      this.trees = [kept];
-    } else {
-      for (let after = tree.size - end; after > 0; after -= 1) this.pop('right');
-      for (let before = start; before > 0; before -= 1) this.pop('left');
-    }
+    tree.deleteRange(end, tree.size - end, true);
+    tree.deleteRange(0, Math.min(start, tree.size), true);
   }
 
   /** The indexes of this element among the first `lengthMax` ones from this end. Don't change the list during the iteration. */

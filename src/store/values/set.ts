@@ -1,6 +1,8 @@
 /** Sets. Small ones keep their members in the order in which they were added, as in Redis. */
+import type { Pages } from '../../pages/pages.ts';
+import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { present } from '../../base/assert.ts';
@@ -16,8 +18,8 @@ export class SetValue extends Collection {
     return present(this.trees[0], 'a set that is not packed has a tree');
   }
 
-  clone(): SetValue {
-    return new SetValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): SetValue {
+    return new SetValue(pages, stored);
   }
 
   *recreate(key: Buffer): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -25,7 +27,7 @@ export class SetValue extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const tree = new ElementTree();
+    const tree = this.newTree();
     for (const member of packed.from()) tree.set(hashOf(member), member);
     return [tree];
   }

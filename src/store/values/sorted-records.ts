@@ -3,10 +3,10 @@
  * about a stream is found, counted and changed in the same way, and a stream has no other state.
  */
 import { Collection } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import type { Element } from '../element-tree.ts';
 import type { Packed } from '../packed.ts';
-import { copyBytes } from '../record.ts';
+import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
@@ -20,7 +20,7 @@ export abstract class SortedRecords extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const tree = new ElementTree();
+    const tree = this.newTree();
     for (const { order, key, value } of packed.pairsFrom(0, false, recordOf)) tree.set(order, key, value);
     return [tree];
   }
@@ -71,28 +71,10 @@ export abstract class SortedRecords extends Collection {
     return this.packed ? this.packed.pairsFrom(rank, isBackwards, recordOf) : this.#tree.from(rank, isBackwards);
   }
 
-  /** Removes `count` records from a rank on. Takes time for those, or for the others if they are fewer. */
+  /** Removes `count` records from a rank on. */
   deleteFrom(rank: number, count: number): void {
-    if (this.packed) {
-      this.repack(this.packed.splice(2 * rank, 2 * count));
-      return;
-    }
-    const tree = this.#tree;
-    if (count <= tree.size / 2) {
-      const deleted: Element[] = [];
-      for (const record of count > 0 ? tree.from(rank) : []) if (deleted.push(record) === count) break;
-      for (const { order, key } of deleted) tree.delete(order, key);
-      return;
-    }
-    const kept = new ElementTree();
-    let left = rank;
-    for (const { order, key, value } of left > 0 ? tree.from() : []) {
-      kept.set(order, key, value);
-      left -= 1;
-      if (left === 0) break;
-    }
-    for (const { order, key, value } of tree.from(rank + count)) kept.set(order, key, value);
-    this.trees = [kept];
+    if (this.packed) this.repack(this.packed.splice(2 * rank, 2 * count));
+    else this.#tree.deleteRange(rank, count);
   }
 }
 

@@ -2,12 +2,14 @@
  * Sorted sets: members with scores, ordered by score and then by member. A small one is packed in this order. A large one has two
  * trees: one finds a member's score, the other has all members in order.
  */
+import type { Pages } from '../../pages/pages.ts';
+import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
-import { ElementTree } from '../element-tree.ts';
+import type { ElementTree } from '../element-tree.ts';
 import type { Element } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
-import { copyBytes } from '../record.ts';
+import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
 
 export interface Scored {
@@ -34,8 +36,8 @@ export class SortedSetValue extends Collection {
     return present(this.trees[1], 'a sorted set that is not packed has a tree of members');
   }
 
-  clone(): SortedSetValue {
-    return new SortedSetValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): SortedSetValue {
+    return new SortedSetValue(pages, stored);
   }
 
   *recreate(key: Buffer): Generator<readonly (string | Buffer)[], void, undefined> {
@@ -44,7 +46,7 @@ export class SortedSetValue extends Collection {
   }
 
   protected unpack(packed: Packed): readonly ElementTree[] {
-    const trees = [new ElementTree(), new ElementTree()] as const;
+    const trees = [this.newTree(), this.newTree()] as const;
     for (const scored of scoredIn(packed, 0)) addTo(trees, scored);
     return trees;
   }
@@ -87,16 +89,16 @@ export class SortedSetValue extends Collection {
   deleteRange(start: number, end: number): void {
     if (this.packed) this.repack(this.packed.splice(2 * start, 2 * (end - start)));
     else if (end - start <= this.size / 2) {
-      for (let rank = end - 1; rank >= start; rank -= 1) {
-        const { member } = this.at(rank);
-        this.#scores.deleteAt(rank);
+      let left = end - start;
+      for (const { member } of left > 0 ? this.from(start) : []) {
         this.#members.delete(hashOf(member), member);
+        if ((left -= 1) === 0) break;
       }
+      this.#scores.deleteRange(start, end - start);
     } else {
-      const kept = [new ElementTree(), new ElementTree()] as const;
-      for (let rank = 0; rank < start; rank += 1) addTo(kept, this.at(rank));
-      for (const scored of this.from(end)) addTo(kept, scored);
-      this.trees = kept;
+      this.#members.deleteRange(0, this.#members.size);
+      this.#scores.deleteRange(start, end - start);
+      for (const { member, score } of this.from()) this.#members.set(hashOf(member), member, encodeScore(score));
     }
   }
 

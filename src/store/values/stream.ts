@@ -1,7 +1,9 @@
 /** Streams: entries ordered by id, and consumer groups. A stream may be empty, and then still has its last id and its groups. */
+import type { Pages } from '../../pages/pages.ts';
 import type { StoredCollection } from '../collection.ts';
-import { SORT_KEYS } from '../page.ts';
-import { copyBytes, lengthBytes, readLength, writeLength } from '../record.ts';
+import { SORT_KEYS } from '../../pages/slots.ts';
+import { copyBytes } from '../../base/bytes.ts';
+import { lengthBytes, readLength, writeLength } from '../../pages/record.ts';
 import { differenceAt, FIRST_ID, idText, isAfter, STREAM_ID_BYTES } from '../stream-id.ts';
 import type { StreamId } from '../stream-id.ts';
 import { ConsumerGroups, KIND_ORDERS, recreateGroup } from './consumer-groups.ts';
@@ -42,13 +44,13 @@ export class StreamValue extends SortedRecords {
   readonly type = 'stream';
   readonly groups: ConsumerGroups;
 
-  constructor(stored?: StoredCollection) {
-    super(stored);
+  constructor(pages: Pages, stored?: StoredCollection) {
+    super(pages, stored);
     this.groups = new ConsumerGroups(this);
   }
 
-  clone(): StreamValue {
-    return new StreamValue(this.shared());
+  protected with(pages: Pages, stored: StoredCollection): StreamValue {
+    return new StreamValue(pages, stored);
   }
 
   /** The number of entries. */

@@ -14,6 +14,7 @@ import { table, whole } from '../../support/report.ts';
 import type { Row } from '../../support/report.ts';
 import { countOf } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const COMMANDS_PER_ENTRY = 100;
 const VALUE = Buffer.alloc(16, 'v');
@@ -53,7 +54,7 @@ function memoryBytes(): number {
 }
 
 class Member {
-  readonly state = StateMachine.empty(CATALOG);
+  readonly state = StateMachine.empty(CATALOG, memoryPages());
   #index = 0;
 
   /** Applies entries with several commands each, like a busy leader. */
@@ -113,7 +114,7 @@ function* collect(from: Iterable<Buffer>, snapshot: Buffer[]): Generator<void, v
 }
 
 function* restore(snapshot: readonly Buffer[]): Generator<void, void, undefined> {
-  const restorer = new StateMachineRestorer(CATALOG);
+  const restorer = new StateMachineRestorer(CATALOG, memoryPages());
   for (const chunk of snapshot) {
     restorer.push(chunk);
     yield;

@@ -10,6 +10,7 @@ import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
 import { RespConnection } from './resp-connection.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 let local: LocalClientServer;
 let connection: RespConnection;
@@ -71,7 +72,7 @@ test('new rules apply to open connections and abort their transactions, but a ne
 });
 
 test('S15: a member without any users denies the same commands of a script', async () => {
-  const follower = StateMachine.empty(CATALOG);
+  const follower = StateMachine.empty(CATALOG, memoryPages());
   local.service.onApplied = (index, payload) => follower.apply(index, payload);
   declare('app on >p ~ä* +@all');
   expect(await ask("EVAL redis.call('set','ä',1);redis.call('set','b',1) 0")).toMatch(/^-ERR The user/);

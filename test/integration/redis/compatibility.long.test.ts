@@ -15,11 +15,12 @@ import { runScript } from './script.ts';
 import type { TranscriptLine } from './script.ts';
 import type { RawReply, Value } from './resp-connection.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 let redis: RedisServer;
 let ours: LocalClientServer;
 /** Applies the same entries, but answers no client, and often starts again from a snapshot. */
-let follower = StateMachine.empty(CATALOG);
+let follower = StateMachine.empty(CATALOG, memoryPages());
 const ENTRIES_PER_SNAPSHOT = 7;
 /** Commands after which the follower had different data. */
 const diverged: string[] = [];

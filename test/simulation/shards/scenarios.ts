@@ -190,7 +190,7 @@ async function finish(cluster: ShardedCluster, load: Load, isErrorFree: boolean)
 
 function hasForeignKeys({ node }: Machine): boolean {
   const state = node?.serving?.replica.state;
-  return !state?.shard || keysIn(state.frozenKeys(), otherSlots(state.shard.owned), 1).length > 0;
+  return !state?.shard || keysIn(state.fork(), otherSlots(state.shard.owned), 1).length > 0;
 }
 
 function isLevel(cluster: ShardedCluster, shard: number): boolean {
@@ -207,7 +207,7 @@ function checkShard(cluster: ShardedCluster, shard: number): void {
   const members = cluster.membersOf(shard).map(({ name, node, build }) => {
     const { status, appliedIndex, state } = present(node?.serving, 'every member serves').replica;
     hold(state.shard?.incoming === null && state.shard.outgoing === null, `${name} still takes part in a move`);
-    const content = state.frozenKeys();
+    const content = state.fork();
     // These counts only guide rebalancing, and are not undone.
     content.slotWrites = new SlotWrites();
     return {

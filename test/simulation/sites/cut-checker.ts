@@ -7,6 +7,7 @@ import { rowOf, rowsOf } from '../../../src/s3/objects/records.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';
 import { hold } from '../../support/core-checker.ts';
 import type { Site } from './world.ts';
+import { copyOf } from '../../support/state-contents.ts';
 
 interface Newest {
   readonly index: number;
@@ -46,7 +47,7 @@ export class CutChecker {
       const { appliedIndex: index, status, state } = serving.replica;
       if (index > status.commitIndex || index <= (this.#newest.get(machine.shard)?.index ?? 0)) continue;
       const described = { ...describeSite(state, serving.identity()), layout: layoutOf(state) };
-      this.#newest.set(machine.shard, { index, state: state.clone(), described });
+      this.#newest.set(machine.shard, { index, state: copyOf(state), described });
       hasChanged = true;
     }
     if (hasChanged) this.#check();

@@ -14,6 +14,7 @@ import { answerOf, HistoryRecorder } from './history.ts';
 import type { OpenOperation, RecordedAnswer, RecordedCall, RecordedHistory, RecordedOperation, Words } from './history.ts';
 import { commandOf } from '../commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../memory-pages.ts';
 
 export interface RandomHistoryOptions {
   readonly operations: number;
@@ -58,7 +59,7 @@ class Clients {
   readonly #random: Random;
   readonly #options: RandomHistoryOptions;
   readonly #recorder: HistoryRecorder;
-  readonly #machine = StateMachine.empty(CATALOG);
+  readonly #machine = StateMachine.empty(CATALOG, memoryPages());
   readonly #open = new Map<number, Open>();
   readonly #watching = new Map<number, Watching>();
   /** Calls that lost their answer but will still take effect. */

@@ -9,6 +9,7 @@ import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { baseAt, CLUSTER } from './member.ts';
 import { commandOf } from '../../support/commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const ORIGIN: SavedOrigin = {
   clusterId: CLUSTER,
@@ -20,7 +21,7 @@ const ORIGIN: SavedOrigin = {
 const HEADER = { base: baseAt(7, 2), featureLevel: 1 };
 
 async function bytesOf(): Promise<{ bytes: Buffer; state: StateMachine }> {
-  const state = StateMachine.empty(CATALOG);
+  const state = StateMachine.empty(CATALOG, memoryPages());
   state.apply(7, encodeBatch({ timeMs: 5, operations: [commandOf('MSET', 'a', 'one', 'b', 'two')] }));
   const pieces: Uint8Array[] = [encodeOrigin(ORIGIN)];
   for await (const piece of encodeSnapshot(HEADER, state.chunks())) pieces.push(piece);

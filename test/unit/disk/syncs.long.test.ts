@@ -121,6 +121,8 @@ function acknowledgeEarly(disk: Disk, isEarly: (path: string) => boolean): Disk 
     remove: (path) => disk.remove(path),
     syncFolder: (path) => disk.syncFolder(path),
     space: () => disk.space(),
+    openPages: (path) => disk.openPages(path),
+    scratchPages: () => disk.scratchPages(),
     open: async (path, options) => {
       const file = await disk.open(path, options);
       return isEarly(path) ? wrapFile(file) : file;

@@ -22,8 +22,8 @@ async function withDisks(size = 3): Promise<{
   }));
   const set = (member: GroupMember, bytes: number): void => void (capacities[group.members.indexOf(member)] = bytes);
   const reserve = (member: GroupMember): void => {
-    const { diskWatch, replica } = group.servingOf(member);
-    set(member, member.disk.usedBytes + Math.floor(diskWatch.reserveBytes(replica.state.dataBytes) * 0.9));
+    const { diskWatch } = group.servingOf(member);
+    set(member, member.disk.usedBytes + Math.floor(diskWatch.reserveBytes() * 0.9));
   };
   return { group, fill: (member) => set(member, 0), free: (member) => set(member, ROOMY), reserve };
 }

@@ -14,6 +14,7 @@ import type { WriteAheadLog } from '../../../src/disk/types.ts';
 import { configurationOf, idOf, member, OPTIONS } from '../../support/raft-member.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { encodeMessage } from '../../support/encoded-message.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const ENTRY_BYTES = 1000;
 const ignore = (): void => undefined;
@@ -33,7 +34,7 @@ function slowFollower(entriesOnDisk = 0) {
   const core = MULTI_PAXOS.createCore({ ...OPTIONS, id: idOf(1), name: 'm-1' }, durable, new SeededRandom(1));
   const replica = new Replica({
     inForce: { protocol: MULTI_PAXOS, since: 0, core },
-    state: StateMachine.empty(CATALOG),
+    state: StateMachine.empty(CATALOG, memoryPages()),
     appliedIndex: 0,
     clock: clock as unknown as Clock,
     limits: { ...defaultLimits(null), logMemoryBytesMax: 100 * ENTRY_BYTES },

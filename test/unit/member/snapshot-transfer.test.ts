@@ -14,12 +14,13 @@ import { idOf } from '../../support/raft-member.ts';
 import { settle, VirtualTime } from '../../support/virtual-time.ts';
 import { commandOf } from '../../support/commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
 
 function stateOf(...values: string[]): StateMachine {
-  const state = StateMachine.empty(CATALOG);
+  const state = StateMachine.empty(CATALOG, memoryPages());
   values.forEach((value, position) => {
     const operations = [commandOf('SET', `k${position}`, value)];
     state.apply(position + 1, encodeBatch({ timeMs: 1, operations }));
@@ -63,6 +64,7 @@ class Stream {
     });
     this.receiver = new SnapshotReceiver({
       catalog: CATALOG,
+      store: memoryPages().store,
       files: receiving,
       clock: this.time,
       reply: (_to, receipt) => {

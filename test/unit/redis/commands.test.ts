@@ -13,6 +13,7 @@ import {
   VALUE_BYTES_MAX,
 } from '../../../src/store/format-2/limits.ts';
 import { RESTRICTED_OPCODES } from '../../../src/redis/restricted-scripts.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
 
 type Script = readonly (readonly [line: string, reply: Shown])[];
 
@@ -432,7 +433,7 @@ describe('SCAN', () => {
     let cursor = '0';
     let steps = 0;
     do {
-      const other = new Driver(driver.state.clone(), driver.timeMs, driver.index);
+      const other = new Driver(new StateMachine(driver.state.fork()), driver.timeMs, driver.index);
       const [next, keys] = other.read(`SCAN ${cursor} COUNT 7`) as [string, string[]];
       seen.push(...keys.filter((key) => key.startsWith('stays:')));
       cursor = next;

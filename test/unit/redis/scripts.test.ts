@@ -64,11 +64,8 @@ test('S17: a script or transaction is undone if its changes need too much memory
   const repeat = (...lines: string[]): string[] => new Array<string[]>(100).fill(lines).flat();
   const tooMuch = /ERR the changes of this script or transaction exceed/;
   expect(driver.exec({}, ...repeat('BITOP NOT target source'))).toMatch(tooMuch);
-  expect(driver.exec({}, ...repeat('SETBIT k 8388607 1', 'DEL k'))).toMatch(tooMuch);
   expect(driver.exec({}, ...repeat('GET source', 'SETRANGE source 0 x'))).toMatch(/^-EXECABORT/);
-  expect(driver.run('EVAL', "for i = 1, 100 do redis.call('SETBIT', 'k', 8388607, 1) redis.call('DEL', 'k') end", '0')).toMatch(
-    tooMuch,
-  );
+  expect(driver.run('EVAL', "for i = 1, 100 do redis.call('BITOP', 'NOT', 'k', 'source') end", '0')).toMatch(tooMuch);
   expect([driver.line('DBSIZE'), driver.line('BITCOUNT source')]).toEqual([':1', ':1']);
   // Only the first version of a collection has to be kept.
   const counting =

@@ -3,9 +3,12 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import type { MemberId } from '../../../src/base/ids.ts';
 import { RestoreReplay } from '../../../src/server/restore-replay.ts';
-import { keyspaceChunks } from '../../../src/store/snapshot.ts';
+import { keyspaceChunks } from '../../../src/store/snapshot/writer.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { stateAt } from '../store/driver.ts';
+import { RestoreScratch } from '../../../src/server/restore-scratch.ts';
+import { SMALL_CACHE_BYTES } from '../../support/memory-pages.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
 
 const memberId = 'member' as MemberId;
 
@@ -13,9 +16,9 @@ afterEach(() => void jest.restoreAllMocks());
 
 /** Sends a log in which each entry seems to take a second. */
 async function slowReplay() {
-  const [replay, state] = [new RestoreReplay(), stateAt(1)];
+  const [replay, state] = [new RestoreReplay(new RestoreScratch(new SimulatedDisk(), SMALL_CACHE_BYTES)), stateAt(1)];
   const { stateHash } = state;
-  const backup = Buffer.concat(Array.from(keyspaceChunks(state.frozenKeys(), false), (chunk) => Buffer.from(chunk)));
+  const backup = Buffer.concat(Array.from(keyspaceChunks(state.fork(), false), (chunk) => Buffer.from(chunk)));
   const begin = () => replay.answer({ type: 'begin', memberId, after: null, index: 0, stateHash, bytes: 0 }, [], Infinity);
   await begin();
   await replay.answer({ type: 'backup', memberId, offset: 0 }, [backup], Infinity);

@@ -4,9 +4,11 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import type { SealedEntry } from '../../../src/store/drafts.ts';
 import { restore, snapshotOf, stateAt } from './driver.ts';
 import { DATA_BYTES_MAX, Operations, supervised } from './random-operations.ts';
+import { stateProblems } from '../../support/page-audit.ts';
 
 describe.each([
-  { level: 2, seeds: [1, 2, 3] },
+  { level: 4, seeds: [1, 2] },
+  { level: 2, seeds: [3] },
   { level: 1, seeds: [5] },
 ])('at feature level $level', ({ level, seeds }) => {
   test.each(seeds)('a follower has what the leader has committed, whatever the leader undoes (seed %i)', (seed) => {
@@ -34,6 +36,7 @@ describe.each([
       if (isFailover) {
         leader.drafts.undo();
         [leader, follower, term, sealed.length] = [follower, leader, term + 1, 0];
+        expect([stateProblems(leader), stateProblems(follower)]).toEqual([[], []]);
         expect(leader.dataBytes).toBe(follower.dataBytes);
         expect(follower.evictableBytes).toBe(restore(snapshotOf(follower), 50_000).evictableBytes);
       }

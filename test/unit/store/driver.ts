@@ -9,6 +9,7 @@ import type { Reply } from '../../../src/base/reply.ts';
 import { commandOf, wordsOf } from '../../support/commands.ts';
 import { Keyspace } from '../../../src/store/keyspace.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 export type Words = readonly (string | Uint8Array)[];
 
@@ -55,7 +56,7 @@ export function keyOf(text: string): Key {
 
 /** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
 export function stateAt(featureLevel: number): StateMachine {
-  const keyspace = new Keyspace(CATALOG);
+  const keyspace = new Keyspace(CATALOG, memoryPages());
   keyspace.featureLevel = featureLevel;
   return new StateMachine(keyspace);
 }
@@ -132,7 +133,7 @@ export function snapshotOf(state: StateMachine): Buffer {
 
 /** @param pieceBytes size of the pieces in which the snapshot arrives */
 export function restore(bytes: Uint8Array, pieceBytes = 1000): StateMachine {
-  const restorer = new StateMachineRestorer(CATALOG);
+  const restorer = new StateMachineRestorer(CATALOG, memoryPages());
   for (let start = 0; start < bytes.length; start += pieceBytes) restorer.push(bytes.subarray(start, start + pieceBytes));
   return restorer.finish();
 }

@@ -11,6 +11,7 @@ import { commandOf } from '../../support/commands.ts';
 import { cut, Driver, restore, snapshotOf } from './driver.ts';
 import type { Shown } from './driver.ts';
 import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const SLOT = slotOf(Buffer.from('moving'));
 const OWN_SLOT = slotOf(Buffer.from('own'));
@@ -30,7 +31,7 @@ class Move {
   target = new Driver();
   #token = '';
   #chunks = 0;
-  #sent = new Keyspace(CATALOG);
+  #sent = new Keyspace(CATALOG, memoryPages());
 
   constructor() {
     for (const [number, driver] of [this.source, this.target].entries())
@@ -39,13 +40,13 @@ class Move {
   }
 
   begin(token = 'first'): Shown {
-    [this.#token, this.#chunks, this.#sent] = [token, 0, new Keyspace(CATALOG)];
+    [this.#token, this.#chunks, this.#sent] = [token, 0, new Keyspace(CATALOG, memoryPages())];
     return step(this.target, { type: 'begin', source: 0, slots, epoch: 1, token });
   }
 
   /** Returns the replies to the chunks. The target restarts from a snapshot after every fifth. */
   copy(): Shown[] {
-    const now = this.source.state.frozenKeys();
+    const now = this.source.state.fork();
     const replies = [...changeChunks(this.#sent, now, slots)].map((chunk) => {
       const reply = step(this.target, { type: 'chunk', token: this.#token, chunks: this.#chunks++ }, chunk);
       if (this.#chunks % 5 !== 1) return reply;

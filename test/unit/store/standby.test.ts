@@ -36,7 +36,7 @@ function applyAll(state: StateMachine, payloads: Iterable<Buffer>): void {
 }
 
 function copyOf(source: StateMachine, target: StateMachine, attempt = 7): Buffer[] {
-  return [...copyEntries(source.frozenKeys(), { link: target.drafts.committed.link, attempt, timeMs: source.timeMs + 60_000 })];
+  return [...copyEntries(source.fork(), { link: target.drafts.committed.link, attempt, timeMs: source.timeMs + 60_000 })];
 }
 
 test.each([1, 2, 3])('a copy replaces all other data, and the entries of the primary continue it (seed %i)', (seed) => {
@@ -143,11 +143,11 @@ test('a slow script on a standby does not see expired keys', async () => {
   const east = primary();
   east.line('SET session 1 PX 100');
   const state = stateAt(2);
-  applyAll(state, copyEntries(east.state.frozenKeys(), { link: state.drafts.committed.link, attempt: 7, timeMs: east.timeMs }));
+  applyAll(state, copyEntries(east.state.fork(), { link: state.drafts.committed.link, attempt: 7, timeMs: east.timeMs }));
   const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000, MemoryBudget.unlimited(systemClock));
   state.superviseBy(watchdog, DATA_BYTES_MAX);
   const script = commandOf('EVAL', "return redis.call('EXISTS', 'session')", '0');
   const slowlyAt = (nowMs: number) =>
-    new Promise((resolve) => watchdog.runSlowly(state.startRead(script, nowMs), (reply) => resolve(show(reply))));
+    new Promise((resolve) => watchdog.runSlowly(state.startRead(script, nowMs).resume, (reply) => resolve(show(reply))));
   expect([await slowlyAt(east.timeMs), await slowlyAt(east.timeMs + 60_000)]).toEqual([':1', ':0']);
 });

@@ -13,8 +13,6 @@ import {
 import type { Batch, Operation } from '../../../src/store/operation.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { Tombstones } from '../../../src/store/tombstones.ts';
-import { valueOf, valuePieces, writeIntoValue } from '../../../src/store/value.ts';
-import type { StringValue } from '../../../src/store/value.ts';
 import { commands } from '../../support/arbitrary.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
 import { cut, Driver, keyOf, restore, show, snapshotOf, stateAt } from './driver.ts';
@@ -22,6 +20,7 @@ import type { Shown } from './driver.ts';
 import { GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX, WALK_STEPS_PER_ENTRY_MAX } from '../../../src/store/format-2/limits.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { Pace } from '../../../src/store/pace.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 describe('S13: only log time decides which keys have expired', () => {
   test("S13: a key exists until an entry's time reaches its deadline, whatever the time of a read", () => {
@@ -188,10 +187,11 @@ describe("S14: the revision of a key's last change", () => {
   });
 
   test('S14: when there are too many deleted keys to remember, all missing keys count as changed', () => {
-    const tombstones = new Tombstones();
+    const pages = memoryPages();
+    const tombstones = new Tombstones(pages);
     const full = 2 * TOMBSTONES_PER_GENERATION_MAX;
     for (let touch = 1; touch < full; touch += 1) tombstones.add(touch, touch);
-    const before = tombstones.clone();
+    const before = new Tombstones(pages.fork(), tombstones.roots);
     tombstones.add(full, full);
     expect([before.modRevision(7), before.modRevision(full + 1), before.floor]).toEqual([7, 0, 0]);
     // For a forgotten key, the reported touch may be too late but never too early: when in doubt, EXEC aborts.
@@ -318,17 +318,6 @@ test.each([1, 2])(
   },
 );
 
-test('S17: APPEND leaves little spare room after a value, and uses it for the next one', () => {
-  const owner = {};
-  const bytes = Buffer.alloc(100_000);
-  const append = (value: StringValue): StringValue => writeIntoValue(value, value.length, Buffer.from('x'), owner);
-  const memoryOf = (value: StringValue): number =>
-    [...valuePieces(value)].reduce((sum, { buffer }) => sum + buffer.byteLength, 0);
-  const once = memoryOf(append(valueOf(bytes, owner)));
-  expect(once).toBeLessThan(bytes.length * 1.2);
-  expect(memoryOf(append(append(valueOf(bytes, owner))))).toBe(once);
-});
-
 describe('S17: how much one entry copies', () => {
   test('S17: reading a few bytes of a long value between changes copies only those bytes', () => {
     const driver = new Driver();
@@ -376,7 +365,7 @@ describe('S16 and S17', () => {
       ':3',
     ]);
     expect(driver.state.featureLevel).toBe(3);
-    expect(driver.state.clone().featureLevel).toBe(3);
+    expect(driver.state.fork().featureLevel).toBe(3);
   });
 
   test('S17: the accounted size depends only on the keys and values, not on how they were written', () => {
@@ -459,7 +448,7 @@ describe('S15: applying never fails and has the same result on every member', ()
     const anyOperation = fc.oneof(operation, commands);
     fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 12 }), (operations) => {
-        const state = StateMachine.empty(CATALOG);
+        const state = StateMachine.empty(CATALOG, memoryPages());
         expect(state.apply(1, encodeBatch({ timeMs: 5, operations }))).toHaveLength(operations.length);
       }),
     );
@@ -468,9 +457,9 @@ describe('S15: applying never fails and has the same result on every member', ()
   test('S15: equal batches give equal replies, hashes and snapshots, even after a restore in between', () => {
     fc.assert(
       fc.property(batches, fc.nat(25), (log, cutAt) => {
-        const whole = StateMachine.empty(CATALOG);
+        const whole = StateMachine.empty(CATALOG, memoryPages());
         const replies = applyAll(whole, log, 1);
-        const first = StateMachine.empty(CATALOG);
+        const first = StateMachine.empty(CATALOG, memoryPages());
         const before = applyAll(first, log.slice(0, cutAt), 1);
         const second = restore(snapshotOf(first), 777);
         expect(second).toMatchObject({
@@ -485,7 +474,7 @@ describe('S15: applying never fails and has the same result on every member', ()
         expect([...before, ...after]).toEqual(replies);
         expect(second.stateHash).toBe(whole.stateHash);
         expect(snapshotOf(second).equals(snapshotOf(whole))).toBe(true);
-        const unanswered = StateMachine.empty(CATALOG);
+        const unanswered = StateMachine.empty(CATALOG, memoryPages());
         log.forEach((batch, at) => unanswered.apply(at + 1, encodeBatch(batch)));
         expect(snapshotOf(unanswered).equals(snapshotOf(whole))).toBe(true);
       }),
@@ -518,12 +507,12 @@ describe('S15: applying never fails and has the same result on every member', ()
   test("S15: clones don't affect each other, even if large values change in place", () => {
     fc.assert(
       fc.property(batches, batches, batches, (shared, left, right) => {
-        const original = StateMachine.empty(CATALOG);
+        const original = StateMachine.empty(CATALOG, memoryPages());
         applyAll(original, shared, 1);
-        const clone = original.clone();
+        const clone = new StateMachine(original.fork());
         const leftReplies = applyAll(original, left, shared.length + 1);
         const rightReplies = applyAll(clone, right, shared.length + 1);
-        const [alone, other] = [StateMachine.empty(CATALOG), StateMachine.empty(CATALOG)];
+        const [alone, other] = [StateMachine.empty(CATALOG, memoryPages()), StateMachine.empty(CATALOG, memoryPages())];
         applyAll(alone, shared, 1);
         applyAll(other, shared, 1);
         expect(applyAll(alone, left, shared.length + 1)).toEqual(leftReplies);
@@ -542,7 +531,7 @@ describe('S15: applying never fails and has the same result on every member', ()
       [2, 'SET k v'],
       [1, 'SET l v'],
     ].map(([index, line]) => {
-      const driver = new Driver(StateMachine.empty(CATALOG), 5, Number(index) - 1);
+      const driver = new Driver(StateMachine.empty(CATALOG, memoryPages()), 5, Number(index) - 1);
       driver.line(String(line));
       return driver.state.stateHash;
     });
@@ -562,7 +551,7 @@ describe('S15: applying never fails and has the same result on every member', ()
   });
 
   test("the state doesn't keep the payload in memory", () => {
-    const state = StateMachine.empty(CATALOG);
+    const state = StateMachine.empty(CATALOG, memoryPages());
     const payload = encodeBatch({
       timeMs: 1,
       operations: [commandOf('MSET', 'k', 'v', 'l', 'v'.repeat(3000))],

@@ -15,10 +15,9 @@ afterEach(() => guard?.stop());
 
 function guarded() {
   const time = new VirtualTime();
-  const memory = { live: 0, garbage: 0, gaps: 0, releasable: 0, releases: 0, collections: -1 };
+  const memory = { live: 0, garbage: 0, gaps: 0, collections: -1 };
   guard = new MemoryGuard(SHARES, time, {
-    residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps + memory.releasable,
-    releaseGaps: () => void Object.assign(memory, { releasable: 0, releases: memory.releases + 1 }),
+    residentBytes: () => 100 * MIB + memory.live + memory.garbage + memory.gaps,
     usedBytes: () => memory.live + memory.garbage,
     collect: (type) => {
       if (type === 'major') Object.assign(memory, { garbage: 0, collections: memory.collections + 1 });
@@ -55,32 +54,14 @@ test('S17: a long allocation is preceded by a collection, without waiting for a 
   expect(memory.collections).toBe(before + 1);
 });
 
-test('S17: what survives a collection without being counted is charged as copies, until it is freed', async () => {
-  const { budget, after } = guarded();
-  budget.dataBytes = SHARES.dataBytesMax;
-  await after({ live: SHARES.dataBytesMax + 52 * MIB });
-  expect(budget.bytesOf('copies')).toBe(40 * MIB);
-  await after({ live: SHARES.dataBytesMax });
-  expect(budget.bytesOf('copies')).toBe(0);
-});
-
 test('S17: near the limit, what ended clients have held is collected, although nothing grows', async () => {
   const { memory, budget, after } = guarded();
-  budget.dataBytes = SHARES.dataBytesMax;
+  budget.dataBytes = budget.cacheBytes = SHARES.dataBytesMax;
   budget.add('replies', 20 * MIB);
   await after({ live: SHARES.dataBytesMax + 32 * MIB, gaps: 150 * MIB });
   budget.add('replies', -20 * MIB);
   await after({ live: SHARES.dataBytesMax + 12 * MIB, garbage: 20 * MIB });
-  expect([memory.garbage, budget.bytesOf('copies')]).toEqual([0, 0]);
-});
-
-test('S17: near the limit, copies are measured again if ending a reader has not freed them', async () => {
-  const { budget, after } = guarded();
-  budget.dataBytes = SHARES.dataBytesMax;
-  budget.holders.addCopy({ kind: 'transfer' });
-  budget.holders.addCopy({ kind: 'reader', end: () => undefined });
-  await after({ live: SHARES.dataBytesMax + 102 * MIB, gaps: 100 * MIB });
-  expect([budget.holders.ended, budget.bytesOf('copies')]).toEqual([1, 90 * MIB]);
+  expect(memory.garbage).toBe(0);
 });
 
 test('S17: a collection needs no option on the command line', async () => {
@@ -88,28 +69,4 @@ test('S17: a collection needs no option on the command line', async () => {
   await new Promise((resolve) => setImmediate(resolve));
   processMemory().collect('major');
   expect(garbage.deref()).toBeUndefined();
-});
-
-test('S17: gaps are released once they are in the way, and the pool keeps its size', async () => {
-  const { memory, budget, after } = guarded();
-  budget.dataBytes = SHARES.dataBytesMax;
-  await after({ live: SHARES.dataBytesMax, releasable: 100 * MIB });
-  expect(memory.releasable).toBe(100 * MIB);
-  await after({ releasable: 200 * MIB });
-  expect([memory.releasable, budget.usableBytes]).toEqual([0, budget.capacityBytes]);
-  // Gaps that stay, as with another C library, cause no further attempts.
-  for (let round = 0; round < 5; round += 1) await after({ gaps: 200 * MIB });
-  expect(memory.releases).toBe(2);
-});
-
-test('S17: with the GNU C library, the gaps between pages go back to the kernel', () => {
-  const memory = processMemory();
-  const pages: (Buffer | null)[] = Array.from({ length: 12_000 }, () => Buffer.allocUnsafeSlow(16 * 1024).fill(1));
-  for (let at = 0; at < pages.length; at += 2) pages[at] = null;
-  memory.collect('major');
-  const beforeBytes = memory.residentBytes();
-  memory.releaseGaps();
-  const isGnu = 'glibcVersionRuntime' in (process.report.getReport() as { header: object }).header;
-  // Each gap keeps the page that it shares with its neighbours.
-  expect([beforeBytes - memory.residentBytes() > 40 * MIB, pages.length]).toEqual([isGnu, 12_000]);
 });

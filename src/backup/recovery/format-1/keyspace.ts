@@ -8,12 +8,13 @@ import type { Key } from '../../../store/key.ts';
 import { Keyspace } from '../../../store/keyspace.ts';
 import type { TransactionOperation } from '../../../store/operation.ts';
 import { Tombstones } from '../../../store/tombstones.ts';
-import { valueBytes, valueOf } from '../../../store/value.ts';
+import { valueBytes } from '../../../store/value.ts';
 import type { Value } from '../../../store/value.ts';
 import { MalformedBytesError } from '../../../base/bytes.ts';
 import type { Entry } from '../../../store/entry.ts';
 import { Format2Budget } from '../../../store/format-2/budget.ts';
 import { CATALOG } from '../../../catalog.ts';
+import { scratchPages } from '../../../disk/scratch-pages.ts';
 
 const EXPIRIES_PER_ENTRY = 200;
 const EXPIRIES_PER_TICK = 10_000;
@@ -44,17 +45,17 @@ export class Format1Keyspace extends Keyspace {
   /** The touches of watched keys that exist; null for those that don't. */
   readonly #touches: Map<string, number | null>;
   /** The touches of deleted keys. */
-  readonly #deleted: Tombstones;
+  readonly deleted: Tombstones;
 
   /** @param watched all keys that are watched in the entries that will be replayed */
-  constructor(watched: readonly Key[], deleted = new Tombstones()) {
-    super(CATALOG);
+  constructor(watched: readonly Key[], pages = scratchPages()) {
+    super(CATALOG, pages);
     this.#touches = new Map(watched.map((key) => [nameOf(key), null]));
-    this.#deleted = deleted;
+    this.deleted = new Tombstones(pages);
   }
 
   restoreString(key: Key, bytes: Buffer, deadlineMs: number | null, touch: number): void {
-    this.restoreEntry(key, valueOf(bytes, this.owner), deadlineMs, this.revision);
+    this.restoreEntry(key, bytes, deadlineMs, this.revision);
     this.#touch(key, touch);
   }
 
@@ -63,18 +64,19 @@ export class Format1Keyspace extends Keyspace {
     this.beginCommands(index);
     this.advanceTime(timeMs);
     this.budget.beginEntry(Infinity);
-    this.removeExpired(hasTick ? EXPIRIES_PER_TICK : EXPIRIES_PER_ENTRY);
+    this.expiry.removeExpired(hasTick ? EXPIRIES_PER_TICK : EXPIRIES_PER_ENTRY);
     return steps.flatMap(({ watches, commands }) => {
-      this.removeExpiredAmong(watches.map(({ key }) => key));
+      this.expiry.removeExpiredAmong(watches.map(({ key }) => key));
       const isAborted = watches.some(({ key, modRevision }) => this.#touchOf(key) !== modRevision);
       return isAborted ? [] : commands.filter((command) => this.#write(command));
     });
   }
 
   #write({ action, keys, definition, arguments: words }: Command): boolean {
+    this.settle();
     this.beginOperation();
     this.budget.beginOperation();
-    this.removeExpiredAmong(keys);
+    this.expiry.removeExpiredAmong(keys);
     if (action.type === 'write' && action.run(this).type !== 'error') return true;
     const [key] = keys;
     if (definition.name !== 'incrbyfloat' || !key) return false;
@@ -87,7 +89,7 @@ export class Format1Keyspace extends Keyspace {
   }
 
   #touchOf(key: Key): number {
-    return this.#touches.get(nameOf(key)) ?? this.#deleted.modRevision(positionOf(key));
+    return this.#touches.get(nameOf(key)) ?? this.deleted.modRevision(positionOf(key));
   }
 
   #touch(key: Key, touch: number | null): void {
@@ -100,14 +102,14 @@ export class Format1Keyspace extends Keyspace {
   }
 
   override discard(key: Key, kind?: number): Entry | undefined {
-    if (this.held(key)) this.#deleted.add(positionOf(key), this.index);
+    if (this.held(key)) this.deleted.add(positionOf(key), this.index);
     this.#touch(key, null);
     return super.discard(key, kind);
   }
 
   override removeAll(database: number): void {
     super.removeAll(database);
-    this.#deleted.raiseFloor(this.index);
+    this.deleted.raiseFloor(this.index);
     for (const name of this.#touches.keys()) this.#touches.set(name, null);
   }
 }

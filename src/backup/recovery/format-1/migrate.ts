@@ -10,7 +10,8 @@ import type { Entry } from '../../../consensus/core.ts';
 import { encodeBatch } from '../../../store/batch-codec.ts';
 import { Keyspace } from '../../../store/keyspace.ts';
 import type { Operation } from '../../../store/operation.ts';
-import { keyspaceChunks, KeyspaceReader } from '../../../store/snapshot.ts';
+import { keyspaceChunks } from '../../../store/snapshot/writer.ts';
+import { KeyspaceReader } from '../../../store/snapshot/reader.ts';
 import { StateMachine } from '../../../store/state-machine.ts';
 import { valueBytes } from '../../../store/value.ts';
 import { ScanBudget } from '../../../store/walk.ts';
@@ -33,6 +34,7 @@ import type { Format1Keyspace } from './keyspace.ts';
 import { readBatch } from './read.ts';
 import { FEATURE_LEVEL, keyspaceBeforeLog } from './replay.ts';
 import { CATALOG } from '../../../catalog.ts';
+import { scratchPages } from '../../../disk/scratch-pages.ts';
 
 const FORGET_HISTORY: Operation = { type: 'forget-history' };
 
@@ -110,7 +112,7 @@ function convertEntry(keyspace: Format1Keyspace, entry: Entry): Entry {
 
 /** Returns a copy in the state that the last migrated entry would have left. */
 function withoutHistory(keyspace: Format1Keyspace): Keyspace {
-  const copy = keyspace.clone();
+  const copy = keyspace.fork();
   if (copy.index === 0) return copy;
   copy.forgetHistory();
   copy.beginOperation();
@@ -126,9 +128,9 @@ async function digestOfFolders(
 ): Promise<string> {
   const files = await openSnapshotFiles({ disk, folder: folders.snapshots });
   const snapshot = await files.newest();
-  const reader = new KeyspaceReader(CATALOG);
+  const reader = new KeyspaceReader(CATALOG, scratchPages());
   if (snapshot) for await (const chunk of files.chunks(snapshot)) reader.push(chunk);
-  const keyspace = snapshot ? reader.finish() : new Keyspace(CATALOG);
+  const keyspace = snapshot ? reader.finish() : new Keyspace(CATALOG, scratchPages());
   const base = snapshot?.header.base ?? initialBase(membership);
   const levels = { min: FEATURE_LEVEL, max: FEATURE_LEVEL };
   const log = await recoverLog({ disk, folder: folders.wal, owner: { ...membership, memberId }, base, levels });

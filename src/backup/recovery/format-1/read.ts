@@ -6,7 +6,6 @@ import { Command, fitsArity } from '../../../store/command.ts';
 import { commandTable } from '../../../redis/command-table.ts';
 import { Key } from '../../../store/key.ts';
 import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../store/format-2/limits.ts';
-import { Tombstones } from '../../../store/tombstones.ts';
 import type { Tombstone } from '../../../store/tombstones.ts';
 import { ByteReader, MalformedBytesError } from '../../../base/bytes.ts';
 import { Format1Keyspace } from './keyspace.ts';
@@ -45,8 +44,8 @@ export async function readState(chunks: AsyncIterator<Buffer>, watched: readonly
   // The feature level, which was always 1, and the state hash.
   header.skip(12);
   const [floor, youngCount, oldCount, keys] = [header.uint53(), header.uint32(), header.uint32(), header.uint53()];
-  const tombstones = Tombstones.restore(floor, await takeTombstones(youngCount), await takeTombstones(oldCount));
-  const keyspace = new Format1Keyspace(watched, tombstones);
+  const keyspace = new Format1Keyspace(watched);
+  keyspace.deleted.restore(floor, await takeTombstones(youngCount), await takeTombstones(oldCount));
   if (index > 0) {
     keyspace.beginCommands(index);
     keyspace.advanceTime(timeMs);

@@ -9,14 +9,14 @@ export const FEATURE_LEVEL = 1;
 
 /** @throws MalformedBytesError */
 export async function savedStateOfFormat1(chunks: AsyncIterator<Buffer>): Promise<StateMachine> {
-  return new StateMachine((await readState(chunks)).clone());
+  return new StateMachine((await readState(chunks)).fork());
 }
 
 /** The state after all entries. @throws MalformedBytesError, SnapshotDamagedError */
 export async function folderStateOfFormat1(content: FolderContent): Promise<StateMachine> {
   const keyspace = await keyspaceBeforeLog(content);
   for (const { index, kind, payload } of content.entries) if (kind === 'command') keyspace.replay(index, readBatch(payload));
-  return new StateMachine(keyspace.clone());
+  return new StateMachine(keyspace.fork());
 }
 
 /** @throws MalformedBytesError, SnapshotDamagedError */

@@ -7,6 +7,9 @@ import type { MemberClient } from '../../../../src/backup/archive/member-client.
 import type { Result } from '../../../../src/base/result.ts';
 import { RestoreUpload } from '../../../../src/server/restore-upload.ts';
 import type { StateMachine } from '../../../../src/store/state-machine.ts';
+import { RestoreScratch } from '../../../../src/server/restore-scratch.ts';
+import { SMALL_CACHE_BYTES } from '../../../support/memory-pages.ts';
+import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 
 type Calls = Pick<MemberClient, 'post' | 'restoreChunk' | 'restoreState' | 'replayBytes' | 'replayHead'>;
 
@@ -17,13 +20,17 @@ function accepted<Value>(result: Result<Value, string>): Value {
   return result.value;
 }
 
+export function newUpload(): RestoreUpload {
+  return new RestoreUpload(new RestoreScratch(new SimulatedDisk(), SMALL_CACHE_BYTES));
+}
+
 export class EmptyMember {
   state: StateMachine | null = null;
   readonly blobs: string[] = [];
   /** What the archiver has encoded itself. */
   uploadedBytes = 0;
   /** Replace it to restart the member. */
-  upload = new RestoreUpload();
+  upload = newUpload();
   readonly #replayBytesMax: number | null;
 
   /** @param replayBytesMax null for a member of release 0.3.0, which doesn't replay */

@@ -6,10 +6,9 @@ import { partName, segmentName } from '../../../../src/backup/archive/archive.ts
 import { Restorer } from '../../../../src/backup/archive/restorer.ts';
 import { parseClusterId } from '../../../../src/base/ids.ts';
 import type { MemberId } from '../../../../src/base/ids.ts';
-import { RestoreUpload } from '../../../../src/server/restore-upload.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { snapshotOf } from '../../store/driver.ts';
-import { EmptyMember } from './empty-member.ts';
+import { newUpload, EmptyMember } from './empty-member.ts';
 import { keysIn, ShardedArchive } from './sharded-archive.ts';
 
 const LONG = 'x'.repeat(REPLAY_BYTES_MAX / 3);
@@ -110,7 +109,7 @@ test('a member that restarts after the replay never becomes a cluster without th
   const [cluster, member] = [await archived(), new EmptyMember()];
   const restoreChunk = member.client.restoreChunk.bind(member.client);
   member.client.restoreChunk = async (...call) => {
-    if (member.blobs.length === 0) member.upload = new RestoreUpload();
+    if (member.blobs.length === 0) member.upload = newUpload();
     return restoreChunk(...call);
   };
   const restorer = restorerOf(cluster, member);

@@ -33,6 +33,7 @@ import { commandOf } from '../../../support/commands.ts';
 import { Driver, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
 import { EmptyMember } from './empty-member.ts';
+import { memoryPages } from '../../../support/memory-pages.ts';
 
 export const CLUSTER_ID = 'orders';
 export const KEYS = Array.from({ length: 24 }, (_, number) => `key-${number}`);
@@ -265,9 +266,9 @@ export class ShardedArchive {
   *move(from: number, to: number, slots: readonly SlotRange[], end: 'take-over' | 'refuse' | 'cancel' = 'take-over') {
     const [source, target, token] = [this.shard(from), this.shard(to), this.random.hex(4)];
     const done = (step: string): string => (this.write(), step);
-    let [chunks, sent] = [0, new Keyspace(CATALOG)];
+    let [chunks, sent] = [0, new Keyspace(CATALOG, memoryPages())];
     const copy = (): void => {
-      const now = source.state.frozenKeys();
+      const now = source.state.fork();
       for (const chunk of changeChunks(sent, now, slots)) target.step({ type: 'chunk', token, chunks: chunks++ }, chunk);
       sent = now;
     };

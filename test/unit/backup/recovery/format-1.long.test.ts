@@ -15,6 +15,7 @@ import { unpack } from '../../../releases/stored.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
+import { memoryPages } from '../../../support/memory-pages.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-format-1-'));
 unpack('0.1.0/cluster', folder);
@@ -48,7 +49,7 @@ async function stateAt(disk: SimulatedDisk, index = Infinity): Promise<Buffer> {
   const content = present((await inspectFolder(disk, '')).content, 'the folder is intact');
   expect(content.isFormat1).toBe(false);
   const state = await replayState({ ...content, entries: content.entries.filter((entry) => entry.index <= index) });
-  return Buffer.concat([...(state.ok ? state.value : StateMachine.empty(CATALOG)).chunks()]);
+  return Buffer.concat([...(state.ok ? state.value : StateMachine.empty(CATALOG, memoryPages())).chunks()]);
 }
 
 async function factsOf(disk: SimulatedDisk) {

@@ -19,12 +19,13 @@ import { ManualClock } from '../../disk/manual-clock.ts';
 import { baseAt, CLUSTER, memberId } from '../../disk/member.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
+import { memoryPages } from '../../../support/memory-pages.ts';
 
 const HOP = { hop: () => Promise.resolve() };
 const MODES: readonly CrashMode[] = ['lose-all', 'keep-all', ...Array.from({ length: 8 }, () => 'random' as const)];
 
 function snapshotOf(): ReadSnapshot {
-  const state = StateMachine.empty(CATALOG);
+  const state = StateMachine.empty(CATALOG, memoryPages());
   state.apply(7, encodeBatch({ timeMs: 5, operations: [commandOf('MSET', 'a', 'one', 'b', 'two')] }));
   const generation = { number: 3, id: 'abcdef0123456789' };
   const origin = { clusterId: CLUSTER, generation, takenFrom: 'orders-1', version: '0.1.0', takenAtMs: 1 };

@@ -80,7 +80,7 @@ describe('S17: long requests', () => {
 
   test('that never fit all fail after a while, although short ones keep passing them', async () => {
     const { time, budget, decided, ask } = fullMember();
-    budget.add('copies', 110 * MIB);
+    budget.add('log', 110 * MIB);
     for (const name of ['first', 'second', 'third']) ask(name, 20);
     for (let ms = 0; ms <= CLAIM_WAIT_MS_MAX; ms += 500) {
       const short = ask('short', 0.25);
@@ -99,7 +99,7 @@ describe('S17: long requests', () => {
 
   test('of a usual size proceed whatever holds the memory', () => {
     const { budget, ask } = fullMember();
-    budget.add('copies', 500 * MIB);
+    budget.add('log', 500 * MIB);
     expect(ask('usual', 1).verdict).toBe(true);
   });
 
@@ -142,10 +142,9 @@ describe('S17: an overdrawn budget', () => {
     expect(await withClients(30, 35, 40, 20).leftAfter(0)).toEqual([30, 20]);
   });
 
-  test('ends no client for the log, for copies or for running requests', async () => {
+  test('ends no client for the log or for running requests', async () => {
     const { budget, leftAfter } = withClients(10, 15);
-    budget.add('log', 90 * MIB);
-    budget.add('copies', 90 * MIB);
+    budget.add('log', 180 * MIB);
     budget.addRequest(90 * MIB);
     await leftAfter(0);
     expect(await leftAfter(2000)).toEqual([10, 15]);
@@ -170,19 +169,13 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.isUrgent).toBe(true);
   });
 
-  test('holds writes for a slow transfer for a minute, and just before the limit for five', async () => {
-    const { budget, leftAfter } = withClients();
-    budget.holders.addCopy({ kind: 'transfer' });
-    budget.set('copies', 130 * MIB);
-    await leftAfter(60_000);
-    expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
-    budget.untouchedBytes = -budget.poolBytes;
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(0);
-    await leftAfter(240_000);
-    expect(budget.holders.writeBytesPerSecondMax()).toBeGreaterThan(0);
+  test('slows writes while the log is too long for a start, and more when that has not helped', () => {
+    const { budget } = withClients();
+    expect(budget.holders.writeBytesPerSecondMax(MIB)).toBe(7.5 * MIB);
+    expect(budget.holders.writeBytesPerSecondMax(budget.marginBytes + 1)).toBeLessThan(MIB);
   });
 
-  test('slows writes without a transfer only if the process is near its limit', () => {
+  test('slows writes only if the process is near its limit', () => {
     const { budget } = withClients();
     budget.set('log', 90 * MIB);
     expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
@@ -190,25 +183,5 @@ describe('S17: an overdrawn budget', () => {
     expect(budget.holders.writeBytesPerSecondMax()).toBe(7.5 * MIB);
     budget.set('log', 10 * MIB);
     expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
-  });
-
-  test('slows writes for a transfer, and ends readers that keep old data', async () => {
-    const { budget, leftAfter } = withClients();
-    const ended: string[] = [];
-    budget.holders.addCopy({ kind: 'reader', end: () => ended.push('reader') });
-    const release = budget.holders.addCopy({ kind: 'transfer' });
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
-    budget.set('copies', 90 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(7.5 * MIB);
-    budget.set('copies', 110 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax()).toBeLessThan(MIB);
-    await leftAfter(2000);
-    expect(ended).toEqual([]);
-    budget.set('copies', 130 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(0);
-    budget.set('copies', 110 * MIB);
-    release();
-    await leftAfter(0);
-    expect([ended, budget.holders.writeBytesPerSecondMax()]).toEqual([['reader'], Infinity]);
   });
 });

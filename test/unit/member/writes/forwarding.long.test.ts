@@ -63,7 +63,7 @@ describe('S14: a forwarded write', () => {
     };
     expect(sendMany()).toBe(10);
     await group.until('all are answered', () => admission.calls === 0);
-    memory.add('copies', memory.capacityBytes);
+    memory.add('reserved', memory.capacityBytes);
     expect(sendMany()).toBe(3);
     expect(await group.run(from, 'SET', 'key', 'short')).toBe('OK');
   });

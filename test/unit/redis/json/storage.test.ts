@@ -19,7 +19,7 @@ class Cluster {
   readonly follower = stateAt(2);
   readonly replica = new Driver();
   readonly #output = new CommandOutput('marker', Infinity, new Pace());
-  readonly #translator = new Translator(stateAt(2).frozenKeys(), this.#output);
+  readonly #translator = new Translator(stateAt(2).fork(), this.#output);
 
   /** Returns the bytes in the log, and those for the replica. */
   run(...words: string[]): readonly number[] {
@@ -132,7 +132,7 @@ test.each([false, true])('an RDB file has the documents, unless they are left ou
   const [driver, parser, text] = [new Driver(), new RdbParser(), JSON.stringify(new Array(20_000).fill('text'))];
   driver.run('JSON.SET', 'k', '$', text);
   const file = Buffer.concat([
-    ...rdbFile(driver.state.frozenKeys(), { dialect: 'redis', hasKeys: true, hasFunctions: true, omitsJson }),
+    ...rdbFile(driver.state.fork(), { dialect: 'redis', hasKeys: true, hasFunctions: true, omitsJson }),
   ]);
   const texts: string[] = [];
   for (let at = 0; at < file.length; at += 999) {

@@ -10,7 +10,7 @@ function following(waitingBytesMax = 100) {
   const entries = CommittedEntries.of(replica as unknown as Replica);
   const seen: (string | number)[] = [];
   const listener = {
-    onClone: () => void seen.push('clone'),
+    onFork: () => void seen.push('clone'),
     onEntry: ({ index }: Entry) => seen.push(index) > 0 && index === 7,
     onGap: () => void seen.push('gap'),
   };

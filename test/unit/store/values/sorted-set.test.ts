@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Driver, restore, snapshotOf } from '../driver.ts';
+import { StateMachine } from '../../../../src/store/state-machine.ts';
 
 function withMembers(count: number): Driver {
   const driver = new Driver();
@@ -16,7 +17,7 @@ test.each([
   [3000, 0, 2999],
 ])('of %i members, removing the ranks %i to %i leaves the same as ZREM', (count, first, last) => {
   const [driver, expected] = [withMembers(count), withMembers(count)];
-  const [clone, before] = [driver.state.clone(), snapshotOf(driver.state)];
+  const [clone, before] = [new StateMachine(driver.state.fork()), snapshotOf(driver.state)];
   const members = [driver.read(`ZRANGE z ${first} ${last}`)].flat().map(String);
   expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.run('ZREM', 'z', ...members));
   for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])

@@ -1,5 +1,5 @@
-import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
-import { copyBytes } from './record.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../limits.ts';
+import { copyBytes } from '../../base/bytes.ts';
 
 /** Length prefix of bytes that are stored outside a record. */
 export const LENGTH_BYTES = 4;

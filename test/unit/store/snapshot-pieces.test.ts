@@ -1,11 +1,11 @@
-/** Snapshots are decoded and encoded in runs of records, which must not show in the state. */
+/** How a snapshot is cut into pieces, and how pages are filled, must not show in the state. */
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { CATALOG } from '../../../src/catalog.ts';
-import { PAGE_BYTES } from '../../../src/store/page.ts';
-import { KeyspaceReader } from '../../../src/store/snapshot.ts';
+import { KeyspaceReader } from '../../../src/store/snapshot/reader.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { Driver, snapshotOf, stateAt } from './driver.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const KEYS = 6000;
 
@@ -28,18 +28,18 @@ function read(reader: KeyspaceReader, bytes: Buffer, pieceBytes: number): StateM
 
 const factsOf = (state: StateMachine) => ({
   counts: [state.keys, state.keysWithDeadline, state.dataBytes, state.nextDeadlineMs()],
-  bytesInSlot: state.frozenKeys().databaseAt(0).bytesIn(42),
+  bytesInSlot: state.offlineKeyspace.databaseAt(0).bytesIn(42),
   chunks: Array.from(state.chunks(), ({ length }) => length),
 });
 
-test.each([
-  ['full pages', 5000, () => new KeyspaceReader(CATALOG)],
-  ['full pages', Infinity, () => new KeyspaceReader(CATALOG)],
-  ['room in its pages', 65_536, () => KeyspaceReader.leavingRoom(CATALOG)],
-])('a state with %s, from pieces of %d bytes, behaves like the original', (_, pieceBytes, newReader) => {
+test.each([5000, Infinity])('a state from pieces of %d bytes behaves like the original', (pieceBytes) => {
   const original = new Driver(stateAt(2));
   change(original, 1);
-  const copy = new Driver(read(newReader(), snapshotOf(original.state), pieceBytes), original.timeMs, original.index);
+  const copy = new Driver(
+    read(new KeyspaceReader(CATALOG, memoryPages()), snapshotOf(original.state), pieceBytes),
+    original.timeMs,
+    original.index,
+  );
   expect(factsOf(copy.state)).toEqual(factsOf(original.state));
   for (const driver of [original, copy]) {
     driver.timeMs += 1_000_000;
@@ -47,15 +47,4 @@ test.each([
   }
   expect(factsOf(copy.state)).toEqual(factsOf(original.state));
   expect(snapshotOf(copy.state).equals(snapshotOf(original.state))).toBe(true);
-});
-
-test('a snapshot that a log follows leaves an eighth of each page free, and others leave nothing', () => {
-  const driver = new Driver();
-  for (let number = 0; number < KEYS; number += 1) driver.run('SET', `key:${number}`, 'v'.repeat(100));
-  const fills = [KeyspaceReader.leavingRoom(CATALOG), new KeyspaceReader(CATALOG)].map((reader) => {
-    const { records } = read(reader, snapshotOf(driver.state), 65_536).frozenKeys().databaseAt(0);
-    const pages = [...records.pages()].slice(0, -1);
-    return [...new Set(pages.map(({ page }) => Math.round((16 * page.liveBytes) / PAGE_BYTES)))];
-  });
-  expect(fills).toEqual([[14], [16]]);
 });

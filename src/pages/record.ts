@@ -5,20 +5,6 @@
 
 import { copyBytes } from '../base/bytes.ts';
 
-export { copyBytes };
-
-/** Maximum length of what follows the key. */
-export const PAYLOAD_BYTES_MAX = 2048;
-
-/** Sorted sets put the lower bits of the score in front of the member. */
-const KEY_PREFIX_BYTES_MAX = 16;
-
-/** Maximum length of a record whose key has up to 64 KiB. Longer ones need memory of their own. */
-export const RECORD_BYTES_MAX = 1 + 3 + 3 + KEY_PREFIX_BYTES_MAX + 64 * 1024 + PAYLOAD_BYTES_MAX;
-
-/** Maximum length of any record: keys, members and fields may have 512 MiB. */
-export const LONG_RECORD_BYTES_MAX = 1 + 5 + 3 + KEY_PREFIX_BYTES_MAX + 512 * 1024 * 1024 + PAYLOAD_BYTES_MAX;
-
 /**
  * Maximum length of what comes before a key of less than 256 MiB. Longer keys may need one more byte. Without that byte, `partsOf`
  * still returns an end that lies beyond the key's length.
@@ -112,51 +98,6 @@ export function partsOf(bytes: Buffer, start: number): RecordParts {
 
 /** What a page needs for each record in addition to its bytes. */
 export const INDEX_BYTES = 8;
-
-/** The size of a page with room for this many bytes. */
-export function pageBytesFor(bytes: number): number {
-  return INDEX_BYTES * Math.ceil(bytes / INDEX_BYTES);
-}
-
-const shortScratch = Buffer.allocUnsafeSlow(68 * 1024);
-
-/**
- * Records are built here, one at a time, before a tree stores them. A long record gets a new buffer, which then becomes its page. So
- * read this variable only after `beginRecord`, and don't keep it.
- */
-export let scratchRecord = shortScratch;
-
-function reserveScratch(length: number): void {
-  if (length > shortScratch.length) scratchRecord = Buffer.from(new ArrayBuffer(pageBytesFor(length + INDEX_BYTES)));
-}
-
-/** Returns the buffer with the record that was built last. A long one is not used again. */
-export function takeScratch(): Buffer {
-  const record = scratchRecord;
-  scratchRecord = shortScratch;
-  return record;
-}
-
-/** Whether `takeScratch` returns a buffer that can become the page of a record of this length. */
-export function hasOwnScratch(length: number): boolean {
-  return length > shortScratch.length;
-}
-
-/** Copies a complete record into `scratchRecord`. */
-export function loadRecord(bytes: Buffer, start: number, length: number): void {
-  reserveScratch(length);
-  copyBytes(bytes, start, scratchRecord, 0, length);
-}
-
-/** Writes the start of a record, including its key, into `scratchRecord`. Returns the offset for the rest. */
-export function beginRecord(first: number, key: Buffer, payloadLength: number, start = 0, end = key.length): number {
-  const keyLength = end - start;
-  reserveScratch(1 + lengthBytes(keyLength) + lengthBytes(payloadLength) + keyLength + payloadLength);
-  scratchRecord[0] = first;
-  const keyStart = writeLength(scratchRecord, writeLength(scratchRecord, 1, keyLength), payloadLength);
-  copyBytes(key, start, scratchRecord, keyStart, keyLength);
-  return keyStart + keyLength;
-}
 
 /** Compares the key from `start` to `end` with another one, like `Buffer.compare`. */
 export function compareKeys(

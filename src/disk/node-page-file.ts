@@ -1,0 +1,152 @@
+/** The file of pages on a real disk. Where the file system allows it, pages bypass the kernel's cache, so that none is in memory twice. */
+import { closeSync, constants, fdatasync, fstatSync, ftruncateSync, openSync, read, readSync, write, writeSync } from 'node:fs';
+import { promisify } from 'node:util';
+import { Semaphore } from '../base/semaphore.ts';
+import { RUN_PAGES_MAX } from '../pages/cache.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
+import { DiskError } from './disk.ts';
+import type { OpenPageFile } from './disk.ts';
+import { diskErrorOf, errnoOf } from './errno.ts';
+
+/** Further reads wait here, because the log shares the threads for the disk and must not queue behind them. */
+const READS_AT_ONCE = 16;
+
+const RUN_BYTES = RUN_PAGES_MAX * PAGE_BYTES;
+const WASM_PAGE_BYTES = 64 * 1024;
+/** One for the blocking calls, and the others for those in the background. Memory is only resident once it is used. */
+const BUFFERS = 1 + READS_AT_ONCE + 15;
+
+declare const WebAssembly: {
+  readonly Memory: new (limits: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
+};
+
+/** Direct I/O needs aligned memory, and only WebAssembly offers that. All files of the process share it. */
+let aligned: { readonly blocking: Buffer; readonly free: Buffer[] } | null = null;
+
+function alignedBuffers(): NonNullable<typeof aligned> {
+  if (aligned) return aligned;
+  const size = (BUFFERS * RUN_BYTES) / WASM_PAGE_BYTES;
+  const { buffer } = new WebAssembly.Memory({ initial: size, maximum: size });
+  const [blocking, ...free] = Array.from({ length: BUFFERS }, (_, at) => Buffer.from(buffer, at * RUN_BYTES, RUN_BYTES));
+  return (aligned = { blocking: blocking as Buffer, free });
+}
+
+const reads = new Semaphore(READS_AT_ONCE);
+const [readLater, writeLater, syncLater] = [promisify(read), promisify(write), promisify(fdatasync)];
+
+/** @param name for errors. @throws DiskError */
+export function openPageFile(path: string, name: string, flags: number): OpenPageFile {
+  try {
+    const direct = openDirect(path, flags);
+    return new NodePageFile(direct ?? openSync(path, flags, 0o600), name);
+  } catch (error) {
+    throw diskErrorOf(`open ${name}`, error);
+  }
+}
+
+/** Null if the system or the file system has no direct I/O. */
+function openDirect(path: string, flags: number): number | null {
+  const { O_DIRECT } = constants as { readonly O_DIRECT?: number };
+  if (O_DIRECT === undefined) return null;
+  let descriptor: number | null = null;
+  try {
+    descriptor = openSync(path, flags | O_DIRECT, 0o600);
+    readSync(descriptor, alignedBuffers().blocking, 0, PAGE_BYTES, 0);
+    return descriptor;
+  } catch (error) {
+    if (descriptor !== null) closeSync(descriptor);
+    if (errnoOf(error) === 'EINVAL') return null;
+    throw error;
+  }
+}
+
+/** A state that no member runs is a plain value to its users, so its files are closed once it is garbage. */
+const forgotten = new FinalizationRegistry<number>(closeSync);
+
+export class NodePageFile implements OpenPageFile {
+  readonly bytes: number;
+  readonly #descriptor: number;
+  readonly #name: string;
+
+  constructor(descriptor: number, name: string) {
+    this.#descriptor = descriptor;
+    this.#name = name;
+    this.bytes = fstatSync(descriptor).size;
+    forgotten.register(this, descriptor, this);
+  }
+
+  read(first: number, target: Buffer): void {
+    const { blocking } = alignedBuffers();
+    const count = this.#call('read', () => readSync(this.#descriptor, blocking, 0, target.length, first * PAGE_BYTES));
+    target.fill(0, blocking.copy(target, 0, 0, count));
+  }
+
+  write(first: number, pages: readonly Buffer[]): void {
+    const bytes = gather(pages, alignedBuffers().blocking);
+    this.#checkWritten(
+      bytes,
+      this.#call('write', () => writeSync(this.#descriptor, bytes, 0, bytes.length, first * PAGE_BYTES)),
+    );
+  }
+
+  async readLater(first: number, count: number, use: (pages: Buffer) => void): Promise<void> {
+    await reads.run(() =>
+      this.#withBuffer('read', async (buffer) => {
+        const { bytesRead } = await readLater(this.#descriptor, buffer, 0, count * PAGE_BYTES, first * PAGE_BYTES);
+        use(buffer.subarray(0, count * PAGE_BYTES).fill(0, bytesRead));
+      }),
+    );
+  }
+
+  writeLater(first: number, pages: readonly Buffer[]): Promise<void> {
+    return this.#withBuffer('write', async (buffer) => {
+      const bytes = gather(pages, buffer);
+      this.#checkWritten(bytes, (await writeLater(this.#descriptor, bytes, 0, bytes.length, first * PAGE_BYTES)).bytesWritten);
+    });
+  }
+
+  async sync(): Promise<void> {
+    await syncLater(this.#descriptor).catch((error: unknown) => Promise.reject(diskErrorOf(`sync ${this.#name}`, error)));
+  }
+
+  truncate(count: number): void {
+    this.#call('truncate', () => ftruncateSync(this.#descriptor, count * PAGE_BYTES));
+  }
+
+  async close(): Promise<void> {
+    forgotten.unregister(this);
+    this.#call('close', () => closeSync(this.#descriptor));
+  }
+
+  /** `act` begins at once. */
+  async #withBuffer(what: string, act: (buffer: Buffer) => Promise<void>): Promise<void> {
+    const { free } = alignedBuffers();
+    const buffer = free.pop();
+    if (!buffer) throw new DiskError('EAGAIN', `${what} ${this.#name}: too many calls are in progress`);
+    try {
+      await act(buffer);
+    } catch (error) {
+      throw diskErrorOf(`${what} ${this.#name}`, error);
+    } finally {
+      free.push(buffer);
+    }
+  }
+
+  /** The kernel only writes a part of a file's pages if the rest has no space. */
+  #checkWritten(bytes: Buffer, count: number): void {
+    if (count < bytes.length) throw new DiskError('ENOSPC', `write ${this.#name}: no space left on device`);
+  }
+
+  #call<Value>(what: string, call: () => Value): Value {
+    try {
+      return call();
+    } catch (error) {
+      throw diskErrorOf(`${what} ${this.#name}`, error);
+    }
+  }
+}
+
+function gather(pages: readonly Buffer[], buffer: Buffer): Buffer {
+  for (const [at, page] of pages.entries()) buffer.set(page, at * PAGE_BYTES);
+  return buffer.subarray(0, pages.length * PAGE_BYTES);
+}

@@ -1,0 +1,34 @@
+/** The files from which a member's log continues: snapshots, and from feature level 4 on, checkpoints. Both have the same framing. */
+import { SNAPSHOTS_FOLDER } from './data-folder.ts';
+import type { Disk } from './disk.ts';
+import { openSnapshotFiles, SnapshotFiles } from './snapshot-files.ts';
+import type { SnapshotFilesOptions, StoredSnapshot } from './snapshot-files.ts';
+
+export const CHECKPOINT_SUFFIX = '.checkpoint';
+
+/** Release 0.4.0 can't read checkpoints, so below this level, a member keeps writing snapshots (rule S16). */
+export const CHECKPOINT_LEVEL = 4;
+
+export class SavedStates {
+  readonly snapshots: SnapshotFiles;
+  readonly checkpoints: SnapshotFiles;
+
+  /** This changes nothing on disk. */
+  constructor(disk: Disk, damaged: NonNullable<SnapshotFilesOptions['damaged']>) {
+    this.snapshots = new SnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER, damaged });
+    this.checkpoints = new SnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER, damaged, suffix: CHECKPOINT_SUFFIX });
+  }
+
+  /** For the member itself: it first deletes what a crash has left. */
+  static async open(disk: Disk, damaged: NonNullable<SnapshotFilesOptions['damaged']>): Promise<SavedStates> {
+    await openSnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER });
+    return new SavedStates(disk, damaged);
+  }
+
+  /** Of two with the same index, the snapshot counts: it may have come to replace damaged pages. @throws DiskError */
+  async newest(): Promise<{ readonly source: StoredSnapshot | null; readonly isCheckpoint: boolean }> {
+    const [checkpoint, snapshot] = [await this.checkpoints.newest(), await this.snapshots.newest()];
+    const isCheckpoint = checkpoint !== null && checkpoint.header.base.index > (snapshot?.header.base.index ?? -1);
+    return { source: isCheckpoint ? checkpoint : snapshot, isCheckpoint };
+  }
+}

@@ -1,0 +1,100 @@
+/** Does for the pages what no command waits for: it writes them before they are evicted, frees garbage, and sizes the cache. */
+import type { Clock } from '../base/clock.ts';
+import { errorMessage } from '../base/error-message.ts';
+import type { MemoryBudget } from '../base/memory/budget.ts';
+import type { PageDamagedError } from '../pages/page-file.ts';
+import type { PageStore } from '../pages/page-store.ts';
+import type { Pages } from '../pages/pages.ts';
+import type { Log } from './log.ts';
+import type { Replica } from './replica.ts';
+import type { Watchdog } from './watchdog.ts';
+
+/** One turn frees this many pages, which takes about a millisecond. */
+const FREED_PAGES_PER_TURN = 4096;
+/** This many pages of garbage are read at once. */
+const GARBAGE_READS_MAX = 64;
+/** A small free end of the file isn't worth a call to the file system. */
+const TRIMMED_BYTES_MIN = 1024 * 1024;
+
+export interface PageKeeperParts {
+  readonly replica: Replica;
+  readonly store: PageStore;
+  readonly clock: Clock;
+  readonly memory: MemoryBudget;
+  readonly cacheBytesMax: number;
+  readonly watchdog: Watchdog;
+  readonly log: Log;
+  readonly damaged: (error: PageDamagedError) => void;
+}
+
+export class PageKeeper {
+  /** The time that the thread has been blocked by the disk. */
+  waitedMs = 0;
+  readonly #parts: PageKeeperParts;
+  #waitingSinceMs = 0;
+  #willClean = false;
+  #isCollecting = false;
+  #reportedWriteError: string | null = null;
+
+  constructor(parts: PageKeeperParts) {
+    this.#parts = parts;
+    parts.store.cache.events = {
+      damaged: parts.damaged,
+      blocking: (isWaiting) => this.#onBlocking(isWaiting),
+      crowded: () => this.#cleanSoon(),
+    };
+  }
+
+  /** A command that meets many cold pages tells the others that this member is busy (rule S18). */
+  #onBlocking(isWaiting: boolean): void {
+    const { clock, watchdog } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    if (isWaiting) this.#waitingSinceMs = nowMs;
+    else this.waitedMs += nowMs - this.#waitingSinceMs;
+    watchdog.onWork(0);
+  }
+
+  #cleanSoon(): void {
+    if (this.#willClean) return;
+    this.#willClean = true;
+    this.#parts.clock.schedule(0, () => {
+      void this.#parts.store.background.clean().then(() => (this.#willClean = false));
+    });
+  }
+
+  onTick(): void {
+    const { store, memory, cacheBytesMax, replica } = this.#parts;
+    store.cache.resize(Math.min(cacheBytesMax, memory.cacheBytesMax));
+    memory.cacheBytes = store.cache.bytes;
+    if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
+  }
+
+  onSecond(): void {
+    const { store, log } = this.#parts;
+    store.leases.expire();
+    const error = store.cache.writeError?.message ?? null;
+    if (error !== null && error !== this.#reportedWriteError)
+      log.warn({ event: 'pages-not-written', error }, 'failed to write pages; keeping them in memory');
+    this.#reportedWriteError = error;
+    if (error !== null) this.#cleanSoon();
+    try {
+      store.trimFile(TRIMMED_BYTES_MIN);
+    } catch (failure) {
+      log.warn({ event: 'pages-not-trimmed', error: errorMessage(failure) }, 'failed to shorten the file of pages');
+    }
+  }
+
+  async #collect({ garbage }: Pages): Promise<void> {
+    const { store, clock, replica } = this.#parts;
+    this.#isCollecting = true;
+    while (garbage.count > 0 && !replica.isStopped) {
+      if (garbage.free(FREED_PAGES_PER_TURN, false) === 0) {
+        await store.background.load(garbage.unread(GARBAGE_READS_MAX), true);
+        // The page may be damaged, or evicted again.
+        if (!store.cache.isClosed) garbage.free(1, true);
+      }
+      await new Promise<void>((resolve) => clock.schedule(0, resolve));
+    }
+    this.#isCollecting = false;
+  }
+}

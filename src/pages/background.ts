@@ -1,0 +1,162 @@
+/** Reads and writes pages while the thread does other work: ahead of commands, ahead of eviction, and for checkpoints. */
+import { RUN_PAGES_MAX } from './cache.ts';
+import type { Cache } from './cache.ts';
+import { DIRTY, NO_FRAME, RETIRED } from './frames.ts';
+import { PAGE_BYTES } from './layout.ts';
+import type { Reference } from './layout.ts';
+import { PagesClosedError } from './page-file.ts';
+
+/** The log shares the threads for the disk, and must not wait behind these. */
+const WRITES_AT_ONCE = 2;
+/** Pages that are being written can't be evicted, so they take at most this share of the cache. */
+const WRITING_SHARE = 1 / 8;
+/** Changed pages are written this far ahead of the search for victims. */
+const CLEANED_SHARE = 1 / 8;
+const CLEANED_FRAMES_MAX = 4096;
+/** A page that was used within this many steps will probably change again. */
+const RECENT_STEPS = 256;
+
+export class Background {
+  readonly #cache: Cache;
+  readonly #isInUse: (number: number) => boolean;
+  /** By stamp. */
+  readonly #reads = new Map<number, Promise<void>>();
+  readonly #writes = new Set<Promise<void>>();
+  #isCleaning = false;
+
+  constructor(cache: Cache, isInUse: (number: number) => boolean) {
+    this.#cache = cache;
+    this.#isInUse = isInUse;
+  }
+
+  /**
+   * Brings pages into the cache; neighbours in the file take one call. It never rejects, and promises nothing: a page may have been
+   * evicted again, or be damaged, which only a blocking read reports.
+   */
+  async load(pages: readonly Reference[], isPassing = false): Promise<void> {
+    const waits: Promise<void>[] = [];
+    let run: Reference[] = [];
+    for (const page of pages) {
+      const open = this.#reads.get(page.stamp);
+      if (open) waits.push(open);
+      if (open || this.#cache.isClosed || this.#cache.has(page.number, page.stamp)) continue;
+      if (run.length === RUN_PAGES_MAX || (run.at(-1)?.number ?? page.number - 1) !== page.number - 1) {
+        waits.push(this.#read(run, isPassing));
+        run = [];
+      }
+      run.push(page);
+    }
+    if (run.length > 0) waits.push(this.#read(run, isPassing));
+    await (waits.length === 1 ? waits[0] : Promise.all(waits));
+  }
+
+  #read(run: readonly Reference[], isPassing: boolean): Promise<void> {
+    const cache = this.#cache;
+    const end = (): void => run.forEach(({ stamp }) => this.#reads.delete(stamp));
+    const offerAll = (bytes: Buffer): void => {
+      for (const [at, { number, stamp }] of run.entries()) {
+        cache.step += 1;
+        if (!cache.isClosed && this.#isInUse(number))
+          cache.offer(number, stamp, bytes.subarray(at * PAGE_BYTES, (at + 1) * PAGE_BYTES), isPassing);
+      }
+    };
+    const read = cache.file.readLater(run[0]?.number ?? 0, run.length, offerAll).then(end, end);
+    for (const { stamp } of run) this.#reads.set(stamp, read);
+    return read;
+  }
+
+  /** Writes the changed pages that eviction reaches next. It stops at the first failure, and never rejects. Call it between operations. */
+  async clean(): Promise<void> {
+    const cache = this.#cache;
+    if (this.#isCleaning) return;
+    this.#isCleaning = true;
+    const { frames } = cache;
+    const isOld = (frame: number): boolean => frames.usedAt(frame) < cache.step - RECENT_STEPS || cache.writeError !== null;
+    for (let isWanted = true; isWanted && !cache.isClosed;) {
+      const count = cache.writeError ? frames.count : Math.min(CLEANED_FRAMES_MAX, Math.ceil(frames.count * CLEANED_SHARE));
+      const ahead = Array.from({ length: count }, (_, at) => (cache.hand + 1 + at) % frames.count);
+      const { written } = cache.counts;
+      await this.#writeAll(ahead, isOld);
+      isWanted = cache.isFull && cache.counts.written > written && cache.writeError === null;
+    }
+    this.#isCleaning = false;
+  }
+
+  /**
+   * Makes these pages durable. A pin must keep them from changing.
+   *
+   * @returns the error if a write has failed, which can be repeated
+   * @throws if the sync fails. The content of the file is then unknown (rule S10)
+   */
+  async flush(stampMax: number, isWanted: (number: number) => boolean): Promise<Error | null> {
+    const cache = this.#cache;
+    const { frames } = cache;
+    const belongs = (frame: number): boolean => frames.stampOf(frame) <= stampMax && isWanted(frames.numberOf(frame));
+    for (;;) {
+      await Promise.all([...this.#writes]);
+      if (cache.isClosed) return new PagesClosedError();
+      const changed: number[] = [];
+      let isWriting = false;
+      for (let frame = 0; frame < frames.count; frame += 1) {
+        if ((frames.flagsOf(frame) & DIRTY) !== 0 && belongs(frame)) changed.push(frame);
+        else if (cache.writing.has(frames.numberOf(frame)) && belongs(frame)) isWriting = true;
+      }
+      if (changed.length === 0 && !isWriting) break;
+      const error = await this.#writeAll(changed, belongs);
+      if (error) return error;
+    }
+    await cache.file.sync();
+    return null;
+  }
+
+  /** Resolves once nothing uses the file any more. The cache must be closed. */
+  async drain(): Promise<void> {
+    await Promise.all([...this.#writes, ...this.#reads.values()]);
+  }
+
+  /** In the order of the file. Frames may get other pages meanwhile, so each one is checked when its turn comes. */
+  async #writeAll(candidates: readonly number[], isWanted: (frame: number) => boolean): Promise<Error | null> {
+    const cache = this.#cache;
+    const { frames } = cache;
+    const isDue = (frame: number): boolean => frame !== NO_FRAME && (frames.flagsOf(frame) & DIRTY) !== 0 && isWanted(frame);
+    const numbers = Uint32Array.from(candidates.filter(isDue), (frame) => frames.numberOf(frame)).sort();
+    const outcome: { error: Error | null } = { error: null };
+    const own = new Set<Promise<void>>();
+    for (const number of numbers) {
+      while (this.#writes.size >= WRITES_AT_ONCE) await Promise.race(this.#writes);
+      if (outcome.error || cache.isClosed) break;
+      const frame = frames.find(number);
+      if (!isDue(frame) || cache.writing.has(number)) continue;
+      const run = cache.runFrom(frame, isWanted).slice(0, Math.ceil((frames.count * WRITING_SHARE) / WRITES_AT_ONCE));
+      const write: Promise<void> = this.#write(run).then((error) => {
+        outcome.error ??= error;
+        this.#writes.delete(write);
+        own.delete(write);
+      });
+      this.#writes.add(write);
+      own.add(write);
+    }
+    await Promise.all(own);
+    return outcome.error;
+  }
+
+  async #write(run: readonly number[]): Promise<Error | null> {
+    const cache = this.#cache;
+    const { frames } = cache;
+    const first = frames.numberOf(run[0] ?? NO_FRAME);
+    const stamps = run.map((frame) => frames.stampOf(frame));
+    const unchanged = (): number[] => run.filter((frame, at) => frames.stampOf(frame) === stamps[at]);
+    for (let at = 0; at < run.length; at += 1) cache.writing.add(first + at);
+    try {
+      await cache.file.writeLater(first, cache.sealAll(run));
+      cache.onWritten(first, run.length);
+      for (const frame of unchanged()) if ((frames.flagsOf(frame) & RETIRED) !== 0) cache.release(frame);
+      return null;
+    } catch (error) {
+      cache.onUnwritten(unchanged(), error);
+      return cache.writeError;
+    } finally {
+      for (let at = 0; at < run.length; at += 1) cache.writing.delete(first + at);
+    }
+  }
+}

@@ -1,0 +1,358 @@
+/**
+ * Decides which pages are in memory. A miss reads the page at once, and takes the frame that was unused the longest among a few. Frames
+ * of the current step are never taken, so an operation on a tree can keep views of its whole path (rule S30).
+ */
+import { assert } from '../base/assert.ts';
+import { errorMessage } from '../base/error-message.ts';
+import { DIRTY, Frames, NO_FRAME, PASSING, RETIRED, SEALED } from './frames.ts';
+import type { Page } from './frames.ts';
+import { damageOf, NO_PAGE, PAGE_BYTES, seal } from './layout.ts';
+import { PageDamagedError, PagesClosedError, PagesUnwritableError } from './page-file.ts';
+import type { PageFile } from './page-file.ts';
+
+export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
+
+/** A victim is the best of this many frames. */
+const SAMPLE_FRAMES = 8;
+/** Neighbours in the file are written in one call, up to this many. */
+export const RUN_PAGES_MAX = 64;
+/** Scans and long values take turns in this many frames, or in an eighth of a small cache. */
+const PASSING_FRAMES_MAX = 1024;
+/** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
+const OVERDRAFT_SHARE = 1 / 8;
+const OVERDRAFT_FRAMES = 1024;
+/** What a frame holds once it is free, if `poisonsFrames` is set. */
+const POISON = 0xdb;
+
+export interface CacheOptions {
+  readonly bytesMax: number;
+  /** Overwrites each frame that is given up, so that tests find a view that was kept. */
+  readonly poisonsFrames?: boolean;
+}
+
+/** What the owner of a cache can react to. None of these may use the pages. */
+export interface CacheEvents {
+  /** Called before the error is thrown. */
+  damaged(error: PageDamagedError): void;
+  /** Called before and after the thread waits for the disk. */
+  blocking(isWaiting: boolean): void;
+  /** Frames are being reused, so changed pages should be written before their turn comes. */
+  crowded(): void;
+}
+
+export const NO_EVENTS: CacheEvents = { damaged: () => undefined, blocking: () => undefined, crowded: () => undefined };
+
+export class Cache {
+  readonly frames: Frames;
+  readonly file: PageFile;
+  events = NO_EVENTS;
+  /** Counts the operations. */
+  step = 1;
+  dirtyFrames = 0;
+  /** Since the start. */
+  readonly counts = { hits: 0, misses: 0, readAhead: 0, written: 0 };
+  /** The pages that are being written in the background. Their numbers aren't written again meanwhile (rule S31). */
+  readonly writing = new Set<number>();
+  /** Why the last write failed; null if it succeeded. */
+  writeError: Error | null = null;
+  /** One more than the highest page that the file has. */
+  fileEnd = 0;
+  /** Where the search for a victim continues. */
+  hand = 0;
+  isClosed = false;
+  #framesMax: number;
+  readonly #poisonsFrames: boolean;
+  /** Oldest first, from `#passingStart` on. */
+  #passing: number[] = [];
+  #passingStart = 0;
+
+  constructor(file: PageFile, { bytesMax, poisonsFrames = false }: CacheOptions) {
+    this.file = file;
+    this.#framesMax = framesOf(bytesMax);
+    this.frames = new Frames(this.#framesMax);
+    this.#poisonsFrames = poisonsFrames;
+  }
+
+  /** The memory that it has taken so far. */
+  get bytes(): number {
+    return this.frames.count * PAGE_BYTES;
+  }
+
+  get bytesMax(): number {
+    return this.#framesMax * PAGE_BYTES;
+  }
+
+  get isFull(): boolean {
+    return this.frames.count + this.frames.arenaFrames > this.#framesMax && this.frames.used + SAMPLE_FRAMES > this.frames.count;
+  }
+
+  /** Whether changes pile up because the disk doesn't take them. */
+  get isStuck(): boolean {
+    return this.writeError !== null && 2 * this.dirtyFrames > this.#framesMax;
+  }
+
+  /** Call this between operations. A smaller size frees memory at once, as far as changed pages can be written. */
+  resize(bytesMax: number): void {
+    const { frames } = this;
+    this.#framesMax = Math.max(framesOf(bytesMax), frames.arenaFrames);
+    this.step += 1;
+    while (frames.count > this.#framesMax) {
+      for (let frame = frames.count - frames.arenaFrames; frame < frames.count; frame += 1)
+        if (frames.numberOf(frame) !== NO_PAGE && !this.#evict(frame)) return;
+      frames.removeArena();
+    }
+  }
+
+  has(number: number, stamp: number): boolean {
+    const frame = this.frames.find(number);
+    return frame !== NO_FRAME && this.frames.stampOf(frame) === stamp;
+  }
+
+  /** @param isPassing it isn't likely to be needed again. @throws PageDamagedError */
+  read(number: number, stamp: number, page: Page, isPassing = false): void {
+    const { frames } = this;
+    let frame = frames.find(number);
+    if (frame !== NO_FRAME && frames.stampOf(frame) === stamp) this.counts.hits += 1;
+    else frame = this.#load(number, stamp, isPassing);
+    const flags = frames.flagsOf(frame);
+    if ((flags & PASSING) !== 0 && !isPassing) frames.setFlags(frame, flags & ~PASSING);
+    frames.setUsedAt(frame, this.step);
+    frames.show(frame, page);
+    page.number = number;
+    page.stamp = stamp;
+  }
+
+  /** Like `read`, but a miss goes into `spare`, a view with its own memory. So any number of pages can be read within a step. */
+  peek(number: number, stamp: number, page: Page, spare: Page): void {
+    const frame = this.frames.find(number);
+    if (frame !== NO_FRAME && this.frames.stampOf(frame) === stamp) this.frames.show(frame, page);
+    else {
+      this.#readFile(number, stamp, spare.whole);
+      page.moveTo(spare);
+    }
+  }
+
+  /** Whether the view still shows its page. If so, that stays in place during this step. */
+  keep(page: Page): boolean {
+    if (page.frame === NO_FRAME || this.frames.stampOf(page.frame) !== page.stamp) return false;
+    this.frames.setUsedAt(page.frame, this.step);
+    // The arena may have been freed and added again.
+    this.frames.show(page.frame, page);
+    return true;
+  }
+
+  /** Gives a new page a frame, with any content. */
+  create(number: number, stamp: number, page: Page, isPassing = false): void {
+    this.drop(number);
+    const frame = this.#assign(number, stamp, DIRTY, isPassing);
+    this.dirtyFrames += 1;
+    this.frames.show(frame, page);
+    page.number = number;
+    page.stamp = stamp;
+  }
+
+  /** Whether the disk has the page's content, so that its frame can become that of another page. */
+  isOnDisk({ frame, number }: Page): boolean {
+    return (this.frames.flagsOf(frame) & DIRTY) === 0 && !this.writing.has(number);
+  }
+
+  /** Turns the frame into that of a page that is about to change. */
+  rename(page: Page, number: number, stamp: number): void {
+    const { frames } = this;
+    if (number !== page.number) {
+      this.drop(number);
+      frames.renumber(page.frame, number);
+    }
+    if ((frames.flagsOf(page.frame) & DIRTY) === 0) this.dirtyFrames += 1;
+    frames.setFlags(page.frame, DIRTY);
+    frames.setStamp(page.frame, stamp);
+    page.number = number;
+    page.stamp = stamp;
+  }
+
+  /** Only pins still need the page, so it leaves the cache as soon as the disk has it. */
+  retire(number: number): void {
+    const frame = this.frames.find(number);
+    if (frame === NO_FRAME) return;
+    const flags = this.frames.flagsOf(frame);
+    if ((flags & DIRTY) === 0 && !this.writing.has(number)) this.release(frame);
+    else this.frames.setFlags(frame, flags | RETIRED);
+  }
+
+  /** Forgets the page, even if it has changed. */
+  drop(number: number): void {
+    const frame = this.frames.find(number);
+    if (frame !== NO_FRAME) this.release(frame);
+  }
+
+  release(frame: number): void {
+    if ((this.frames.flagsOf(frame) & DIRTY) !== 0) this.dirtyFrames -= 1;
+    if (this.#poisonsFrames) this.frames.bytesOf(frame).fill(POISON);
+    this.frames.release(frame);
+  }
+
+  /** Takes a page that was read in the background, unless the cache has any version of it. The page may have been freed meanwhile. */
+  offer(number: number, stamp: number, bytes: Buffer, isPassing: boolean): void {
+    if (this.frames.find(number) !== NO_FRAME || damageOf(bytes, number, stamp) !== null) return;
+    this.frames.bytesOf(this.#assign(number, stamp, SEALED, isPassing)).set(bytes);
+    this.counts.readAhead += 1;
+  }
+
+  #load(number: number, stamp: number, isPassing: boolean): number {
+    if (this.isClosed) throw new PagesClosedError();
+    const outdated = this.frames.find(number);
+    if (outdated !== NO_FRAME) {
+      assert(this.frames.stampOf(outdated) < stamp, 'nothing refers to a page that was replaced (rule S30)');
+      this.release(outdated);
+    }
+    const frame = this.#assign(number, stamp, SEALED, isPassing);
+    try {
+      this.#readFile(number, stamp, this.frames.bytesOf(frame));
+    } catch (error) {
+      this.release(frame);
+      throw error;
+    }
+    return frame;
+  }
+
+  #readFile(number: number, stamp: number, target: Buffer): void {
+    if (this.isClosed) throw new PagesClosedError();
+    this.counts.misses += 1;
+    let damage: string | null;
+    this.events.blocking(true);
+    try {
+      this.file.read(number, target);
+      damage = damageOf(target, number, stamp);
+    } catch (error) {
+      damage = errorMessage(error);
+    }
+    this.events.blocking(false);
+    if (damage === null) return;
+    const error = new PageDamagedError(number, damage);
+    this.events.damaged(error);
+    throw error;
+  }
+
+  #assign(number: number, stamp: number, flags: number, isPassing: boolean): number {
+    const { frames } = this;
+    if (!frames.hasFree) this.#makeRoom();
+    const frame = frames.assign(number, stamp);
+    frames.setUsedAt(frame, this.step);
+    // While there is room, the page can stay.
+    const passes = isPassing && this.isFull;
+    frames.setFlags(frame, passes ? flags | PASSING : flags);
+    if (passes) this.#passing.push(frame);
+    return frame;
+  }
+
+  #makeRoom(): void {
+    const { frames } = this;
+    if (frames.count + frames.arenaFrames <= this.#framesMax) {
+      frames.addArena();
+      return;
+    }
+    this.events.crowded();
+    if (this.#evictPassing()) return;
+    for (let looked = 0; looked < frames.count + SAMPLE_FRAMES; looked += SAMPLE_FRAMES) {
+      const victim = this.#nextVictim();
+      if (victim !== NO_FRAME && this.#evict(victim)) return;
+    }
+    if (frames.count >= this.#framesMax * (1 + OVERDRAFT_SHARE) + OVERDRAFT_FRAMES)
+      throw new PagesUnwritableError(`failed to write pages: ${errorMessage(this.writeError)}`, { cause: this.writeError });
+    frames.addArena();
+  }
+
+  #evictPassing(): boolean {
+    const keptCount = Math.min(PASSING_FRAMES_MAX, this.#framesMax >>> 3);
+    if (this.#passingStart > keptCount) [this.#passing, this.#passingStart] = [this.#passing.slice(this.#passingStart), 0];
+    while (this.#passing.length - this.#passingStart > keptCount) {
+      const frame = this.#passing[this.#passingStart++] ?? NO_FRAME;
+      if ((this.frames.flagsOf(frame) & PASSING) !== 0 && this.#evict(frame)) return true;
+    }
+    return false;
+  }
+
+  /** Prefers a page that needs no write. */
+  #nextVictim(): number {
+    const { frames } = this;
+    let victim = NO_FRAME;
+    let least = Infinity;
+    for (let left = SAMPLE_FRAMES; left > 0; left -= 1) {
+      const frame = (this.hand = this.hand + 1 < frames.count ? this.hand + 1 : 0);
+      const usedAt = frames.usedAt(frame);
+      const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
+      if (usedAt === this.step || (isDirty && this.writeError !== null)) continue;
+      // A changed page counts as half as old.
+      const worth = isDirty ? (usedAt + this.step) / 2 : usedAt;
+      if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
+      victim = frame;
+      least = worth;
+    }
+    return victim;
+  }
+
+  /** False if the frame has to stay. */
+  #evict(frame: number): boolean {
+    const { frames } = this;
+    if (frames.usedAt(frame) === this.step || this.writing.has(frames.numberOf(frame))) return false;
+    if ((frames.flagsOf(frame) & DIRTY) !== 0 && !this.#writeNow(frame)) return false;
+    this.release(frame);
+    return true;
+  }
+
+  #writeNow(frame: number): boolean {
+    if (this.isClosed) throw new PagesClosedError();
+    const run = this.runFrom(frame, (other) => this.frames.usedAt(other) !== this.step);
+    const first = this.frames.numberOf(frame);
+    this.events.blocking(true);
+    try {
+      this.file.write(first, this.sealAll(run));
+      this.onWritten(first, run.length);
+    } catch (error) {
+      this.onUnwritten(run, error);
+    }
+    this.events.blocking(false);
+    return this.writeError === null;
+  }
+
+  /** A changed frame, and those of the pages that follow it in the file, as long as they have changed too. */
+  runFrom(frame: number, isWanted: (frame: number) => boolean): number[] {
+    const { frames } = this;
+    const run = [frame];
+    for (let number = frames.numberOf(frame) + 1; run.length < RUN_PAGES_MAX; number += 1) {
+      const next = frames.find(number);
+      if (next === NO_FRAME || (frames.flagsOf(next) & DIRTY) === 0 || this.writing.has(number) || !isWanted(next)) break;
+      run.push(next);
+    }
+    return run;
+  }
+
+  /** Prepares changed frames for a write. From now on, they count as unchanged. */
+  sealAll(run: readonly number[]): Buffer[] {
+    const { frames } = this;
+    this.dirtyFrames -= run.length;
+    return run.map((frame) => {
+      const bytes = frames.bytesOf(frame);
+      seal(bytes, frames.numberOf(frame), frames.stampOf(frame));
+      frames.setFlags(frame, (frames.flagsOf(frame) & ~DIRTY) | SEALED);
+      return bytes;
+    });
+  }
+
+  onWritten(first: number, count: number): void {
+    this.writeError = null;
+    this.counts.written += count;
+    this.fileEnd = Math.max(this.fileEnd, first + count);
+  }
+
+  /** @param run the frames that still have the content that was to be written */
+  onUnwritten(run: readonly number[], error: unknown): void {
+    this.writeError = error instanceof Error ? error : new Error(String(error));
+    this.dirtyFrames += run.length;
+    for (const frame of run) this.frames.setFlags(frame, this.frames.flagsOf(frame) | DIRTY);
+  }
+}
+
+function framesOf(bytes: number): number {
+  return Math.floor(Math.max(bytes, CACHE_BYTES_MIN) / PAGE_BYTES);
+}

@@ -1,0 +1,38 @@
+/**
+ * Forks for long replies. A reply can be dropped at many places on its way to a connection, so its fork ends by itself unless a connection
+ * has taken it over (rule S30).
+ */
+import type { ReplyHold } from '../base/reply.ts';
+import type { Pages } from './pages.ts';
+
+/** Longer than any reply waits for its commit, or for the replies before it. */
+export const UNCLAIMED_SECONDS_MAX = 60;
+
+export class Leases {
+  /** With the second in which each began. */
+  readonly #unclaimed = new Map<Pages, number>();
+  #second = 0;
+
+  /** @param fork it belongs to the result from now on */
+  add(fork: Pages): ReplyHold {
+    this.#unclaimed.set(fork, this.#second);
+    return {
+      claim: () => void this.#unclaimed.delete(fork),
+      release: () => this.#end(fork),
+    };
+  }
+
+  /** Call this once a second. */
+  expire(): void {
+    this.#second += 1;
+    for (const [fork, second] of this.#unclaimed) {
+      if (this.#second - second <= UNCLAIMED_SECONDS_MAX) return;
+      this.#end(fork);
+    }
+  }
+
+  #end(fork: Pages): void {
+    this.#unclaimed.delete(fork);
+    fork.end();
+  }
+}

@@ -1,0 +1,72 @@
+/** One file of pages with its cache. It hands out numbers and stamps to the versions of the data (pages.ts) that share it. */
+import { Allocator } from './allocator.ts';
+import { Background } from './background.ts';
+import { Cache } from './cache.ts';
+import type { CacheOptions } from './cache.ts';
+import { PAGE_BYTES } from './layout.ts';
+import { Leases } from './leases.ts';
+import type { PageFile } from './page-file.ts';
+
+export interface PageStoreOptions extends CacheOptions {
+  /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
+  readonly skippedStamps?: number;
+  /** The size of the file when it was opened. */
+  readonly fileBytes?: number;
+}
+
+export class PageStore {
+  readonly cache: Cache;
+  readonly background: Background;
+  readonly allocator = new Allocator();
+  readonly leases = new Leases();
+  /** All stamps so far are at most this odd number. */
+  lastStamp = 1;
+  readonly #skippedStamps: number;
+
+  constructor(file: PageFile, options: PageStoreOptions) {
+    this.cache = new Cache(file, options);
+    this.cache.fileEnd = Math.ceil((options.fileBytes ?? 0) / PAGE_BYTES);
+    this.background = new Background(this.cache, (number) => this.allocator.has(number));
+    this.#skippedStamps = options.skippedStamps ?? 0;
+    this.continueAfter(1);
+  }
+
+  /** The pages in use, including garbage and those that only pins need. */
+  get usedBytes(): number {
+    return this.allocator.count * PAGE_BYTES;
+  }
+
+  get fileBytes(): number {
+    return this.cache.fileEnd * PAGE_BYTES;
+  }
+
+  /** For the pages of a checkpoint, whose stamps go up to this one. */
+  continueAfter(stamp: number): void {
+    this.lastStamp = Math.max(this.lastStamp, stamp + 2 * this.#skippedStamps);
+  }
+
+  nextStamp(isBare: boolean): number {
+    this.lastStamp += 2;
+    return isBare ? this.lastStamp : this.lastStamp - 1;
+  }
+
+  readonly free = (number: number): void => {
+    this.allocator.free(number);
+    this.cache.drop(number);
+  };
+
+  /** Gives the free end of the file back to the volume, if it has this size. @throws if the disk fails */
+  trimFile(bytesMin = PAGE_BYTES): void {
+    const { cache } = this;
+    const end = Math.max(this.allocator.end, ...[...cache.writing].map((number) => number + 1));
+    if (cache.isClosed || (cache.fileEnd - end) * PAGE_BYTES < bytesMin) return;
+    cache.file.truncate(end);
+    cache.fileEnd = end;
+  }
+
+  /** Afterwards, the file may be closed. Only pages that are cached can still be read. */
+  async close(): Promise<void> {
+    this.cache.isClosed = true;
+    await this.background.drain();
+  }
+}

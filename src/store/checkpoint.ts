@@ -1,0 +1,136 @@
+/**
+ * What a checkpoint stores beside the pages (docs/how-it-works/pages.md#checkpoints): its version, the head of a snapshot with its parts,
+ * the roots of the databases and tables, the garbage, and the pages in use.
+ */
+import { ByteReader, ByteWriter, MalformedBytesError } from '../base/bytes.ts';
+import { SLOTS } from '../base/slots.ts';
+import { SPACE_NAMES } from '../base/space.ts';
+import { Bitmap } from '../pages/bitmap.ts';
+import type { Journal } from '../pages/journal.ts';
+import type { Reference } from '../pages/layout.ts';
+import type { PageStore } from '../pages/page-store.ts';
+import { Pages } from '../pages/pages.ts';
+import type { PagesImage, Pin } from '../pages/pages.ts';
+import type { TreeRoot } from '../pages/tree.ts';
+import type { Catalog } from './catalog.ts';
+import { referencesOf } from './database.ts';
+import type { DatabaseRoots } from './database.ts';
+import { Keyspace } from './keyspace.ts';
+import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
+import { decodeHeader, decodeLink, encodeHead } from './snapshot/head.ts';
+
+const CHECKPOINT_VERSION = 1;
+
+/** The state between two entries. Its owner must release the pin. */
+export class Checkpoint {
+  readonly pin: Pin;
+  readonly featureLevel: number;
+  readonly #image: PagesImage;
+  readonly #head: Buffer;
+  readonly #parts: readonly Buffer[];
+  readonly #roots: Buffer;
+  /** That of the last entry that took effect. It is only known once that entry is committed. */
+  index: number;
+
+  /** @param journals those of the entries that the keyspace has, and that aren't committed yet */
+  constructor(keyspace: Keyspace, journals: readonly Journal[]) {
+    keyspace.settle();
+    this.#image = keyspace.pages.image(journals);
+    this.pin = keyspace.pages.pin();
+    this.featureLevel = keyspace.featureLevel;
+    this.index = keyspace.index;
+    this.#head = encodeHead(keyspace, 0, journals.length > 0 ? 0 : keyspace.parts.length);
+    // Any parts belong to one of these entries.
+    this.#parts = journals.length > 0 ? [] : [...keyspace.parts];
+    this.#roots = encodeRoots(keyspace);
+  }
+
+  /** Whether this page has to be on disk. */
+  needs(number: number): boolean {
+    return this.#image.used.has(number);
+  }
+
+  *chunks(): Generator<Uint8Array, void, undefined> {
+    const { stamp, used, garbage } = this.#image;
+    const image = new ByteWriter().uint8(CHECKPOINT_VERSION).uint53(stamp).bytes(used.bytes()).uint32(garbage.length);
+    for (const reference of garbage) writeReference(image, reference);
+    const parts = this.#parts.flatMap((part) => [new ByteWriter(4).uint32(part.length).view(), part]);
+    for (const bytes of [image.uint53(this.index).view(), this.#head, ...parts, this.#roots])
+      for (let at = 0; at < bytes.length; at += SNAPSHOT_CHUNK_BYTES) yield bytes.subarray(at, at + SNAPSHOT_CHUNK_BYTES);
+  }
+}
+
+/** The pin keeps the checkpoint intact on disk. @param store it must have no pages yet. @throws MalformedBytesError */
+export function openCheckpoint(
+  catalog: Catalog,
+  store: PageStore,
+  bytes: Buffer,
+): { readonly keyspace: Keyspace; readonly pin: Pin } {
+  const reader = new ByteReader(bytes);
+  const version = reader.uint8();
+  if (version !== CHECKPOINT_VERSION) throw new MalformedBytesError(`unsupported checkpoint format ${version}`);
+  const [stamp, used] = [reader.uint53(), Bitmap.fromBytes(reader.bytes())];
+  const garbage = Array.from({ length: reader.uint32() }, () => readReference(reader));
+  const { pages, pin } = Pages.open(store, { stamp, used, garbage });
+  const [keyspace, index] = [new Keyspace(catalog, pages), reader.uint53()];
+  decodeHeader(reader, keyspace);
+  keyspace.index = index;
+  if (keyspace.featureLevel > 1)
+    keyspace.parts = Array.from({ length: decodeLink(reader, keyspace) }, () => Buffer.from(reader.bytes()));
+  for (let left = reader.uint32(); left > 0; left -= 1) keyspace.openDatabase(reader.uint8(), readDatabase(reader));
+  for (let left = reader.uint32(); left > 0; left -= 1) {
+    const space = SPACE_NAMES[reader.uint8()];
+    if (!space) throw new MalformedBytesError('the checkpoint contains an unsupported space');
+    keyspace.spaces.open(space, reader.text(), readRoot(reader));
+  }
+  reader.end();
+  return { keyspace, pin };
+}
+
+/** The pages from which all others of a keyspace are reached, apart from the garbage. */
+export function rootsOf(keyspace: Keyspace): readonly Reference[] {
+  const tables = keyspace.spaces.stored().map(({ tree }) => tree.records.root);
+  return [...keyspace.databases.flatMap(({ roots }) => referencesOf(roots)), ...tables];
+}
+
+function encodeRoots({ databases, spaces }: Keyspace): Buffer {
+  const writer = new ByteWriter().uint32(databases.length);
+  for (const { number, roots } of databases) writeDatabase(writer.uint8(number), roots);
+  const tables = spaces.stored();
+  writer.uint32(tables.length);
+  for (const { space, name, tree } of tables) writeRoot(writer.uint8(SPACE_NAMES.indexOf(space)).text(name), tree.records);
+  return writer.view();
+}
+
+function writeDatabase(writer: ByteWriter, { records, deadlines, fieldDeadlines, tombstones, slotBytes }: DatabaseRoots): void {
+  for (const root of [records, deadlines, fieldDeadlines, tombstones.young, tombstones.old]) writeRoot(writer, root);
+  writer.uint53(tombstones.floor).uint32(slotBytes?.reduce((count, bytes) => count + Number(bytes > 0), 0) ?? 0);
+  slotBytes?.forEach((bytes, slot) => {
+    if (bytes > 0) writer.uint16(slot).uint53(bytes);
+  });
+}
+
+function readDatabase(reader: ByteReader): DatabaseRoots {
+  const [records, deadlines, fieldDeadlines] = [readRoot(reader), readRoot(reader), readRoot(reader)];
+  const tombstones = { young: readRoot(reader), old: readRoot(reader), floor: reader.uint53() };
+  const slotBytes = new Float64Array(SLOTS);
+  for (let left = reader.uint32(); left > 0; left -= 1) slotBytes[reader.uint16()] = reader.uint53();
+  const dataBytes = slotBytes.reduce((sum, bytes) => sum + bytes, 0);
+  return { records, deadlines, fieldDeadlines, tombstones, dataBytes, slotBytes, matching: null };
+}
+
+function writeReference(writer: ByteWriter, { number, stamp }: Reference): ByteWriter {
+  return writer.uint32(number).uint53(stamp);
+}
+
+function readReference(reader: ByteReader): Reference {
+  return { number: reader.uint32(), stamp: reader.uint53() };
+}
+
+function writeRoot(writer: ByteWriter, root: TreeRoot): void {
+  writeReference(writer, root).uint53(root.size).uint53(root.weight);
+}
+
+function readRoot(reader: ByteReader): TreeRoot {
+  return { ...readReference(reader), size: reader.uint53(), weight: reader.uint53() };
+}
