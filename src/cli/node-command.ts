@@ -35,6 +35,13 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
           log.fatal({ event: 'fatal', reason }, 'fatal error; exiting');
           process.exit(EXIT_FAILED);
         },
+        created: (node) =>
+          process.on('uncaughtException', (error) => {
+            // The member first notes that its pages are damaged.
+            if (node.isExiting) return;
+            process.stderr.write(`${error.stack ?? String(error)}\n`);
+            process.exit(EXIT_FAILED);
+          }),
         stopRequested: () => requestStop(),
         addresses: addressesFrom(context.env),
       });

@@ -46,6 +46,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
     case 'snapshot-chunk':
       targets.receiver.onFrame(from, frame);
       return;
+    case 'snapshot-request':
+      void targets.sender.send({ to: { ...from, role: 'learner' }, term: targets.replica.status.term, indexMin: frame.indexMin });
+      return;
     case 'snapshot-receipt':
       targets.sender.onReceipt(from.id, frame);
       return;

@@ -45,6 +45,8 @@ export type LogEvent =
   | 'snapshot-damaged'
   | 'snapshot-failed'
   | 'pages-not-written'
+  | 'pages-not-repaired'
+  | 'pages-repaired'
   | 'pages-not-trimmed'
   | 'snapshot-not-received'
   | 'snapshot-received'

@@ -9,6 +9,8 @@ export interface ReplicaEvents {
   configurationChanged(status: CoreStatus): void;
   /** An entry could not be applied (rule S15). The replica applies nothing more. */
   poisoned(index: number, error: unknown): void;
+  /** The same because of the pages, which says nothing about the entry (rule S32). */
+  pagesFailed(error: Error): void;
   featureLevelRaised(level: number): void;
   /** A member needs a snapshot. */
   snapshotWanted(wanted: SnapshotToSend): void;

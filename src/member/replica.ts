@@ -27,6 +27,8 @@ import type { PeerAddress, PeerNetwork } from './ports.ts';
 import { phasesOf } from './replica-component.ts';
 import type { ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
+import { ColdEntries } from './cold-entries.ts';
+import { isPageError } from '../pages/page-file.ts';
 
 export interface ReplicaParts {
   readonly inForce: CoreInForce;
@@ -65,6 +67,9 @@ export class Replica {
   #isApplyingSlow = false;
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
+  readonly #cold = new ColdEntries(() => this.wake());
+  /** While this is true, no entry is run or applied (rule S17). */
+  lacksPageRoom: () => boolean = () => false;
   #turnScheduled = false;
   /** The components take part in the next turn. */
   #hasWork = false;
@@ -386,6 +391,12 @@ export class Replica {
     if (effects.mustRestart) this.#rollBack();
   }
 
+  /** A change has ended halfway because of the pages, so nothing may use the state any more (rule S32). */
+  onPagesFailed(error: Error): void {
+    this.stop();
+    this.#events.pagesFailed(error);
+  }
+
   #rollBack(): void {
     if (this.#stopped) return;
     this.stop();
@@ -400,6 +411,8 @@ export class Replica {
       this.wake();
       return;
     }
+    if (this.#state.drafts.isEmpty && this.lacksPageRoom()) return;
+    const readyThrough = this.#cold.readyThrough(this.#state, this.#backlog.entries);
     const startedMs = this.#clock.monotonicMs();
     let bytes = 0;
     let count = 0;
@@ -407,7 +420,7 @@ export class Replica {
     for (const entry of this.#backlog.entries) {
       // What follows the last entry of a protocol has no effect.
       if (this.#protocolEnd !== null) break;
-      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN;
+      const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || entry.index > readyThrough;
       // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
       if (isSpent && !isFilledGap(this.#backlog.entries[count - 1]?.term)) break;
       this.#apply(entry);
@@ -437,7 +450,8 @@ export class Replica {
         this.#checkFeatureLevel();
       } catch (error) {
         this.stop();
-        this.#events.poisoned(entry.index, error);
+        if (isPageError(error)) this.onPagesFailed(error);
+        else this.#events.poisoned(entry.index, error);
         return;
       }
       this.#followTime(entry.index, beforeMs);

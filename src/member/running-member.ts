@@ -67,6 +67,7 @@ import type { MemberPages } from './member-pages.ts';
 import { PageKeeper } from './page-keeper.ts';
 import { Checkpointer } from './snapshots/checkpointer.ts';
 import { Exports } from './snapshots/exports.ts';
+import { restoreState } from './snapshots/state.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -81,9 +82,9 @@ export interface RunningMemberEvents extends ProtocolEvents {
   healed(): void;
   /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
   rolledBack(): void;
-  /** The pages can't be synced, so the process must exit (rule S10). */
+  /** The pages can't be synced, or a change has ended halfway, so the process must exit (rules S10, S32). */
   pagesFailed(error: Error): void;
-  /** A page isn't what was written (rule S32). */
+  /** A page isn't what was written, and the next start can repair that. The process must exit (rule S32). */
   pagesDamaged(error: PageDamagedError): void;
 }
 
@@ -102,6 +103,8 @@ export interface RunningMemberParts {
   readonly target: LocalNode;
   /** The level that a new cluster starts with, if this process has helped to create it; otherwise 1 (rule S16). */
   readonly firstFeatureLevel: number;
+  /** This start has tried in vain to replace damaged pages. */
+  readonly isUnrepaired: boolean;
   readonly log: Log;
   readonly events: RunningMemberEvents;
 }
@@ -177,6 +180,7 @@ export class RunningMember implements PeerHandler {
       configurationChanged: () => this.#keepConnections(),
       poisoned: (index: number, error: unknown) => parts.events.poisoned(index, error),
       featureLevelRaised: (level: number) => parts.log.info({ event: 'feature-level-raised', level }, 'feature level raised'),
+      pagesFailed: (error: Error) => parts.events.pagesFailed(error),
       rolledBack: () => parts.events.rolledBack(),
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
@@ -221,18 +225,22 @@ export class RunningMember implements PeerHandler {
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
-      suspectedDamage: () => this.scrubber.checkSnapshot(),
+      suspectedDamage: () => {
+        this.#taker.dropExport();
+        this.scrubber.checkSnapshot();
+      },
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({
       files: saved.snapshots,
-      store: pages.store,
       clock,
-      catalog: parts.catalog,
       reply: (to, receipt) => {
         this.replica.network.send(to, 'control', receipt);
       },
-      received: (snapshot) => this.#onSnapshot(snapshot),
+      received: async ({ stored, ...sender }) => {
+        const state = await restoreState(saved.snapshots, stored, clock, parts.catalog, pages.store);
+        return this.#onSnapshot({ ...sender, base: stored.header.base, state });
+      },
       failed: (from, reason) =>
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
@@ -244,7 +252,7 @@ export class RunningMember implements PeerHandler {
     this.pageKeeper = new PageKeeper({
       ...{ replica, store: pages.store, clock, memory, cacheBytesMax: limits.cacheBytesMax, watchdog: this.watchdog },
       log: parts.log,
-      damaged: (error) => parts.events.pagesDamaged(error),
+      damaged: (error) => this.#onDamagedPage(error),
     });
     const isLimited = Boolean(parts.config.memoryLimitBytes);
     this.memory = new MemoryKeeper({ replica, budget: memory, clock, taker: this.#taker, isLimited });
@@ -265,6 +273,8 @@ export class RunningMember implements PeerHandler {
       bytesPerSecond: limits.scrubBytesPerSecond,
       report: parts.log,
       replace: () => this.#taker.takeNew(),
+      pages: pages.store,
+      pageDamaged: (error) => this.#onDamagedPage(error),
     });
     this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
     this.replica.register(checkpointer, this.#taker, this.tail, this.memory);
@@ -288,7 +298,9 @@ export class RunningMember implements PeerHandler {
       disk: parts.ports.disk,
       segmentBytes: limits.segmentBytes,
       unwrittenBytes: () => this.#taker.unwrittenBytes,
+      pages: pages.store,
     });
+    this.replica.lacksPageRoom = () => pages.store.cache.isStuck || this.#needsCheckpointFirst;
   }
 
   async start(): Promise<void> {
@@ -461,6 +473,19 @@ export class RunningMember implements PeerHandler {
     this.memory.stop();
   }
 
+  /** Further changes would need more pages than the disk has, and then no checkpoint could free the old ones (rule S17). */
+  get #needsCheckpointFirst(): boolean {
+    return this.#pages.checkpointPin !== null && this.replica.state.pages.counts.held > 0 && this.diskWatch.isExhausted;
+  }
+
+  /** If a start hasn't helped, the member continues with its intact pages. */
+  #onDamagedPage(error: PageDamagedError): void {
+    this.scrubber.onDamagedPage(error);
+    if (this.#stopped || this.#parts.isUnrepaired) return;
+    this.replica.stop();
+    this.#parts.events.pagesDamaged(error);
+  }
+
   #scheduleTick(): void {
     this.#cancelTick = this.#parts.ports.clock.schedule(TICK_MS, () => {
       if (this.#stopped) return;
@@ -478,6 +503,7 @@ export class RunningMember implements PeerHandler {
     this.#taker.checkMemory();
     this.memory.onTick(nowMs);
     this.pageKeeper.onTick();
+    if (this.#needsCheckpointFirst && this.#taker.mayRetry) void this.#taker.take();
     this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
     this.commands.expire(nowMs);
     this.blocked.expire();
@@ -527,12 +553,13 @@ export class RunningMember implements PeerHandler {
 
   async #checkDisk(): Promise<void> {
     await this.diskWatch.check();
-    if (this.diskWatch.isFull && (await this.saver.cancelOlderThan(this.#taker.lastIndex))) await this.diskWatch.check();
+    if (this.diskWatch.isTight && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
     if (this.#stopped) return;
-    this.#taker.check(this.diskWatch.isFull);
-    if (this.diskWatch.isFull) this.#parts.memory.holders.endReaders();
-    this.commands.setDiskFull(this.diskWatch.isFull);
-    if (this.diskWatch.isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
+    const isFull = this.diskWatch.isFull || this.#pages.store.cache.isStuck;
+    this.#taker.check(this.diskWatch.isTight);
+    if (isFull) this.#parts.memory.holders.endReaders();
+    this.commands.setDiskFull(isFull);
+    if (isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
   }
 
   #onRoleChanged(): void {
@@ -556,7 +583,7 @@ export class RunningMember implements PeerHandler {
     state.pages.garbage.isCollectedInBackground = true;
   }
 
-  #onSnapshot(snapshot: ReceivedSnapshot): void {
+  #onSnapshot(snapshot: ReceivedSnapshot): boolean {
     this.#adopt(snapshot.state);
     const earlier = this.replica.state;
     const installed = this.replica.offerSnapshot(snapshot);
@@ -566,9 +593,7 @@ export class RunningMember implements PeerHandler {
       { event: 'snapshot-received', index: base.index, term: base.term, installed, from: snapshot.from.name },
       'received a snapshot',
     );
-    const state = installed ? 'installed' : 'refused';
-    const receipt = { type: 'snapshot-receipt', transfer: snapshot.transfer, receivedBytes: 0, state } as const;
-    this.replica.network.send(snapshot.from, 'control', receipt);
+    return installed;
   }
 }
 

@@ -36,6 +36,7 @@ import type { Catalog } from '../store/catalog.ts';
 import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
 import { fenceReasonOf, fenceText } from '../disk/fence.ts';
+import { recordDamagedPages, repairPages } from './integrity/page-repair.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -76,6 +77,7 @@ export class StorageNode {
   #serving: RunningMember | null = null;
   #halt: Halt | null = null;
   #stopping = false;
+  #isExiting = false;
   /** Set when an operation on the data folder failed, so that its content is unknown and the process must exit. */
   #failed: Error | null = null;
   #poison: Poison | null = null;
@@ -311,6 +313,8 @@ export class StorageNode {
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
     const { config, ports, admission, subscriptions, spaceListeners, freeze } = this;
+    const isStopping = (): boolean => this.#stopping;
+    const isRepaired = await repairPages({ name: config.name, identity, membership, ports, log: this.#log, isStopping });
     const target = new NodeService(this, 0);
     const clients = { admission, memory: this.memory, subscriptions, spaceListeners, freeze, target };
     const parts = {
@@ -322,6 +326,7 @@ export class StorageNode {
       ...clients,
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
+      isUnrepaired: !isRepaired,
     };
     let opened = await openMember({ ...parts, identity, events: this.#events() });
     if (!opened.ok && canRepair(opened.reason)) {
@@ -378,8 +383,8 @@ export class StorageNode {
       healed: () => this.#begin(async () => this.#onHealed()),
       protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
       rolledBack: () => this.#begin(async () => this.#reopen()),
-      pagesFailed: (error) => this.#fatal(`failed to sync the pages: ${error.message}`),
-      pagesDamaged: (error) => this.#fatal(`cannot use the data folder: ${error.message}`),
+      pagesFailed: (error) => this.#exitFor(error, async () => undefined),
+      pagesDamaged: (error) => this.#exitFor(error, () => recordDamagedPages(this.ports.disk, error.message)),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
     };
   }
@@ -451,6 +456,20 @@ export class StorageNode {
     const message = errorMessage(error);
     const poison = await recordPoison(this.ports.disk, CURRENT_FOLDER, this.#poison, index, message);
     this.#fatal(`failed to apply entry ${index} (${poison.starts} consecutive starts): ${message}`);
+  }
+
+  /** The state may be half changed, so nothing gets to see it any more (rule S32). */
+  #exitFor(error: Error, prepare: () => Promise<void>): void {
+    if (this.#isExiting) return;
+    this.#isExiting = true;
+    this.#serving = null;
+    const exit = (): void => this.#fatal(`cannot use the pages: ${error.message}`);
+    prepare().then(exit, exit);
+  }
+
+  /** Whether `fatal` is about to be called because of the pages. Their errors needn't end the process before that. */
+  get isExiting(): boolean {
+    return this.#isExiting;
   }
 
   /** Starts an operation without waiting for it. */

@@ -48,6 +48,8 @@ export class Cache {
   events = NO_EVENTS;
   /** Counts the operations. */
   step = 1;
+  /** When a page was last read from the file. */
+  readAtStep = -Infinity;
   dirtyFrames = 0;
   /** Since the start. */
   readonly counts = { hits: 0, misses: 0, readAhead: 0, written: 0 };
@@ -196,6 +198,7 @@ export class Cache {
     if (this.frames.find(number) !== NO_FRAME || damageOf(bytes, number, stamp) !== null) return;
     this.frames.bytesOf(this.#assign(number, stamp, SEALED, isPassing)).set(bytes);
     this.counts.readAhead += 1;
+    this.readAtStep = this.step;
   }
 
   #load(number: number, stamp: number, isPassing: boolean): number {
@@ -218,6 +221,7 @@ export class Cache {
   #readFile(number: number, stamp: number, target: Buffer): void {
     if (this.isClosed) throw new PagesClosedError();
     this.counts.misses += 1;
+    this.readAtStep = this.step;
     let damage: string | null;
     this.events.blocking(true);
     try {

@@ -73,7 +73,11 @@ export function seal(page: Buffer, number: number, stamp: number): void {
 
 /** Null if these bytes are the page that is meant (rule S32). */
 export function damageOf(page: Buffer, number: number, stamp: number): string | null {
+  return ownDamageOf(page, number) ?? (page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version');
+}
+
+/** The same for any version of the page. */
+export function ownDamageOf(page: Buffer, number: number): string | null {
   if (page.readUInt32LE(0) !== crc32(page.subarray(NUMBER_AT))) return 'its checksum does not match';
-  if (page.readUInt32LE(NUMBER_AT) !== number) return `it holds page ${page.readUInt32LE(NUMBER_AT)}`;
-  return page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version';
+  return page.readUInt32LE(NUMBER_AT) === number ? null : `it holds page ${page.readUInt32LE(NUMBER_AT)}`;
 }

@@ -84,6 +84,10 @@ export class Pages {
     return this.cache.frames.used >= this.#own.count;
   }
 
+  get isOpen(): boolean {
+    return !this.#isClosed && !this.cache.isClosed;
+  }
+
   owns(number: number): boolean {
     return this.#own.has(number);
   }

@@ -56,6 +56,8 @@ export interface RunNodeParts {
   readonly fatal: (reason: string) => void;
   /** Called when a shutdown was requested over HTTP. */
   readonly stopRequested: () => void;
+  /** Called before the node starts. */
+  readonly created?: (node: StorageNode) => void;
   /** Maps addresses to addresses on this machine; by default they are used unchanged. */
   readonly addresses?: ResolveAddress | undefined;
 }
@@ -111,6 +113,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
   if (guard) guard.budget = node.memory;
+  parts.created?.(node);
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });
   const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };

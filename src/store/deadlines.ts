@@ -12,7 +12,7 @@ import { slotOf } from './key.ts';
 export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
 
 /** Deadlines after the year 10889 compare as equal, which doesn't matter in practice. */
-function orderOf(deadlineMs: number): number {
+export function orderOf(deadlineMs: number): number {
   return Math.min(deadlineMs, SORT_KEYS - 1);
 }
 

@@ -14,6 +14,7 @@ import { commandRefusal } from './shard/refusals.ts';
 import type { ReplySink } from '../base/words.ts';
 import { readDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
+import { PageDamagedError } from '../pages/page-file.ts';
 
 const NOT_A_READ = errorReply('ERR this command changes the keyspace');
 
@@ -44,7 +45,12 @@ export class Reader {
 
   /** See direct.ts. */
   readDirectly(call: DirectCall, out: ReplySink, nowMs: number): boolean {
-    return readDirectly(this.#keyspace, call, out, Math.max(nowMs, this.#keyspace.nowMs), this.view);
+    try {
+      return readDirectly(this.#keyspace, call, out, Math.max(nowMs, this.#keyspace.nowMs), this.view);
+    } catch (error) {
+      if (error instanceof PageDamagedError) return false;
+      throw error;
+    }
   }
 
   /**
@@ -90,9 +96,15 @@ export class Reader {
     if (action.type === 'write' && this.#keyspace.isStandby) return action.onStandby?.(this.view) ?? READ_ONLY;
     if (action.type !== 'read') return action.type === 'invalid' ? action.reply : NOT_A_READ;
     this.#keyspace.pace.count(words.length);
-    this.#keyspace.countUse(command, this.view.nowMs);
-    const reply = this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
-    this.#keyspace.settle();
-    return reply;
+    try {
+      this.#keyspace.countUse(command, this.view.nowMs);
+      return this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
+    } catch (error) {
+      // A read changes nothing, so all other keys stay usable (rule S32).
+      if (error instanceof PageDamagedError) return errorReply(`ERR the disk of this member is damaged: ${error.message}`);
+      throw error;
+    } finally {
+      this.#keyspace.settle();
+    }
   }
 }

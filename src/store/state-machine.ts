@@ -24,6 +24,7 @@ import { Keyspace } from './keyspace.ts';
 import type { NotifiedEvents } from './notifications.ts';
 import type { Batch, ForwardedOutcome, Operation } from './operation.ts';
 import type { Supervisor } from './pace.ts';
+import { ReadAhead } from './read-ahead.ts';
 import { Reader } from './reader.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { loadOf } from './shard/load.ts';
@@ -58,6 +59,7 @@ export interface PausedRead {
 export class StateMachine {
   readonly catalog: Catalog;
   readonly drafts: Drafts;
+  readonly readAhead: ReadAhead;
   /** Committed. */
   readonly spaces: CommittedSpaces;
   /** The outcomes of the forwarded operations in the last applied entry, if they were asked for. */
@@ -70,6 +72,7 @@ export class StateMachine {
   constructor(keyspace: Keyspace) {
     this.catalog = keyspace.catalog;
     this.#keyspace = keyspace;
+    this.readAhead = new ReadAhead(keyspace);
     this.#calls = new ScriptCalls(keyspace);
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
     this.#format2 = new Format2Executor(keyspace, this.#calls);

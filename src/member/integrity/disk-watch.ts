@@ -3,9 +3,12 @@
  * space.
  */
 import type { Disk } from '../../disk/disk.ts';
+import type { PageStore } from '../../pages/page-store.ts';
 
 /** A full disk counts as free again once this many times the reserve is free, so that the state does not flap. */
 const RECOVERY_FACTOR = 1.25;
+/** The share of a segment that the changes of one turn may add to the pages. */
+const SPARE_SHARE = 1 / 2;
 const SNAPSHOT_OVERHEAD_BYTES = 1024 * 1024;
 
 export interface DiskWatchParts {
@@ -13,11 +16,15 @@ export interface DiskWatchParts {
   readonly segmentBytes: number;
   /** Disk space that the next snapshot or checkpoint still needs. */
   readonly unwrittenBytes: () => number;
+  readonly pages: Pick<PageStore, 'fileBytes' | 'usedBytes'>;
 }
 
 export class DiskWatch {
   readonly #parts: DiskWatchParts;
+  #isTight = false;
   #full = false;
+  /** The size of the file of pages at the last check. */
+  #fileBytes = 0;
   #freeBytes: number | null = null;
   #totalBytes: number | null = null;
   #checking = false;
@@ -26,8 +33,21 @@ export class DiskWatch {
     this.#parts = parts;
   }
 
+  /** Whether the volume lacks the reserve, so that the log should be kept short. */
+  get isTight(): boolean {
+    return this.#isTight;
+  }
+
+  /** The same, unless free pages in the file make up for it. */
   get isFull(): boolean {
     return this.#full;
+  }
+
+  /** Whether the pages that are in use now would barely fit. This doesn't wait for the next check. */
+  get isExhausted(): boolean {
+    const { pages, segmentBytes } = this.#parts;
+    const addedBytes = pages.usedBytes - this.#fileBytes;
+    return addedBytes + SPARE_SHARE * segmentBytes > (this.#freeBytes ?? Infinity);
   }
 
   get freeBytes(): number | null {
@@ -51,10 +71,16 @@ export class DiskWatch {
     if (this.#checking) return;
     this.#checking = true;
     try {
-      const { freeBytes, totalBytes } = await this.#parts.disk.space();
+      const { disk, pages, segmentBytes } = this.#parts;
+      const { fileBytes } = pages;
+      const { freeBytes, totalBytes } = await disk.space();
+      this.#fileBytes = fileBytes;
       this.#freeBytes = freeBytes;
       this.#totalBytes = totalBytes;
-      this.#full = freeBytes < this.reserveBytes() * (this.#full ? RECOVERY_FACTOR : 1);
+      const neededBytes = this.reserveBytes() * (this.#full ? RECOVERY_FACTOR : 1);
+      const reusableBytes = freeBytes < this.snapshotBytes() + segmentBytes ? 0 : Math.max(0, fileBytes - pages.usedBytes);
+      this.#isTight = freeBytes < neededBytes;
+      this.#full = freeBytes + reusableBytes < neededBytes;
     } catch {
       // Report the free space as unknown. If the disk is really full, the log waits by itself.
       this.#freeBytes = null;

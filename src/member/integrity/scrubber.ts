@@ -1,7 +1,7 @@
 /**
- * Slowly re-reads full segments and the newest snapshot in the background (rule S11), to find damaged data while the state in
- * memory is intact. It is repaired from memory: a new snapshot replaces the damaged files and the log before it. If the process
- * exits before that, the next start finds the damage and repairs it from the other members.
+ * Slowly re-reads full segments, the newest snapshot or checkpoint, and the pages in the background (rule S11), to find damaged data
+ * before it is needed. A new snapshot or checkpoint replaces the damaged files and the log before it. If the process
+ * exits before that, the next start finds the damage and repairs it from the other members. So it does with a damaged page (rule S32).
  */
 import type { Clock } from '../../base/clock.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
@@ -13,6 +13,9 @@ import type { SavedStates } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { Log } from '../log.ts';
+import type { PageStore } from '../../pages/page-store.ts';
+import type { PageDamagedError } from '../../pages/page-file.ts';
+import { scrubPages } from '../../pages/scrub.ts';
 
 /** Delay of the first pass after the start. */
 export const SCRUB_FIRST_MS = 60_000;
@@ -29,6 +32,8 @@ export interface ScrubberParts {
   readonly report: Log;
   /** Takes a snapshot of the state in memory, and deletes the log before it. */
   readonly replace: () => Promise<void>;
+  readonly pages: PageStore;
+  readonly pageDamaged: (error: PageDamagedError) => void;
 }
 
 export class Scrubber {
@@ -42,6 +47,7 @@ export class Scrubber {
   #passes = 0;
   #damagesFound = 0;
   #damaged: string | null = null;
+  #damagedPage: PageDamagedError | null = null;
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
@@ -60,7 +66,15 @@ export class Scrubber {
 
   /** Damage that is not repaired yet; null if the last pass found none. */
   get damaged(): string | null {
-    return this.#damaged;
+    return this.#damaged ?? this.#damagedPage?.message ?? null;
+  }
+
+  /** Wherever it was found. It is reported until the member starts again, or the page is no longer in use. */
+  onDamagedPage(error: PageDamagedError): void {
+    if (this.#damagedPage) return;
+    this.#damagedPage = error;
+    this.#damagesFound += 1;
+    this.#parts.report.error({ event: 'disk-damaged', found: error.message }, 'found a damaged page');
   }
 
   /** Call this once a second. */
@@ -95,6 +109,7 @@ export class Scrubber {
   async #pass(): Promise<void> {
     await this.#unlessDiskFails(async () => {
       const found = await this.#read();
+      if (found === null) await this.#readPages();
       if (this.#stopped) return;
       this.#passes += 1;
       if (found !== null) await this.#heal(found);
@@ -132,6 +147,16 @@ export class Scrubber {
       }
     }
     return this.#readSnapshot(pace);
+  }
+
+  async #readPages(): Promise<void> {
+    const { pages, pageDamaged } = this.#parts;
+    const damage = await scrubPages(pages, async (bytes) => {
+      if (!this.#stopped) await this.#rate.take(bytes);
+      return !this.#stopped;
+    });
+    if (this.#damagedPage && !pages.allocator.has(this.#damagedPage.page)) this.#damagedPage = null;
+    if (damage && !this.#stopped) pageDamaged(damage);
   }
 
   async #readSnapshot(pace: Throttle): Promise<string | null> {

@@ -1,6 +1,6 @@
 /**
- * Receives a snapshot from another member: an offer, then chunks in order. The complete file is verified, made durable and restored to
- * a state; only then is it passed to the core. A newer offer replaces an older one. If it offers the same file, the transfer
+ * Receives a snapshot from another member: an offer, then chunks in order. The complete file is verified and made durable; only then is it
+ * passed on. A newer offer replaces an older one. If it offers the same file, the transfer
  * continues after the bytes already written, even with another sender. A chunk out of order is dropped, and the sender is told
  * where to continue.
  */
@@ -9,22 +9,23 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SnapshotChunk, SnapshotOffer, SnapshotReceipt } from '../../net/peer/frame.ts';
-import type { SnapshotFiles, SnapshotSink } from '../../disk/snapshot-files.ts';
+import type { SnapshotFiles, SnapshotSink, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { PeerAddress } from '../ports.ts';
 import { TRANSFER_STALL_MS } from './sender.ts';
-import { restoreState } from './state.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import type { PageStore } from '../../pages/page-store.ts';
 
 /** Number of frames that may wait to be processed; the sender keeps fewer in flight. */
 export const CHUNKS_WAITING_MAX = 16;
 /** A partial snapshot is deleted if no sender continues it for this long. */
 export const PARTIAL_AGE_MS_MAX = 60_000;
 
-export interface ReceivedSnapshot {
+export interface ReceivedFile {
   readonly from: PeerAddress;
-  readonly transfer: number;
   readonly leaderTerm: number;
+  readonly stored: StoredSnapshot;
+}
+
+/** The same, once it is loaded. */
+export interface ReceivedSnapshot extends Omit<ReceivedFile, 'stored'> {
   readonly base: LogBase;
   readonly state: StateMachine;
 }
@@ -32,10 +33,9 @@ export interface ReceivedSnapshot {
 export interface SnapshotReceiverParts {
   readonly files: SnapshotFiles;
   readonly clock: Clock;
-  readonly catalog: Catalog;
-  readonly store: PageStore;
   readonly reply: (to: PeerAddress, receipt: SnapshotReceipt) => void;
-  readonly received: (snapshot: ReceivedSnapshot) => void;
+  /** Resolves with whether the snapshot was installed. */
+  readonly received: (file: ReceivedFile) => Promise<boolean>;
   readonly failed: (from: PeerAddress, reason: string) => void;
 }
 
@@ -175,11 +175,10 @@ export class SnapshotReceiver {
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
     const stored = await sink.complete();
     this.#incoming = null;
-    const { files, clock, catalog, store } = this.#parts;
-    await files.retainNewest();
-    const state = await restoreState(files, stored, clock, catalog, store);
+    await this.#parts.files.retainNewest();
+    const isInstalled = await this.#parts.received({ from, leaderTerm: offer.term, stored });
     this.#neededAtMs = null;
-    this.#parts.received({ from, transfer: offer.transfer, leaderTerm: offer.term, base: stored.header.base, state });
+    this.#reply(from, offer.transfer, 0, isInstalled ? 'installed' : 'refused');
   }
 
   async #abandon(): Promise<void> {

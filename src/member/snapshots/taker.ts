@@ -94,9 +94,19 @@ export class SnapshotTaker implements ReplicaComponent {
     return this.isRunning && !this.#hasFailed;
   }
 
-  /** The index of the newest snapshot. */
-  get lastIndex(): number {
-    return this.#lastIndex;
+  /** After a failure, only `check` tries again. */
+  get mayRetry(): boolean {
+    return !this.#hasFailed && !this.#stopped;
+  }
+
+  /** Older snapshots only take space because somebody still reads them. */
+  get newestFileIndex(): number {
+    return Math.max(this.#lastIndex, this.#lastWritten?.index ?? 0);
+  }
+
+  /** The next transfer gets a new file. */
+  dropExport(): void {
+    if (!this.#exporting) this.#parts.exports.drop().catch(() => undefined);
   }
 
   /** Null unless the last snapshot that this process took has this index. */
@@ -155,7 +165,7 @@ export class SnapshotTaker implements ReplicaComponent {
   check(isDiskFull: boolean): void {
     const { replica, log, limits, exports } = this.#parts;
     const entries = replica.appliedIndex - this.#lastIndex;
-    if (!this.#exporting && (isDiskFull || exports.isOutdated)) exports.drop().catch(() => undefined);
+    if (isDiskFull || exports.isOutdated) this.dropExport();
     // The pages of deleted data are only free once no checkpoint has them.
     const wouldFreePages = isDiskFull && replica.state.pages.counts.held > 0;
     if (!this.#stopped && this.#keepsCheckpoints && (wouldFreePages || this.#lacksCheckpoint)) void this.take();

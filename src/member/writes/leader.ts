@@ -33,6 +33,7 @@ import type { DirectCall } from '../../store/direct.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
+import { isPageError } from '../../pages/page-file.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -285,6 +286,11 @@ export class Leader implements ReplicaComponent {
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */
   #failed(error: unknown): Reply {
     const message = errorMessage(error);
+    if (isPageError(error)) {
+      this.#isAccepting = false;
+      this.#replica.onPagesFailed(error);
+      return errorReply(`ERR ${message}`);
+    }
     this.#parts.log.error({ event: 'command-failed', error: error instanceof Error ? error.stack : message }, 'a command failed');
     this.#dropOpen();
     return errorReply(`ERR internal error (${message}); nothing was changed`);
@@ -345,7 +351,7 @@ export class Leader implements ReplicaComponent {
     const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
     const { limits, memory } = this.#parts;
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
-    this.#roomBytes = isWaiting ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
+    this.#roomBytes = isWaiting || this.#replica.lacksPageRoom() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }

@@ -168,6 +168,8 @@ export type PeerFrame =
   | SnapshotOffer
   | SnapshotChunk
   | SnapshotReceipt
+  /** The sender has damaged pages, and needs a snapshot with at least this index (rule S32). Since feature level 4. */
+  | { readonly type: 'snapshot-request'; readonly indexMin: number }
   | ReadIndexRequest
   | ReadIndexAnswer
   | ReplicasRequest
@@ -218,6 +220,7 @@ const typeCodes = {
   subscribers: 17,
   'subscribers-answer': 18,
   'key-uses': 19,
+  'snapshot-request': 20,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -289,6 +292,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'snapshot-receipt':
       writer.uint53(frame.transfer).uint53(frame.receivedBytes).uint8(receiptStates.indexOf(frame.state));
+      return;
+    case 'snapshot-request':
+      writer.uint53(frame.indexMin);
       return;
     case 'membership-query':
       return;
@@ -399,6 +405,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'key-uses', bytes: reader.raw(reader.remaining) };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
+    case typeCodes['snapshot-request']:
+      return { type: 'snapshot-request', indexMin: reader.uint53() };
     case typeCodes['membership-query']:
       return { type: 'membership-query' };
     case typeCodes['membership-answer']: {

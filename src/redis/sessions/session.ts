@@ -46,6 +46,7 @@ import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
 import { NO_MEMORY_FOR_COMMAND, REPLY_TOO_LONG } from '../../store/errors.ts';
 import { isNotServed } from '../../store/shard/refusals.ts';
+import { ColdInput } from './cold-input.ts';
 import { InPlaceCommands } from './in-place.ts';
 import { SHARED_MESSAGE_BYTES_MIN, sharedMessage, SharedMessages } from './shared-messages.ts';
 import { willAllocate } from '../../base/memory/allocations.ts';
@@ -101,6 +102,7 @@ export class ClientSession {
   readonly #window: PipelineWindow;
   readonly #direct: DirectCalls;
   readonly #inPlace: InPlaceCommands;
+  readonly #cold: ColdInput;
   readonly #transactions: SessionTransactions;
   readonly #channels: SessionChannels;
   readonly #waits: SessionWaits;
@@ -165,6 +167,7 @@ export class ClientSession {
       reporter: this.#reporter,
       isPlain: () => !this.#transactions.isOpen && !this.#channels.isSubscribed,
     });
+    this.#cold = new ColdInput(client, environment, this.#parser);
     this.#transactions = new SessionTransactions(client, environment, calls);
     this.#channels = new SessionChannels(client, environment, calls, (reply, subscribers) => this.#push(reply, subscribers));
     this.#waits = new SessionWaits(client, environment.service, calls);
@@ -354,7 +357,9 @@ export class ClientSession {
         this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
         continue;
       }
-      if (this.#window.isEmpty && this.#inPlace.runOnLeader()) continue;
+      const loading = this.#cold.load(this.#receivedBytes);
+      if (loading) void loading.then(this.#pauseBefore(() => undefined));
+      if (loading || (this.#window.isEmpty && this.#inPlace.runOnLeader())) continue;
       const words = this.#parser.nextCommand();
       if (words === null && this.#parser.refusal !== null) {
         this.#environment.registry.protocolErrors += 1;

@@ -3,7 +3,7 @@
  * too long for the log is split into parts, and takes effect with the last one.
  */
 import { crc32 } from 'node:zlib';
-import { MalformedBytesError } from '../../base/bytes.ts';
+import { asBuffer, MalformedBytesError } from '../../base/bytes.ts';
 import type { Keyspace } from '../keyspace.ts';
 import type { ForwardedOutcome } from '../operation.ts';
 import { INTEGER_BYTES, readInteger, writeInteger } from '../../pages/record.ts';
@@ -109,6 +109,18 @@ export function applyEntry(keyspace: Keyspace, index: number, entry: Buffer, out
   // The last entry of a copy sets the link and the hash itself.
   if (keyspace.link === link) endEntry(keyspace, term, crc32(entry));
 }
+
+/** A reader at the first change; null unless the payload is a whole entry of changes. @throws MalformedBytesError */
+export function changesOf(payload: Uint8Array): ChangeReader | null {
+  if (payload[0] !== WHOLE) return null;
+  const reader = new ChangeReader(asBuffer(payload));
+  reader.byte();
+  for (let left = HEADER_NUMBERS; left > 0; left -= 1) reader.number();
+  return reader;
+}
+
+/** The time, the term, and the link. */
+const HEADER_NUMBERS = 4;
 
 /** The state hash covers the changes, and the number of keys that they leave (rule S15). */
 function endEntry(keyspace: Keyspace, term: number, checksum: number): void {

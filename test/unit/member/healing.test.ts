@@ -98,15 +98,15 @@ describe('S11: damage that cannot hide a vote', () => {
     await group.until('the member has healed', () => !group.servingOf(victim).replica.status.healing);
   });
 
-  test('a damaged snapshot is sent again if the log before it is gone', async () => {
+  test('a snapshot replaces a damaged checkpoint if the log before it is gone', async () => {
     const { group, victim } = await withData();
     const serving = group.servingOf(victim);
     let taken = false;
     void serving.takeSnapshot().then(() => (taken = true));
     await group.until('a snapshot is taken', () => taken);
     await group.stop(victim);
-    const [snapshot] = (await victim.disk.list('current/snapshots')).filter((name) => name.endsWith('.snapshot'));
-    victim.disk.flipBit(`current/snapshots/${present(snapshot, 'a snapshot')}`, 5000, 1);
+    const [snapshot] = (await victim.disk.list('current/snapshots')).filter((name) => name.endsWith('.checkpoint'));
+    victim.disk.flipBit(`current/snapshots/${present(snapshot, 'a checkpoint')}`, 200, 1);
     await group.start(victim);
     expect(victim.node?.halt).toBeNull();
     expect(group.servingOf(victim).replica).toMatchObject({ appliedIndex: 0, status: { healing: true } });

@@ -15,6 +15,7 @@ import { settle, VirtualTime } from '../../support/virtual-time.ts';
 import { commandOf } from '../../support/commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
+import { restoreState } from '../../../src/member/snapshots/state.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
@@ -63,21 +64,15 @@ class Stream {
       finished: (_to, index, delivered) => void this.outcomes.push({ index, delivered }),
     });
     this.receiver = new SnapshotReceiver({
-      catalog: CATALOG,
-      store: memoryPages().store,
       files: receiving,
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));
       },
-      received: (snapshot) => {
-        this.received.push(snapshot);
-        this.sender.onReceipt(RECEIVER.id, {
-          type: 'snapshot-receipt',
-          transfer: snapshot.transfer,
-          receivedBytes: 0,
-          state: 'installed',
-        });
+      received: async ({ stored, ...sender }) => {
+        const state = await restoreState(receiving, stored, this.time, CATALOG, memoryPages().store);
+        this.received.push({ ...sender, base: stored.header.base, state });
+        return true;
       },
       failed: () => undefined,
     });

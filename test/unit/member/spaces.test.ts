@@ -71,8 +71,9 @@ describe('the state', () => {
     const emptyBytes = snapshotOf(driver.state).length;
     driver.apply(change('t a 1'));
     const chunks = driver.state.chunks();
+    const first = chunks.next().value ?? Buffer.alloc(0);
     driver.apply(change('t a'));
-    expect(rowsOf(restore(Buffer.concat([...chunks])).spaces.view('objects'))).toEqual(['a=1']);
+    expect(rowsOf(restore(Buffer.concat([first, ...chunks])).spaces.view('objects'))).toEqual(['a=1']);
     expect(snapshotOf(driver.state)).toHaveLength(emptyBytes);
   });
 

@@ -59,7 +59,7 @@ describe('the scrubber', () => {
     await expectAllThereAfterRestart(group, member);
   });
 
-  test('S11: replaces a damaged snapshot, even if the log before it is gone', async () => {
+  test('S11: replaces a damaged checkpoint, even if the log before it is gone', async () => {
     const { group, member } = await withSegments({ trailingEntries: 0 });
     let taken = false;
     void group
@@ -67,8 +67,8 @@ describe('the scrubber', () => {
       .takeSnapshot()
       .then(() => (taken = true));
     await group.until('a snapshot is taken', () => taken);
-    const [snapshot] = (await member.disk.list('current/snapshots')).filter((name) => name.endsWith('.snapshot'));
-    member.disk.flipBit(`current/snapshots/${present(snapshot, 'a snapshot')}`, 50_000, 2);
+    const [snapshot] = (await member.disk.list('current/snapshots')).filter((name) => name.endsWith('.checkpoint'));
+    member.disk.flipBit(`current/snapshots/${present(snapshot, 'a checkpoint')}`, 200, 2);
     await group.time.advance(SCRUB_FIRST_MS + PASS_MS);
     expect(group.servingOf(member).scrubber.damagesFound).toBe(1);
     await expectAllThereAfterRestart(group, member);

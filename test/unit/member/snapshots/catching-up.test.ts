@@ -5,8 +5,9 @@ import { present } from '../../../../src/base/assert.ts';
 import { DiskError } from '../../../../src/disk/disk.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 
-async function withLaggard() {
-  const group = await NodeGroup.create(3, { trailingEntries: 1 });
+/** Below level 4, the leader sends the snapshot that its own log depends on. */
+async function withLaggard(level = 3) {
+  const group = await NodeGroup.create(3, { trailingEntries: 1 }, undefined, undefined, level);
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   await group.kill(laggard);
   for (let key = 0; key < 10; key += 1) await group.run(leader, 'SET', `k${key}`, 'v'.repeat(1000));
@@ -14,7 +15,7 @@ async function withLaggard() {
   await group.until('the leader misses it', () => serving.replica.status.progress.some(({ active }) => !active));
   void serving.takeSnapshot();
   await group.until('the log is compacted', () => serving.replica.status.firstIndex > 5);
-  return { group, leader, laggard, file: present(/\S+\.snapshot/.exec(leader.disk.listing().join(' '))?.[0], 'just taken') };
+  return { group, leader, laggard, file: present(/\S+\.(snapshot|checkpoint)/.exec(leader.disk.listing().join(' '))?.[0], 'just taken') };
 }
 
 test('S11: a leader replaces its damaged snapshot as soon as a member rejects it', async () => {
@@ -25,8 +26,21 @@ test('S11: a leader replaces its damaged snapshot as soon as a member rejects it
   expect(group.servingOf(leader).scrubber).toMatchObject({ damagesFound: 1, passes: 0 });
 });
 
+test('S11: a leader with checkpoints writes a new snapshot if a member rejects the first one', async () => {
+  const { group, leader, laggard } = await withLaggard(4);
+  let offers = 0;
+  group.passes = ({ frame }) => {
+    if (frame.type === 'snapshot-offer' && (offers += 1) === 1)
+      leader.disk.flipBit(present(/\S+\.snapshot/.exec(leader.disk.listing().join(' '))?.[0], 'offered'), 3000, 1);
+    return true;
+  };
+  await group.start(laggard);
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
+  expect(laggard.logged).toContain('snapshot-not-received');
+});
+
 test('S21: a member is not ready while it receives a snapshot', async () => {
-  const { group, laggard } = await withLaggard();
+  const { group, laggard } = await withLaggard(4);
   let chunks = 0;
   group.passes = ({ frame }) => frame.type !== 'snapshot-chunk' || (chunks += 1) > 1;
   await group.start(laggard);
@@ -75,7 +89,7 @@ test('a member catches up although it cannot delete a snapshot that it has rejec
 });
 
 test('S21: a member is not ready once it was too far behind for a read, even if no snapshot arrives', async () => {
-  const { group, laggard } = await withLaggard();
+  const { group, laggard } = await withLaggard(4);
   group.passes = ({ frame }) => frame.type !== 'snapshot-offer';
   await group.start(laggard);
   await group.until('it has a leader', () => Boolean(laggard.node?.serving?.replica.status.leader));

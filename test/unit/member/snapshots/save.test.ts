@@ -82,7 +82,7 @@ describe('a saved snapshot of a running cluster', () => {
         .then((outcome) => outcomes.push(outcome));
     await group.until('the downloads begin', () => outcomes.length === CONCURRENT_SAVES_MAX);
     const copies = outcomes.map((outcome) => copyOf(outcome.ok ? outcome.value : outcome.reason));
-    expect(leader.logged.filter((event) => event === 'snapshot-taken')).toHaveLength(1);
+    expect(await leader.disk.list('current/exports')).toHaveLength(1);
     expect(await saveAt(group, leader)).toBe('busy');
     expect(await group.run(leader, 'SET', 'a', 'after')).toBe('OK');
     await group.servingOf(leader).takeSnapshot();

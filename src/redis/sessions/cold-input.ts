@@ -1,0 +1,64 @@
+/** Lets a connection wait until the keys of the commands that it has sent are cached. Other connections continue meanwhile. */
+import { Words } from '../../base/words.ts';
+import { positionIn } from '../../store/key.ts';
+import type { ReadAhead } from '../../store/read-ahead.ts';
+import { directDefinitionOf, prepareCommand } from '../command-table.ts';
+import type { RespParser } from '../resp/parser.ts';
+import { wholeCommandAt } from '../resp/whole-command.ts';
+import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import type { ClientState } from './client-state.ts';
+
+/** Sessions search one at a time. */
+const words = new Words();
+
+export class ColdInput {
+  readonly #client: ClientState;
+  readonly #environment: SessionEnvironment;
+  readonly #parser: RespParser;
+  /** A position in all input of the connection. */
+  #searchedThrough = 0;
+
+  constructor(client: ClientState, environment: SessionEnvironment, parser: RespParser) {
+    this.#client = client;
+    this.#environment = environment;
+    this.#parser = parser;
+  }
+
+  /** Call this before the next command is parsed. Null if it needn't wait. */
+  load(receivedBytes: number): Promise<void> | null {
+    const ahead = this.#environment.readAhead?.();
+    if (!ahead?.isWorthwhile) return null;
+    const position = receivedBytes - this.#parser.heldBytes;
+    if (position < this.#searchedThrough || this.#parser.peek(words) < 0) return null;
+    const [{ bytes }, start] = [words, this.#parser.offset];
+    let end = bytes.length;
+    return ahead.load(() => {
+      let at = start;
+      for (let next = 0; at < end && !ahead.isFull && (next = wholeCommandAt(bytes, at, words)) >= 0; at = next) this.#search(ahead);
+      end = at;
+      this.#searchedThrough = position + end - start;
+    });
+  }
+
+  #search(ahead: ReadAhead): void {
+    const { database } = this.#client;
+    const direct = directDefinitionOf(words)?.direct;
+    if (direct) {
+      const [start, end] = [words.startOf(1), words.endOf(1)];
+      const collection = ahead.key(database, positionIn(words.bytes, start, end), words.bytes, start, end, direct.isWrite);
+      if (collection) ahead.elements(collection, ...argumentsAfterKey());
+      return;
+    }
+    const featureLevel = this.#environment.service.commandFacts()?.featureLevel ?? 1;
+    const command = words.count > 1 ? prepareCommand(words.views(), featureLevel, database) : null;
+    if (command?.type !== 'command') return;
+    for (const { bytes, position } of command.keys) {
+      const collection = ahead.key(database, position, bytes, 0, bytes.length, command.action.type === 'write');
+      if (collection) ahead.elements(collection, ...argumentsAfterKey());
+    }
+  }
+}
+
+function argumentsAfterKey(): [first: Buffer | undefined, last: Buffer | undefined] {
+  return words.count > 2 ? [words.viewOf(2), words.viewOf(words.count - 1)] : [undefined, undefined];
+}
