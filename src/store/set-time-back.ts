@@ -9,7 +9,7 @@ import type { Entry } from './entry.ts';
 import { Key } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
 import { EXPIRIES_PER_TICK_MAX } from './limits.ts';
-import { SORT_KEYS } from './page.ts';
+import { SORT_KEYS } from '../pages/slots.ts';
 import { STREAM_ID_BYTES, nextId } from './stream-id.ts';
 import type { StreamId } from './stream-id.ts';
 import type { ConsumerGroups, Group, PendingEntry } from './values/consumer-groups.ts';
@@ -26,6 +26,7 @@ export function setTimeBack(keyspace: Keyspace, toMs: number, caughtUpMs: number
   while ((keyspace.deadlineAfter(-1) ?? Infinity) <= keyspace.nowMs) {
     keyspace.pace.count(EXPIRIES_PER_TICK_MAX);
     keyspace.removeExpired(EXPIRIES_PER_TICK_MAX);
+    keyspace.settle();
   }
   const shift = new TimeShift(keyspace.nowMs, toMs, caughtUpMs);
   keyspace.rewindTime(toMs);
@@ -72,6 +73,7 @@ function shiftKey(keyspace: Keyspace, key: Key, shift: TimeShift): void {
     for (const group of groups) shiftGroup(keyspace, stream.groups, group, shift);
   }
   keyspace.store(key, value, entry.deadlineMs === null ? null : shift.deadline(entry.deadlineMs));
+  keyspace.settle();
 }
 
 function shiftFields({ pace }: Keyspace, hash: HashValue, shift: TimeShift): HashValue {

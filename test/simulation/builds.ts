@@ -6,7 +6,7 @@ export type Build = typeof build;
 export interface Builds {
   /** The first build of a cluster, limited to feature level 2, so that upgrades cross a real change of format. */
   readonly first: Build;
-  /** The next build, which also supports the next feature level. */
+  /** The next build, which also supports the later feature levels. */
   readonly second: Build;
 }
 

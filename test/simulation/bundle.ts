@@ -48,7 +48,7 @@ export async function bundle(
   return Object.keys(metafile.inputs);
 }
 
-/** Writes `first.mjs` and `second.mjs`, which supports the next feature level. Returns their source files. */
+/** Writes `first.mjs` and `second.mjs`, which supports the latest feature level. Returns their source files. */
 export async function bundleVersions(
   entry: string,
   folder: string,
@@ -60,7 +60,7 @@ export async function bundleVersions(
       ...options,
       define: { __QUORATE_VERSION__: JSON.stringify(release), __QUORATE_FEATURE_LEVEL__: String(level) },
     });
-  return (await Promise.all([version('first', '0.1.0', 2), version('second', '0.2.0', 3)])).flat();
+  return (await Promise.all([version('first', '0.1.0', 2), version('second', '0.2.0', 4)])).flat();
 }
 
 /**

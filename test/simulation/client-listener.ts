@@ -37,7 +37,12 @@ export class ClientListener {
     const { build, clock } = this.#process;
     const registry = new build.ClientRegistry(clock, undefined, undefined, this.#node.memory);
     const service = new build.NodeService(this.#node, 1);
-    const shared = { readAhead: () => this.#node.serving?.replica.state.readAhead, registry, passwords: () => null, limits: LIMITS };
+    const shared = {
+      readAhead: () => this.#node.serving?.replica.state.readAhead,
+      registry,
+      passwords: () => null,
+      limits: LIMITS,
+    };
     const accept = (port: ClientPort, link: PeerLink, from: Endpoint): LinkEvents => {
       const state = registry.open(from.host, this.#process.host, true);
       const session = new build.ClientSession(

@@ -97,7 +97,8 @@ export class NodeProcess implements Endpoint {
     try {
       act();
     } catch (error) {
-      this.#machine.world.failed(this.#machine, error);
+      // As in a real process (src/cli/node-command.ts).
+      if (this.node?.isExiting !== true) this.#machine.world.failed(this.#machine, error);
     }
   }
 

@@ -43,6 +43,8 @@ export interface Plan {
    * 0, it is created at level 2. Missing in plans that were stored before level 2 existed; they stay at level 1.
    */
   readonly levelOneShare?: number;
+  /** All machines run the second build, and the cluster is created at its level, with checkpoints. */
+  readonly isLatest?: boolean;
   /** Longer entries of changes are split into parts. */
   readonly entryBytesMax?: number;
   readonly members: number;
@@ -148,6 +150,7 @@ export function drawPlan(seed: number): Plan {
     protocol: protocolOf(seed),
     ...drawSwitches(seed, faultsMs),
     levelOneShare: seed % 4 === 1 ? 0.2 + 0.6 * new SeededRandom(seed ^ 0x1e7e1).fraction() : 0,
+    isLatest: seed % 2 === 0,
     entryBytesMax: present(ENTRY_BYTES[(seed % 13) % ENTRY_BYTES.length], 'every seed has a size'),
     members,
     losesNothing: seed % 2 === 0,

@@ -32,6 +32,8 @@ export const MUST_BE_SEEN: readonly string[] = [
   ...(hasOneProtocol ? [] : ['verb: switch-protocol']),
   'verb: raise feature level to 2',
   'verb: raise feature level to 3',
+  'verb: raise feature level to 4',
+  'checkpoints checked',
   'entries: with changes',
   'entries: in parts',
   'drafts undone',

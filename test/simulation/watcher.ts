@@ -282,9 +282,10 @@ export class Watcher {
   async snapshotTaken(machine: Machine): Promise<void> {
     const { disk, build } = machine;
     if (!disk || this.#world.isDamaged(machine)) return;
-    const snapshot = await readNewestSnapshot(build, durableFilesIn(disk, '/snapshots'));
+    const snapshot = await readNewestSnapshot(build, disk);
     if (!snapshot) return;
     const { base, chunks } = snapshot;
+    if (snapshot.isCheckpoint) this.#world.count('checkpoints checked');
     this.#configurations.checkBase(machine.name, base);
     this.#replay.sample(`a snapshot of ${machine.name}`, base.index, base.term, chunks);
     if (this.#drafted.has(`${machine.name}@${base.index}`)) this.#world.count('snapshots of leaders with drafts');

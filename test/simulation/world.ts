@@ -130,7 +130,7 @@ export class World implements MachineWorld {
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
     this.leaseShare = plan.leaseShare ?? 0;
-    this.builds = builds;
+    this.builds = plan.isLatest === true ? { ...builds, first: builds.second } : builds;
     this.#trace = options.trace === true ? [] : null;
     this.random = new SeededRandom(plan.seed);
     this.network = new Network(this.scheduler, this.random.split());
@@ -440,7 +440,7 @@ export class World implements MachineWorld {
       id: present(machine.memberId, 'a node shows its id'),
       name: machine.name,
     }));
-    const featureLevel = this.plan.levelOneShare === 0 ? 2 : 1;
+    const featureLevel = this.plan.levelOneShare === 0 ? this.builds.first.FEATURE_LEVEL_MAX : 1;
     const request = { clusterId: CLUSTER_ID, generation: FIRST_GENERATION, epoch: 1, members, featureLevel };
     for (const machine of this.machines) {
       this.bootstrap.add(machine);

@@ -30,7 +30,13 @@ export class MemberClient {
     this.#group = group;
     this.session = new ClientSession(
       registry.open('client', member.name, true),
-      { readAhead: () => member.node?.serving?.replica.state.readAhead, service: group.connect(member), registry, passwords: () => null, limits: { ...LIMITS, ...limits } },
+      {
+        readAhead: () => member.node?.serving?.replica.state.readAhead,
+        service: group.connect(member),
+        registry,
+        passwords: () => null,
+        limits: { ...LIMITS, ...limits },
+      },
       { ready: () => queueMicrotask(flush), unreadBytes: () => 0, disconnect: () => undefined },
     );
   }

@@ -351,7 +351,8 @@ export class Leader implements ReplicaComponent {
     const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
     const { limits, memory } = this.#parts;
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
-    this.#roomBytes = isWaiting || this.#replica.lacksPageRoom() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
+    this.#roomBytes =
+      isWaiting || this.#replica.lacksPageRoom() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }

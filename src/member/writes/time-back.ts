@@ -41,7 +41,7 @@ function propose(replica: Replica, leader: Leader, done: (result: Result<number,
   }
   const [fromMs, toMs, caughtUpMs] = [replica.stampMs(), Math.floor(ahead.clockMs), Math.floor(ahead.caughtUpMs)];
   const beforeMs = state.timeMs;
-  const payloads = timeBackEntry(state.catalog, {
+  const payloads = timeBackEntry(state, {
     term: status.term,
     link: state.drafts.committed.link,
     fromMs,

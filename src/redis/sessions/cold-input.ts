@@ -34,7 +34,8 @@ export class ColdInput {
     let end = bytes.length;
     return ahead.load(() => {
       let at = start;
-      for (let next = 0; at < end && !ahead.isFull && (next = wholeCommandAt(bytes, at, words)) >= 0; at = next) this.#search(ahead);
+      for (let next = 0; at < end && !ahead.isFull && (next = wholeCommandAt(bytes, at, words)) >= 0; at = next)
+        this.#search(ahead);
       end = at;
       this.#searchedThrough = position + end - start;
     });

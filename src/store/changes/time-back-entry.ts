@@ -1,5 +1,4 @@
 /** The entry that sets log time back. The leader doesn't run it first, but applies it once it is committed, like a follower. */
-import type { Catalog } from '../catalog.ts';
 import { Keyspace } from '../keyspace.ts';
 import { sealEntry } from './entry.ts';
 import type { ChainLink } from './entry.ts';
@@ -18,8 +17,11 @@ export interface TimeBack {
   readonly caughtUpMs: number;
 }
 
-export function timeBackEntry(catalog: Catalog, { term, link, fromMs, toMs, caughtUpMs }: TimeBack): readonly Buffer[] {
-  const [chain, recorder] = [new Keyspace(catalog), new ChangeRecorder()];
+export function timeBackEntry(
+  { catalog, pages }: Pick<Keyspace, 'catalog' | 'pages'>,
+  { term, link, fromMs, toMs, caughtUpMs }: TimeBack,
+): readonly Buffer[] {
+  const [chain, recorder] = [new Keyspace(catalog, pages), new ChangeRecorder()];
   chain.link = link;
   chain.advanceTime(fromMs);
   recorder.record(CHANGE.nextRevision);

@@ -80,7 +80,7 @@ describe('S17: long requests', () => {
 
   test('that never fit all fail after a while, although short ones keep passing them', async () => {
     const { time, budget, decided, ask } = fullMember();
-    budget.add('replies', 110 * MIB);
+    budget.add('reserved', 110 * MIB);
     for (const name of ['first', 'second', 'third']) ask(name, 20);
     for (let ms = 0; ms <= CLAIM_WAIT_MS_MAX; ms += 500) {
       const short = ask('short', 0.25);

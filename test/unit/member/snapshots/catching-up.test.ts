@@ -15,7 +15,12 @@ async function withLaggard(level = 3) {
   await group.until('the leader misses it', () => serving.replica.status.progress.some(({ active }) => !active));
   void serving.takeSnapshot();
   await group.until('the log is compacted', () => serving.replica.status.firstIndex > 5);
-  return { group, leader, laggard, file: present(/\S+\.(snapshot|checkpoint)/.exec(leader.disk.listing().join(' '))?.[0], 'just taken') };
+  return {
+    group,
+    leader,
+    laggard,
+    file: present(/\S+\.(snapshot|checkpoint)/.exec(leader.disk.listing().join(' '))?.[0], 'just taken'),
+  };
 }
 
 test('S11: a leader replaces its damaged snapshot as soon as a member rejects it', async () => {
