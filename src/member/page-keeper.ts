@@ -27,10 +27,14 @@ export interface PageKeeperParts {
   readonly damaged: (error: PageDamagedError) => void;
 }
 
+/** The counts begin when the member opens its data. `waitedMs` is the time that the thread has been blocked by the disk. */
+export type CacheReport = Readonly<
+  Record<'bytes' | 'bytesMax' | 'hits' | 'misses' | 'waitedMs' | 'usedBytes' | 'fileBytes', number>
+>;
+
 export class PageKeeper {
-  /** The time that the thread has been blocked by the disk. */
-  waitedMs = 0;
   readonly #parts: PageKeeperParts;
+  #waitedMs = 0;
   #waitingSinceMs = 0;
   #willClean = false;
   #isCollecting = false;
@@ -45,12 +49,27 @@ export class PageKeeper {
     };
   }
 
+  get report(): CacheReport {
+    const { cache, usedBytes, fileBytes } = this.#parts.store;
+    const { hits, misses, readAhead } = cache.counts;
+    // The first use of a page that was read ahead is no hit.
+    const counts = { hits: Math.max(0, hits - readAhead), misses: misses + readAhead };
+    return {
+      bytes: cache.bytes,
+      bytesMax: cache.bytesMax,
+      ...counts,
+      waitedMs: Math.floor(this.#waitedMs),
+      usedBytes,
+      fileBytes,
+    };
+  }
+
   /** A command that meets many cold pages tells the others that this member is busy (rule S18). */
   #onBlocking(isWaiting: boolean): void {
     const { clock, watchdog } = this.#parts;
     const nowMs = clock.monotonicMs();
     if (isWaiting) this.#waitingSinceMs = nowMs;
-    else this.waitedMs += nowMs - this.#waitingSinceMs;
+    else this.#waitedMs += nowMs - this.#waitingSinceMs;
     watchdog.onWork(0);
   }
 

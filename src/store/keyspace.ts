@@ -42,6 +42,7 @@ import type { StringValue, Value } from './value.ts';
 import { Waiters } from './waiters.ts';
 import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
+import { SlotWrites } from './shard/slot-writes.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -299,8 +300,9 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   /** Only for set-time-back.ts. It forgets the statistics, whose times would be in the future, and is never undone. */
   rewindTime(timeMs: number): void {
-    [this.#timeMs, this.#nextDeadlineMs, this.#usage] = [timeMs, null, null];
-    if (this.#shard) this.slotWrites = new SlotWrites();
+    [this.nowMs, this.#usage] = [timeMs, null];
+    this.expiry.reset();
+    if (this.shard) this.slotWrites = new SlotWrites();
   }
 
   /** Runs a read for which keys have expired by a later time. A standby can't remove them itself. */

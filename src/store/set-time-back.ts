@@ -23,9 +23,9 @@ const BATCH_ITEMS = 256;
 /** @param caughtUpMs see `TimeShift` */
 export function setTimeBack(keyspace: Keyspace, toMs: number, caughtUpMs: number): void {
   // At the earlier time, these keys would exist again.
-  while ((keyspace.deadlineAfter(-1) ?? Infinity) <= keyspace.nowMs) {
+  while ((keyspace.expiry.deadlineAfter(-1) ?? Infinity) <= keyspace.nowMs) {
     keyspace.pace.count(EXPIRIES_PER_TICK_MAX);
-    keyspace.removeExpired(EXPIRIES_PER_TICK_MAX);
+    keyspace.expiry.removeExpired(EXPIRIES_PER_TICK_MAX);
     keyspace.settle();
   }
   const shift = new TimeShift(keyspace.nowMs, toMs, caughtUpMs);

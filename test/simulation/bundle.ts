@@ -48,19 +48,20 @@ export async function bundle(
   return Object.keys(metafile.inputs);
 }
 
-/** Writes `first.mjs` and `second.mjs`, which supports the latest feature level. Returns their source files. */
+/** Writes `first.mjs` and `second.mjs`, which supports a later feature level. Returns their source files. */
 export async function bundleVersions(
   entry: string,
   folder: string,
   edits: readonly Edit[],
   options: BuildOptions,
+  secondLevel = 3,
 ): Promise<readonly string[]> {
   const version = (name: string, release: string, level: number): Promise<readonly string[]> =>
     bundle(entry, `${folder}/${name}.mjs`, edits, {
       ...options,
       define: { __QUORATE_VERSION__: JSON.stringify(release), __QUORATE_FEATURE_LEVEL__: String(level) },
     });
-  return (await Promise.all([version('first', '0.1.0', 2), version('second', '0.2.0', 4)])).flat();
+  return (await Promise.all([version('first', '0.1.0', 2), version('second', '0.2.0', secondLevel)])).flat();
 }
 
 /**
@@ -70,7 +71,7 @@ export async function bundleVersions(
 export async function bundleSimulation(folder: string, edits: readonly Edit[] = []): Promise<string> {
   const editsIn = (top: string): readonly Edit[] => edits.filter(({ file }) => file.startsWith(top));
   const inputs = await Promise.all([
-    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}),
+    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}, 4),
     bundle('test/simulation/run.ts', `${folder}/run.mjs`, editsIn('test/'), {}),
   ]);
   await writeFile(`${folder}/inputs.json`, JSON.stringify([...new Set(inputs.flat()), 'test/simulation/bundle.ts'].sort()));

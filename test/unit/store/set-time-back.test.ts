@@ -15,6 +15,8 @@ import { Pace } from '../../../src/store/pace.ts';
 import { setTimeBack } from '../../../src/store/set-time-back.ts';
 import { commandOf } from '../../support/commands.ts';
 import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
+import { copyOf } from '../../support/state-contents.ts';
 
 const YEAR_MS = 365 * 86_400_000;
 const CLOCK_MS = 1_700_000_000_000;
@@ -26,11 +28,11 @@ function ahead(): Driver {
 /** Also checks that a member that has started from a snapshot gets the same state, and that no earlier clone changes. */
 function setBack(driver: Driver, translator?: Translator): void {
   const { state } = driver;
-  const [before, clone] = [snapshotOf(state), state.clone()];
+  const [before, clone] = [snapshotOf(state), copyOf(state)];
   const other = restore(before);
   const times = { fromMs: driver.timeMs, toMs: CLOCK_MS, caughtUpMs: CLOCK_MS + 4 * YEAR_MS };
   driver.index += 1;
-  for (const payload of timeBackEntry(CATALOG, { term: 1, link: state.drafts.committed.link, ...times })) {
+  for (const payload of timeBackEntry(state, { term: 1, link: state.drafts.committed.link, ...times })) {
     for (const each of [state, other]) each.apply(driver.index, payload);
     translator?.translate(driver.index, payload);
   }
@@ -111,7 +113,7 @@ test('S13: a Redis replica gets the new deadlines', () => {
   const driver = ahead();
   for (const line of ['SET lock owner PX 5000', 'HSET hash field v', 'HPEXPIRE hash 7000 FIELDS 1 field']) driver.line(line);
   const output = new CommandOutput('marker', Infinity, new Pace());
-  setBack(driver, new Translator(driver.state.frozenKeys(), output));
+  setBack(driver, new Translator(driver.state.fork(), output));
   const commands = String(output.take()).replaceAll(/\r\n(\$\d+\r\n)?/g, ' ');
   expect(commands).toContain(`SET lock owner PXAT ${CLOCK_MS + 5000}`);
   expect(commands).toContain(`hash ${CLOCK_MS + 7000} field`);
@@ -128,7 +130,7 @@ test('S13: a lease keeps its remaining time', () => {
 });
 
 test('S13: deleted objects and abandoned uploads do not wait for the old time', () => {
-  const keyspace = new Keyspace(CATALOG);
+  const keyspace = new Keyspace(CATALOG, memoryPages());
   const space = { table: (name: string) => keyspace.spaces.table('objects', name) };
   keyspace.advanceTime(CLOCK_MS + YEAR_MS);
   setRow(space, 'garbage', '1', { id: 'before', size: 1, sinceMs: CLOCK_MS - 5 });
