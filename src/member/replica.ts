@@ -253,10 +253,10 @@ export class Replica {
     this.wake();
   }
 
-  /** Passes an event to the core immediately. Only allowed in `propose`. */
+  /** Passes an event to the core immediately. Only allowed in `propose`. After a stop, an entry may be half of a command (rule S32). */
   step(event: Event): void {
     assert(this.#inTurn, 'step is only called within a turn');
-    this.#perform(this.#host.step(event));
+    if (!this.#stopped) this.#perform(this.#host.step(event));
   }
 
   wake(): void {
@@ -345,6 +345,7 @@ export class Replica {
     if (this.#needsComponents(before)) {
       this.#hasWork = false;
       for (const propose of this.#phases.propose) propose(this.#status);
+      if (this.isStopped) return;
       this.#applyCommitted();
       this.#status = this.#host.status();
       for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);

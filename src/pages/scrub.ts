@@ -4,7 +4,7 @@
  */
 import { RUN_PAGES_MAX } from './cache.ts';
 import { DIRTY, NO_FRAME } from './frames.ts';
-import { ownDamageOf, PAGE_BYTES } from './layout.ts';
+import { NO_PAGE, ownDamageOf, PAGE_BYTES } from './layout.ts';
 import { PageDamagedError } from './page-file.ts';
 import type { PageStore } from './page-store.ts';
 
@@ -37,7 +37,7 @@ function pageIn(bytes: Buffer, at: number): Buffer {
 }
 
 function isOnDisk({ allocator, cache }: PageStore, number: number): boolean {
-  if (cache.isClosed || !allocator.has(number) || cache.writing.has(number)) return false;
+  if (cache.isClosed || number === NO_PAGE || !allocator.has(number) || cache.writing.has(number)) return false;
   const frame = cache.frames.find(number);
   return frame === NO_FRAME || (cache.frames.flagsOf(frame) & DIRTY) === 0;
 }

@@ -12,6 +12,8 @@ import type { ClientState } from './client-state.ts';
 const words = new Words();
 
 export class ColdInput {
+  /** How much of the input may run before `load` is called again. */
+  readyBytes = Infinity;
   readonly #client: ClientState;
   readonly #environment: SessionEnvironment;
   readonly #parser: RespParser;
@@ -27,9 +29,11 @@ export class ColdInput {
   /** Call this before the next command is parsed. Null if it needn't wait. */
   load(receivedBytes: number): Promise<void> | null {
     const ahead = this.#environment.readAhead?.();
+    this.readyBytes = Infinity;
     if (!ahead?.isWorthwhile) return null;
     const position = receivedBytes - this.#parser.heldBytes;
-    if (position < this.#searchedThrough || this.#parser.peek(words) < 0) return null;
+    this.readyBytes = this.#searchedThrough - position;
+    if (this.readyBytes > 0 || this.#parser.peek(words) < 0) return null;
     const [{ bytes }, start] = [words, this.#parser.offset];
     let end = bytes.length;
     return ahead.load(() => {
@@ -37,7 +41,8 @@ export class ColdInput {
       for (let next = 0; at < end && !ahead.isFull && (next = wholeCommandAt(bytes, at, words)) >= 0; at = next)
         this.#search(ahead);
       end = at;
-      this.#searchedThrough = position + end - start;
+      this.readyBytes = end - start;
+      this.#searchedThrough = position + this.readyBytes;
     });
   }
 

@@ -48,7 +48,7 @@ export class InPlaceCommands {
   }
 
   /** Runs the next commands if this member leads. False if none has run. The connection must have no open calls but direct ones. */
-  runOnLeader(): boolean {
+  runOnLeader(bytesMax: number): boolean {
     let definition = this.#peek();
     const leader = definition && this.#environment.service.leaderFor(null);
     if (!leader || !this.#isOrdinary()) return false;
@@ -56,7 +56,7 @@ export class InPlaceCommands {
     const arrivedAtMs = this.#environment.registry.nowMs();
     let batch: Batch | null = null;
     let run: InputRun | null = null;
-    let hasRun = false;
+    let ranBytes = 0;
     leader.catchUp(arrivedAtMs);
     for (let room = direct.room; definition && room > 0; room -= 1, definition = this.#peek()) {
       if (!this.#prepare(definition) || !leader.beginDirect(definition.direct.isWrite)) break;
@@ -68,12 +68,12 @@ export class InPlaceCommands {
       if (!leader.runDirect(call, batch.output)) break;
       run ??= new InputRun(definition, arrivedAtMs, call.database, words.bytes, parser.offset);
       run.add(this.#end);
+      ranBytes += this.#end - parser.offset;
       parser.skipTo(this.#end);
-      hasRun = true;
-      if (batch.output.length > OUTPUT_BYTES_MAX) break;
+      if (batch.output.length > OUTPUT_BYTES_MAX || ranBytes >= bytesMax) break;
     }
     if (batch && run) this.#add(batch, run);
-    return hasRun;
+    return ranBytes > 0;
   }
 
   #add(batch: Batch, run: InputRun): void {

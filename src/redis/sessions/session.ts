@@ -359,7 +359,7 @@ export class ClientSession {
       }
       const loading = this.#cold.load(this.#receivedBytes);
       if (loading) void loading.then(this.#pauseBefore(() => undefined));
-      if (loading || (this.#window.isEmpty && this.#inPlace.runOnLeader())) continue;
+      if (loading || (this.#window.isEmpty && this.#inPlace.runOnLeader(this.#cold.readyBytes))) continue;
       const words = this.#parser.nextCommand();
       if (words === null && this.#parser.refusal !== null) {
         this.#environment.registry.protocolErrors += 1;

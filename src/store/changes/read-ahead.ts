@@ -35,10 +35,12 @@ function searchChange(ahead: ReadAhead, reader: ChangeReader): boolean {
     case CHANGE.patch:
       return skip(reader, 'nb', reader.number());
     case CHANGE.splice:
-      return skip(reader, 'nnb', reader.number()) && skip(reader, 'n');
+      skip(reader, 'nnb', reader.number());
+      return skip(reader, 'n');
     case CHANGE.editTrees:
+      reader.skip();
       // Only the collection knows how many trees follow.
-      return collection !== null && skip(reader, 'b') && collection.trees.every((tree) => searchEdits(ahead, tree, reader));
+      return collection?.trees.every((tree) => searchEdits(ahead, tree, reader)) ?? false;
     default:
       return false;
   }
@@ -58,6 +60,10 @@ function searchEdits(ahead: ReadAhead, tree: ElementTree, reader: ChangeReader):
 
 /** @param fields `n` for a number, `b` for bytes */
 function skip(reader: ChangeReader, fields: string, times = 1): true {
-  for (let left = times; left > 0; left -= 1) for (const field of fields) void (field === 'n' ? reader.number() : reader.skip());
+  for (let left = times; left > 0; left -= 1)
+    for (const field of fields) {
+      if (field === 'n') reader.number();
+      else reader.skip();
+    }
   return true;
 }

@@ -186,7 +186,7 @@ export class HashValue extends Collection {
   }
 
   /** A hash with the same visible fields that supports `at`. It takes time for the hidden ones. */
-  ranked(): HashValue {
+  ranked(): this {
     if (this.#hiddenUntilMs === NEVER) return this;
     const copy = this.temporaryCopy();
     copy.#hiddenUntilMs = NEVER;
