@@ -91,8 +91,11 @@ export const archiverReport = z.object({
   problemCode: z.string().max(64).optional(),
   /** Absent until this process has restored and verified a backup. */
   recoverable: recoverableSchema.extend({ gaps: boundedList(gap, GAPS_MAX).optional() }).optional(),
-  /** The requested backups in the archive; absent until it was listed. */
-  backups: boundedList(backupResultSchema.extend({ uid: z.string() }), REPORT_OBJECTS_MAX).optional(),
+  /** The requested backups in the archive; absent until it was listed. `damage`: why a kept one cannot be restored. */
+  backups: boundedList(
+    backupResultSchema.extend({ uid: z.string(), damage: printableText.optional() }),
+    REPORT_OBJECTS_MAX,
+  ).optional(),
   /** Those of the request whose backups are in `backups`, too. */
   replacedClusters: boundedList(z.string().max(63), REPLACED_CLUSTERS_MAX).optional(),
   /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */

@@ -10,6 +10,7 @@
  *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
  *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
  *     used/<time>-<random>                the blobs of this backup, in case it is kept without the log after it
+ *     checked/<time>-<random>             the result of the last check of this kept backup (kept-scrubber.ts)
  *     ….damaged                           marks an object that failed verification
  *
  * With several shards, that is shard 0. The others are in its cluster's folder:
@@ -19,6 +20,7 @@
  *     <cluster ID>/holds/                 the files of all shards that kept backups need (holds.ts)
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { jsonOrText } from '../../base/json.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
 import { Holds } from './holds.ts';
@@ -27,8 +29,8 @@ import { summarySchema } from './shard-summary.ts';
 import type { Summary } from './shard-summary.ts';
 import { ArchiveDamagedError, KeyMissingError, substore } from './store.ts';
 import type { ObjectStore } from './store.ts';
-import { expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
-import type { Manifest, Span, Timeline } from './timeline.ts';
+import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
+import type { Check, Manifest, Span, Timeline } from './timeline.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 /** Parts without a manifest may belong to a backup that another archiver is still writing. */
@@ -37,7 +39,7 @@ const CALLS_RUNNING_MAX = 8;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
-  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused|used)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused|used|checked)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
 
 export interface ArchivedEntry {
   readonly timeMs: number;
@@ -62,6 +64,7 @@ const completeName = (folder: string, { throughMs, after, last }: Span): string 
   `${folder}/complete/${throughMs}-${after}-${last}`;
 const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused/${backup.id}`;
 const usedName = (backup: SnapshotName): string => `${folderOf(backup)}/used/${backup.id}`;
+const checkName = (backup: SnapshotName): string => `${folderOf(backup)}/checked/${backup.id}`;
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
 export const partName = (backup: SnapshotName, part: number): string => `${folderOf(backup)}/snapshots/${backup.id}.${part}`;
 const partNames = (backup: Manifest): readonly string[] =>
@@ -86,6 +89,7 @@ export class Archive {
   readonly #store: ObjectStore;
   readonly #names = new Set<string>();
   readonly #manifests = new Map<string, Manifest>();
+  readonly #checks = new Map<string, Check>();
   /** By folder: the backups that it had when its unused chunks were last deleted. */
   readonly #sweptBackups = new Map<string, readonly string[]>();
   /** The IDs of the backups whose holds list a snapshot or a segment that the last listing lacked. */
@@ -133,6 +137,8 @@ export class Archive {
         skip({ folder, startedAtMs: Number(time), error });
       });
     });
+    const checks = [...listed].filter((name) => name.includes('/checked/') && !this.#checks.has(name));
+    await mapConcurrently(checks, CALLS_RUNNING_MAX, (name) => this.#readCheck(name));
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     this.#timelines = null;
@@ -327,6 +333,28 @@ export class Archive {
     return count;
   }
 
+  checkOf(backup: SnapshotName): Check | undefined {
+    return this.#checks.get(checkName(backup));
+  }
+
+  /** Does nothing if the backup has expired meanwhile. */
+  async writeCheck(backup: SnapshotName, check: Check): Promise<void> {
+    if (!this.#names.has(manifestName(backup))) return;
+    // First, so that a write that fails doesn't make the check due again at once.
+    this.#checks.set(checkName(backup), check);
+    await this.#put(checkName(backup), Buffer.from(JSON.stringify(check)));
+  }
+
+  /** Without a readable result, the backup is just checked again. */
+  async #readCheck(name: string): Promise<void> {
+    try {
+      const check = checkSchema.safeParse(jsonOrText((await this.read(name)).toString())).data;
+      if (check) this.#checks.set(name, check);
+    } catch (error) {
+      if (!(error instanceof ArchiveDamagedError || error instanceof KeyMissingError)) throw error;
+    }
+  }
+
   /** Whether the backup is exempt from retention, with all that it needs. */
   keeps(backup: Manifest): boolean {
     return isKept(backup) && (!backup.whole || this.holds.has(backup));
@@ -372,7 +400,7 @@ export class Archive {
       const { folder, complete = [] } = timeline;
       const namesOf = (backups: readonly Manifest[], segments: readonly Span[]): readonly string[] => [
         ...backups.flatMap(partNames),
-        ...[...backups.map(unusedName), ...backups.map(usedName)].filter((name) => this.#names.has(name)),
+        ...[unusedName, usedName, checkName].flatMap((nameOf) => backups.map(nameOf)).filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(folder, span)),
       ];
       for (const name of [...timeline.backups.map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
@@ -488,6 +516,7 @@ export class Archive {
     await this.#store.remove(name);
     this.#names.delete(name);
     this.#manifests.delete(name);
+    this.#checks.delete(name);
     this.#timelines = null;
   }
 

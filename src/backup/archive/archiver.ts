@@ -5,6 +5,7 @@ import { pause } from '../../base/timing.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
 import type { Archive } from './archive.ts';
 import { keepBackup } from './keep.ts';
+import { KeptScrubber } from './kept-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { Leader, ShipperParts } from './log-shipper.ts';
 import { covers } from './periods.ts';
@@ -45,6 +46,7 @@ function resultsOf(archive: Archive, backup: Manifest, respectsHolds: boolean): 
   return requests.map(({ uid, keep }) => ({
     uid,
     ...result,
+    damage: archive.keeps(backup) ? archive.checkOf(backup)?.damage : undefined,
     kept: whole && !respectsHolds ? undefined : keep === true && (!whole || archive.holds.has(backup)),
   }));
 }
@@ -54,6 +56,7 @@ export class Archiver {
   readonly #shipper: LogShipper;
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
+  readonly #keptScrubber: KeptScrubber;
   readonly #failures = new Map<Task | Chore, { readonly sinceMs: number; readonly reason: string }>();
   readonly #checker: RestoreChecker;
   readonly #replaced: ReplacedClusters;
@@ -70,6 +73,7 @@ export class Archiver {
     this.#replaced = new ReplacedClusters(parts.archive);
     this.#checker = new RestoreChecker(parts);
     this.#scrubber = new ChunkScrubber(parts, this.#verifier);
+    this.#keptScrubber = new KeptScrubber(parts);
   }
 
   /** Runs until `signal` is aborted, then uploads the rest of the log and its chunks. */
@@ -147,6 +151,16 @@ export class Archiver {
         await this.#checker.start();
       }
     }
+    await this.#checkKept();
+  }
+
+  /** Like a check, but never while the operator waits for one, or for a final backup. */
+  async #checkKept(): Promise<void> {
+    if (this.#parts.shard || this.#checker.needsFiles || this.#finalBackup) return;
+    const due = this.#keptScrubber.dueIn([this.#parts.archive, ...this.#replaced.archives.values()]);
+    if (!due) return;
+    this.#verifier.dropState();
+    await this.#keptScrubber.start(due);
   }
 
   async #verify(): Promise<void> {

@@ -27,10 +27,10 @@ export interface CheckerParts {
   readonly log: ArchiveLog;
 }
 
-type Findings = Omit<CheckResult, 'id' | 'problem' | 'startedTime' | 'durationMs'>;
+export type Findings = Omit<CheckResult, 'id' | 'problem' | 'startedTime' | 'durationMs'>;
 
 /** What is left of a new shard's data once its state was dropped. */
-interface CheckedShard extends Pick<ShardData, 'readChunk'> {
+export interface CheckedShard extends Pick<ShardData, 'readChunk'> {
   readonly blobs: readonly (readonly Blob[])[];
   keys: number;
   dataBytes: number;
@@ -89,7 +89,7 @@ export class RestoreChecker {
 }
 
 /** One state at a time, each of which has fitted into a member. */
-async function restoreStates(
+export async function restoreStates(
   archive: Archive,
   request: CheckRequest,
 ): Promise<{ readonly shards: readonly CheckedShard[]; readonly findings: Findings }> {
@@ -136,7 +136,7 @@ function addPart(shard: CheckedShard, part: Part): void {
   for (const database of part.state.offlineKeyspace.databases) shard.keys += database.keysIn(part.slots);
 }
 
-async function readContent(
+export async function readContent(
   shards: readonly CheckedShard[],
   { damagedObjects }: CheckRequest,
   isWanted: () => boolean,

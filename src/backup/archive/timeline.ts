@@ -30,6 +30,10 @@ export const manifestSchema = z.object({
 /** Describes a backup. It is written last, after the snapshot was restored from the archive and verified. */
 export type Manifest = DeepReadonly<z.output<typeof manifestSchema>>;
 
+export const checkSchema = z.object({ nextAtMs: z.number(), damage: z.string().optional() });
+/** When a kept backup is next restored as a test, and why the last such restore has failed. */
+export type Check = DeepReadonly<z.output<typeof checkSchema>>;
+
 /** The entries from `after + 1` to `last`. Every write that was acknowledged by `throughMs` has an index of at most `last`. */
 export interface Span {
   readonly after: number;

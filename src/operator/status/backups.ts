@@ -33,12 +33,13 @@ export function backupStatusOf(
   });
   const archived = answer.ok ? answer.value.backups : undefined;
   const result = archived?.find(({ uid }) => uid === metadata.uid);
-  if (result)
-    return {
-      ...is('Completed', ...retentionOf(spec.keep === true, result.kept)),
-      ...backupResultSchema.parse(result),
-      kept: result.kept,
-    };
+  if (result) {
+    const [type, message] =
+      result.damage === undefined
+        ? retentionOf(spec.keep === true, result.kept)
+        : (['Stalled', `The backup cannot be restored: ${result.damage}`] as const);
+    return { ...is('Completed', type, message), ...backupResultSchema.parse(result), kept: result.kept };
+  }
   // The archiver of a new cluster with the same name knows nothing about the backups of the old one.
   const listedClusters = [clusterId, ...((answer.ok && answer.value.replacedClusters) || [])];
   if (status.phase === 'Completed' && archived && listedClusters.includes(status.clusterId))

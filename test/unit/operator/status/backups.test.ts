@@ -168,6 +168,19 @@ test.each([
   expect(awaitsRetention({ ...backup, status })).toBe(type === 'Reconciling');
 });
 
+test('a kept Backup is Stalled while the archiver reports damage, and names the file', () => {
+  const running = backupOf('manual', 'Running');
+  const backup = { ...running, spec: { ...running.spec, keep: true } };
+  const after = (before: Backup, damage?: string): BackupStatus =>
+    backupStatusOf(before, 'ours', reporting({ backups: [{ uid: 'manual', kept: true, damage }] }), NOW_MS);
+  const trueOnes = ({ conditions = [] }: BackupStatus) => conditions.filter(({ status }) => status === 'True');
+  const status = after(backup, 'snapshots/1.0 is damaged');
+  expect(status).toMatchObject({ phase: 'Completed', kept: true });
+  expect(status).not.toHaveProperty('damage');
+  expect(trueOnes(status)).toMatchObject([{ type: 'Stalled', message: expect.stringContaining('snapshots/1.0') }]);
+  expect(trueOnes(after({ ...backup, status }))).toMatchObject([{ type: 'Ready' }]);
+});
+
 describe('a ScheduledBackup', () => {
   function planned(changes: object, laterMs: number, ...backups: readonly Backup[]) {
     const schedule: ScheduledBackup = {
