@@ -1,21 +1,23 @@
 /**
  * Finds the times at which shard 0 has names of objects whose content another shard has lost. The archiver of that shard can't notice
  * this, because its state has no trace of the content. A shard only loses content when it starts a new timeline, so an audit is rare.
+ * Objects may be deleted before the audit, so it also restores shard 0 to the start of that timeline.
  */
 import type { Clock } from '../../base/clock.ts';
 import type { SpaceView } from '../../base/space.ts';
 import { chunksOf } from '../../s3/chunks/blocks.ts';
 import { blobText } from '../../s3/objects/contents.ts';
-import { locationOfBlob } from '../../s3/objects/locations.ts';
 import { locatedBlobs } from '../../s3/objects/relocation.ts';
 import type { LocatedBlob } from '../../s3/objects/relocation.ts';
 import type { Archive } from './archive.ts';
 import { historiesOf } from './cut.ts';
+import { followBlobs, isInUse } from './past-blobs.ts';
+import type { PastBlobs } from './past-blobs.ts';
 import { covers, periodsWithout } from './periods.ts';
 import type { Period } from './periods.ts';
 import type { Replay } from './replay.ts';
 import type { ShardLedger } from './shard-ledger.ts';
-import type { History } from './shard-summary.ts';
+import type { Audit, History } from './shard-summary.ts';
 
 /** While content is missing, the audit is repeated after this time. If only the storage had lost it, its archiver copies it again. */
 export const AUDIT_AGAIN_MS = 10 * 60_000;
@@ -27,8 +29,20 @@ interface Suspects {
   readonly blobs: readonly LocatedBlob[];
 }
 
+/** The start of a timeline of another shard, and the first time from then on that has all shards. */
+interface Start {
+  readonly shard: number;
+  readonly fromMs: number;
+  readonly coveredMs: number | undefined;
+}
+
+/** The content that was lost at the starts of these timelines. */
+interface Past {
+  readonly folders: readonly string[];
+  readonly losses: readonly (Start & PastBlobs)[];
+}
+
 const startOf = ({ periods }: History): number => periods[0]?.fromMs ?? Infinity;
-const isInUse = (objects: SpaceView, { id, copy }: LocatedBlob): boolean => locationOfBlob(objects, id)?.copy === copy;
 
 export class ContentAudit {
   /** Names a lost object; null if there is none. */
@@ -36,6 +50,7 @@ export class ContentAudit {
   readonly #parts: { readonly archive: Archive; readonly clock: Clock };
   readonly #ledger: ShardLedger;
   #suspects: Suspects | null = null;
+  #past: Past | null = null;
   #lost: readonly LocatedBlob[] = [];
   /** The blob that `problem` names. Finding its object takes a pass over all names. */
   #named: LocatedBlob | undefined;
@@ -66,11 +81,54 @@ export class ContentAudit {
       .filter((each) => each.emptyAtMs === null && !audit.folders.includes(each.folder));
   }
 
+  get #folders(): readonly string[] {
+    return this.#ledger.others.flatMap(({ histories }) => histories.map(({ folder }) => folder));
+  }
+
+  /** The starts that were not audited yet. Once a timeline expires, that is all of them: it may have had the only copy of content. */
+  get #starts(): readonly Start[] {
+    const [{ others, audit, cuts }, folders] = [this.#ledger, this.#folders];
+    const hasExpired = audit.folders.some((folder) => !folders.includes(folder));
+    const starts = others.flatMap(({ number: shard, histories }) =>
+      histories
+        .filter(({ emptyAtMs, folder }) => emptyAtMs === null && (hasExpired || !audit.folders.includes(folder)))
+        .map((history): Start => {
+          const fromMs = startOf(history);
+          const period = cuts?.periods.find(({ toMs }) => toMs >= fromMs);
+          return { shard, fromMs, coveredMs: period && Math.max(period.fromMs, fromMs) };
+        }),
+    );
+    return starts.filter(({ fromMs, coveredMs }) => cuts?.hasContentAt(coveredMs ?? fromMs));
+  }
+
+  get #knowsPast(): boolean {
+    return this.#past?.folders.join() === this.#folders.join() || this.#starts.length === 0;
+  }
+
+  /** Whether `step` waits for `searchPast`. */
+  get isSearchDue(): boolean {
+    return this.#suspects === null && !this.#knowsPast && this.#starts.every(({ coveredMs }) => coveredMs !== undefined);
+  }
+
+  /** Needs the memory of the verified state. */
+  async searchPast(clusterId: string): Promise<void> {
+    const [folders, losses] = [this.#folders, [] as (Start & PastBlobs)[]];
+    for (const start of this.#starts) {
+      const lostOf = (blobs: readonly LocatedBlob[]): Promise<readonly LocatedBlob[]> =>
+        this.#missing(
+          clusterId,
+          blobs.filter(({ shard }) => shard === start.shard),
+        );
+      const found = await followBlobs(this.#parts.archive, start.coveredMs ?? start.fromMs, lostOf);
+      if (found) losses.push({ ...start, ...found });
+    }
+    this.#past = { folders, losses };
+  }
+
   /** Call this after the summaries were read. @param replay the verified state of shard 0 */
   async step({ objects, throughMs, backup }: Replay): Promise<void> {
-    const ledger = this.#ledger;
-    const folders = ledger.others.flatMap(({ histories }) => histories.map(({ folder }) => folder));
-    if (this.#suspects === null && this.#isDue(folders)) {
+    const [ledger, folders] = [this.#ledger, this.#folders];
+    if (this.#suspects === null && this.#isDue(folders) && this.#knowsPast) {
       const elsewhere = locatedBlobs(objects).filter(({ shard }) => shard > 0);
       this.#suspects = { timeMs: throughMs, folders, blobs: await this.#missing(backup.clusterId, elsewhere) };
     }
@@ -79,6 +137,7 @@ export class ContentAudit {
       // A gap in the archive may hide the whole life of a blob.
       const needed = suspects.blobs.filter((blob) => covers(periods, suspects.timeMs) || isInUse(objects, blob));
       this.#record(await this.#missing(backup.clusterId, needed), suspects.folders, objects);
+      this.#recordPast(objects, throughMs);
     }
     if (this.#auditedAtMs !== null) this.#followDeletions(objects, throughMs);
     await ledger.write();
@@ -119,6 +178,22 @@ export class ContentAudit {
       });
     this.#ledger.audit = { folders, losses: [...kept, ...added] };
     [this.#lost, this.#suspects, this.#auditedAtMs] = [lost, null, this.#parts.clock.monotonicMs()];
+  }
+
+  /** Adds the times that `#record` can't see: those of objects that are deleted by now, and those before a second loss. */
+  #recordPast(objects: SpaceView, nowMs: number): void {
+    const { audit } = this.#ledger;
+    const added = (this.#past?.losses ?? []).flatMap(({ shard, fromMs, throughMs, left }): Audit['losses'] => {
+      const open = audit.losses.find((loss) => loss.shard === shard && loss.toMs === null);
+      const isRepaired = !open && left.length > 0 && left.every((blob) => isInUse(objects, blob));
+      const toMs = open ? open.fromMs - 1 : left.length === 0 ? throughMs : nowMs - 1;
+      const isKnown = audit.losses.some(
+        (loss) => loss.shard === shard && loss.fromMs <= fromMs && (loss.toMs ?? Infinity) >= toMs,
+      );
+      return isRepaired || isKnown || toMs < fromMs ? [] : [{ shard, fromMs, toMs }];
+    });
+    this.#ledger.audit = { ...audit, losses: [...audit.losses, ...added] };
+    this.#past = null;
   }
 
   /** A loss ends when the last of its objects is deleted or overwritten. */

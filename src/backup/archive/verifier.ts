@@ -102,6 +102,12 @@ export class Verifier {
     const { archive } = this.#parts;
     const backups = archive.timelines.flatMap((timeline) => timeline.backups);
     const due = await this.ledger.exchange(wanted);
+    if (this.#replay && this.audit.isSearchDue) {
+      // There is only memory for one copy of the data.
+      this.#replay = null;
+      await this.audit.searchPast(folder.slice(0, folder.indexOf('/')));
+      await this.catchUp(folder);
+    }
     if (this.#replay && this.ledger.cuts) await this.audit.step(this.#replay);
     const open = due.filter(({ uid }) => !backups.some(({ requests }) => requests.some((request) => request.uid === uid)));
     if (open.length > 0 || this.#isBackupDue() || endsWithGap(archive.timeline(folder))) await this.#backUp(open);

@@ -107,3 +107,67 @@ test('content that is still on its way to the archive, or that is copied again, 
   await passTime(cluster);
   expect([isOffered(cluster, timeMs), first.archiver.verifier.recoverable?.gaps]).toEqual([true, []]);
 });
+
+/** Like `passTime`, while the archiver of shard 0 is stalled. */
+async function passTimeUnaudited(cluster: ShardedArchive): Promise<number> {
+  const startMs = cluster.nowMs;
+  for (let round = 0; round < 5; round += 1) {
+    cluster.nowMs += CONTENT_MARGIN_MS;
+    await cluster.shard(1).archive();
+  }
+  return startMs + 3 * CONTENT_MARGIN_MS;
+}
+
+function deleteObject(cluster: ShardedArchive, key: string): void {
+  cluster.shard(0).object({ type: 'delete', bucket: 'files', key, conditions: {} });
+}
+
+test.each(['keeps running', 'restarts'])(
+  'a lost object that is deleted before the audit leaves a gap, if the archiver %s',
+  async (how) => {
+    const cluster = await withObject();
+    const beforeMs = await passTime(cluster);
+    const archived = cluster.objectsAt(Infinity);
+    cluster.upload(1);
+    const key = cluster.objectsAt(Infinity).find((each) => !archived.includes(each))!;
+    cluster.giveUp(1);
+    const lostMs = await passTimeUnaudited(cluster);
+    deleteObject(cluster, key);
+    const afterMs = await passTimeUnaudited(cluster);
+    const first = cluster.shard(0);
+    if (how !== 'keeps running') first.archiver = first.startArchiver();
+    await passTime(cluster);
+    await expect(restoreAll(cluster, lostMs)).rejects.toThrow(key);
+    await restoreAll(cluster, afterMs);
+    expect([beforeMs, lostMs, afterMs].map((timeMs) => isOffered(cluster, timeMs))).toEqual([true, false, true]);
+    expect(first.archiver.verifier.audit.problem).toBeNull();
+  },
+);
+
+test('a deleted object whose content only an earlier generation has archived leaves a gap when that expires', async () => {
+  const cluster = await withObject();
+  await passTime(cluster);
+  cluster.giveUp(1);
+  const namedMs = await passTime(cluster);
+  deleteObject(cluster, cluster.objectsAt(Infinity)[0]!);
+  const afterMs = await passTime(cluster);
+  expect(isOffered(cluster, namedMs)).toBe(true);
+  const { archive } = cluster.shard(1).archiver;
+  await archive.prune(archive.timelines.at(-1)!, namedMs);
+  await passTime(cluster);
+  await expect(restoreAll(cluster, namedMs)).rejects.toThrow('missing');
+  expect([namedMs, afterMs].map((timeMs) => isOffered(cluster, timeMs))).toEqual([false, true]);
+});
+
+test('a shard that loses content twice before an audit leaves a gap from the first loss on', async () => {
+  const cluster = await withObject();
+  await passTime(cluster);
+  cluster.upload(1);
+  cluster.giveUp(1);
+  const lostMs = await passTimeUnaudited(cluster);
+  cluster.giveUp(1);
+  await passTimeUnaudited(cluster);
+  await passTime(cluster);
+  await expect(restoreAll(cluster, lostMs)).rejects.toThrow('missing');
+  expect(isOffered(cluster, lostMs)).toBe(false);
+});
