@@ -92,6 +92,8 @@ const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string
 export const siteAnswer = z.object({
   state: siteState,
   dataBytesMax: count,
+  /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown, and up to release 0.4.0. */
+  diskSpareBytes: z.number().optional(),
   featureLevelMax: count,
   /** The IDs of the voters. Absent from release 0.3.0. */
   voters: z.array(name).optional(),

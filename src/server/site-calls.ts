@@ -34,6 +34,7 @@ export async function answerSiteCall(
     state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
     voters: votersOf(member),
     dataBytesMax,
+    diskSpareBytes: member.diskWatch.spareBytes ?? undefined,
     featureLevelMax: replica.commonFeatureLevel,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
     log: request.type === 'read' && request.after !== null ? logAfter(member, request.after) : undefined,

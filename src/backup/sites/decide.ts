@@ -99,6 +99,17 @@ export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, s
   return null;
 }
 
+/**
+ * Why a copy must not begin to replace the data of this shard; null if it may. It has to fit on the disk twice, as data and as the reserve
+ * for the next snapshot or checkpoint (rule S17). A copy that stops halfway leaves a standby that can neither serve reads nor be promoted.
+ */
+export function diskShortageOf({ state, diskSpareBytes = Infinity }: SiteAnswer, source: SiteState): string | null {
+  if (state.isEmpty || state.record?.isCopying) return null;
+  const lackingBytes = 2 * source.dataBytes - state.dataBytes - diskSpareBytes;
+  if (lackingBytes <= 0) return null;
+  return `a full copy of the other site needs ${lackingBytes} more bytes of disk space, so this site keeps its old data; raise spec.storage.size`;
+}
+
 export function decide(situation: Situation): Decision {
   const { site, own, peer, isDirect } = situation;
   const [{ record }, obstacle] = [own.state, isDirect ? obstacleOf(own.state) : own.state.obstacle];
@@ -241,7 +252,10 @@ function stepOf(situation: Situation, { shard, own, page }: ShardSituation, thei
   if (page) return page;
   if (source.stateHash === own.state.stateHash || !isSource(source))
     return wait(isHandedOver(own.state) ? 'SwitchingOver' : 'Disconnected', noPrimaryText(ours, theirs, source));
-  if (mayReplace(ours, shard, source, orders)) return 'copy';
+  if (mayReplace(ours, shard, source, orders)) {
+    const shortage = diskShortageOf(own, source);
+    return shortage === null ? 'copy' : wait('Failing', shortage);
+  }
   if (historyName(own.state.record) === historyName(source.record))
     return wait('Diverged', 'the other site may lack writes that it had sent here');
   const { lostAfterMs } = source.record ?? {};

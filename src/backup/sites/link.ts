@@ -13,7 +13,7 @@ import type { StructuredLog } from '../../base/structured-log.ts';
 import { pause } from '../../base/timing.ts';
 import { Confirmation } from './confirmation.ts';
 import { ContentTransfer } from './content-transfer.ts';
-import { decide, FAILING_AFTER_MS, mayReplace, misfitOf, PROMOTION_WAIT_MS, wishOf } from './decide.ts';
+import { decide, diskShortageOf, FAILING_AFTER_MS, mayReplace, misfitOf, PROMOTION_WAIT_MS, wishOf } from './decide.ts';
 import type { Decision, Orders, Situation } from './decide.ts';
 import { Download } from './download.ts';
 import type { ShardCopy } from './download.ts';
@@ -374,6 +374,7 @@ export class Link {
       isOutdated ||
       !mayReplace(states, shard, described, this.#ordersFor(first.state)) ||
       misfitOf(own, described) !== null ||
+      diskShortageOf(own, described) !== null ||
       !(await this.#follower(shard).ensureContent(own, copy))
     ) {
       this.#copy = null;

@@ -50,6 +50,13 @@ export class DiskWatch {
     return addedBytes + SPARE_SHARE * segmentBytes > (this.#freeBytes ?? Infinity);
   }
 
+  /** The free space and the free pages, beyond the part of the reserve that doesn't grow with the data. Null if it is unknown. */
+  get spareBytes(): number | null {
+    if (this.#freeBytes === null) return null;
+    const { pages, segmentBytes } = this.#parts;
+    return this.#freeBytes + Math.max(0, this.#fileBytes - pages.usedBytes) - SNAPSHOT_OVERHEAD_BYTES - 2 * segmentBytes;
+  }
+
   get freeBytes(): number | null {
     return this.#freeBytes;
   }

@@ -103,3 +103,15 @@ test('the archive of a lost primary is no second primary, unless it has later wr
   expect([stateAt(5000), stateAt(7000)]).toEqual([expect.stringMatching(/^ArchiveOnly/), expect.stringMatching(/^TwoPrimaries/)]);
   expect(stateAt(7000, 601_000)).toMatch(/^ArchiveOnly: .*1970-01-01T00:00:07/);
 });
+
+test.each<[string, number | undefined, Partial<SiteState>, RegExp]>([
+  ['has room for the data and its snapshot', 1700, {}, /^copy/],
+  ['lacks one byte', 1699, {}, /^Failing.*spec\.storage\.size/],
+  ['is not reported, as by release 0.4.0', undefined, {}, /^copy/],
+  ['lacks room, but has no data to lose', 0, { isEmpty: true }, /^copy/],
+  ['lacks room, but has already lost its data to a copy', 0, { record: { ...RECORD, isCopying: true } }, /^copy/],
+])('a copy of 900 bytes over 100, when the disk of the standby %s', (_, diskSpareBytes, changes, expected) => {
+  const state = { ...STANDBY, ...changes };
+  const own = { state, diskSpareBytes, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } };
+  expect(decided(state, { dataBytes: 900 }, { own })).toMatch(expected);
+});

@@ -117,6 +117,32 @@ async function whenFailing(own: SiteState, peer: Peer, check: (link: Link) => Pr
   }
 }
 
+test('a standby keeps its data if its disk has filled up during the download of a copy', async () => {
+  const record = { history: 'h.a_1', epoch: 0, site: 'east', cluster: EAST };
+  const [source, room] = [{ ...SOURCE, record, dataBytes: 900 }, { diskSpareBytes: 10_000 }];
+  const leader = leaderWith({ ...stateAt(1), record }, room);
+  const copy: Peer['copy'] = async () => {
+    room.diskSpareBytes = 500;
+    return { state: emptyStateAt(2), described: source };
+  };
+  const read: Peer['read'] = async () => ({ greeting: { ...GREETING, state: source }, page: null });
+  const [say, aborter] = [(): void => undefined, new AbortController()];
+  const link = new Link({
+    ...{ site: 'west', own: new OwnSite([leader], clock), peer: { isDirect: true, pollMs: 10, read, copy }, clock },
+    ...{ random: new SeededRandom(1), log: { debug: say, info: say, warn: say, error: say } },
+  });
+  const running = link.run(aborter.signal);
+  try {
+    await eventually('it gives up', async () => ['Failing', 'Diverged'].includes(link.report(null).state));
+    expect(room.diskSpareBytes).toBe(500);
+    expect(leader.requests.filter(({ type }) => type === 'follow')).toHaveLength(0);
+    expect(link.report(null).message).toContain('spec.storage.size');
+  } finally {
+    aborter.abort();
+    await running;
+  }
+});
+
 test('a standby that cannot download a copy says why', async () => {
   const peer: Peer = {
     ...{ isDirect: true, pollMs: 10, copy: () => Promise.reject(new Error('the download broke off')) },
