@@ -12,6 +12,7 @@ import { countSharedUses } from './reads/shared-uses.ts';
 import type { Replica } from './replica.ts';
 import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
+import type { StandbyScripts } from './standby-scripts.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
@@ -27,6 +28,7 @@ export interface FrameTargets {
   readonly hashes: StateHashes;
   readonly receiver: SnapshotReceiver;
   readonly sender: SnapshotSender;
+  readonly scripts: StandbyScripts;
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
 }
@@ -66,6 +68,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'key-uses':
       countSharedUses(targets.replica, frame.bytes);
+      return;
+    case 'standby-script':
+      targets.scripts.onScript(frame);
       return;
     case 'busy':
       targets.watchdog.onBusy(from.id, frame.forMs);

@@ -43,6 +43,7 @@ import { Relay } from './shards/relay.ts';
 import { ShardPart } from './shards/shard-part.ts';
 import { SpaceChanges } from './spaces/space-service.ts';
 import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
+import { StandbyScripts } from './standby-scripts.ts';
 import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
 import type { Subscriptions } from './channels/subscriptions.ts';
@@ -149,6 +150,7 @@ export class RunningMember implements PeerHandler {
   readonly #hashes: StateHashes;
   readonly #subscribers: SubscriberCounts;
   readonly #changes: ChangeSource;
+  readonly #scripts: StandbyScripts;
   readonly #failedWaiters: FailedWaiters;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
@@ -208,7 +210,8 @@ export class RunningMember implements PeerHandler {
     const { replica, commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.#changes = new ChangeSource(replica, this.reads, parts.subscriptions.keyChanges);
-    this.replica.register(this.shards, this.#changes);
+    this.#scripts = new StandbyScripts(replica);
+    this.replica.register(this.#scripts, this.shards, this.#changes);
     // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
@@ -292,7 +295,8 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-    this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, memory: this.memory, ...internal };
+    const others = { memory: this.memory, scripts: this.#scripts };
+    this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
     this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,
@@ -412,6 +416,7 @@ export class RunningMember implements PeerHandler {
     this.commands.onUnreachable(id);
     this.#failedWaiters.onUnreachable(id);
     this.channels.onUnreachable(id);
+    this.#scripts.onUnreachable(id);
     this.reads.onUnreachable(id);
     this.#sender.onUnreachable(id);
   }
@@ -509,6 +514,7 @@ export class RunningMember implements PeerHandler {
     this.blocked.expire();
     this.#failedWaiters.expire();
     this.channels.expire(nowMs);
+    this.#scripts.expire();
     this.#subscribers.onTick();
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);

@@ -148,6 +148,8 @@ export abstract class Executor {
     const wasStandby: boolean = keyspace.isStandby;
     keyspace.primarySite = primarySiteFrom(text);
     if (wasStandby || keyspace.isStandby) for (const waiter of [...keyspace.waiters.all()]) this.#serve(waiter, ROLE_CHANGED);
+    // A primary can log the scripts that its clients have loaded while it was a standby.
+    if (wasStandby && !keyspace.isStandby) for (const source of keyspace.scripts.unlogged.loaded()) keyspace.scripts.load(source);
     return payload.length === 0 ? OK : this.#runEntered({ type: 'space', space: 'etcd', payload });
   }
 

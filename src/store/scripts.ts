@@ -84,9 +84,26 @@ export class Scripts {
   #bytes = 0;
   #unlogged: Scripts | null = null;
 
-  /** What the clients of a standby have stored, which can log nothing. Only this member has them, until it restarts. */
+  /** What the clients of a standby have stored, which can log nothing. See member/standby-scripts.ts. */
   get unlogged(): Scripts {
     return (this.#unlogged ??= new Scripts());
+  }
+
+  /** Replaces `unlogged`. Other scripts than null take over what was loaded so far. */
+  useUnlogged(scripts: Scripts | null): void {
+    if (scripts === this.#unlogged) return;
+    for (const source of this.#unlogged?.loaded() ?? []) scripts?.load(source);
+    this.#unlogged = scripts;
+  }
+
+  /** The sources that SCRIPT LOAD has stored, oldest first. */
+  loaded(): readonly Buffer[] {
+    return [...this.#sorted.values()].flatMap(({ source, isLoaded }) => (isLoaded ? [source] : []));
+  }
+
+  /** Size of all but the scripts of EVAL. */
+  get loadedBytes(): number {
+    return this.#bytes - this.#evaluatedBytes;
   }
 
   /** Size of all scripts and libraries. */
@@ -123,7 +140,7 @@ export class Scripts {
 
   /** The scripts of EVAL don't count, because they make room. */
   #hasRoom(bytes: number): boolean {
-    return this.#bytes - this.#evaluatedBytes + bytes <= SCRIPT_BYTES_MAX;
+    return this.loadedBytes + bytes <= SCRIPT_BYTES_MAX;
   }
 
   #evict(): void {

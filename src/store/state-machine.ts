@@ -330,6 +330,10 @@ export class StateMachine {
     return this.#keyspace.dataBytes;
   }
 
+  get scripts(): Keyspace['scripts'] {
+    return this.#keyspace.scripts;
+  }
+
   get scriptBytes(): number {
     return this.#keyspace.scripts.bytes;
   }

@@ -156,6 +156,14 @@ export interface ChannelAnswerFrame {
   readonly bytes: Uint8Array;
 }
 
+/** The source of a script: see src/member/standby-scripts.ts. Since release 0.5.0. */
+export interface StandbyScriptFrame {
+  readonly type: 'standby-script';
+  /** The sender has applied this entry, and is a standby. */
+  readonly index: number;
+  readonly bytes: Uint8Array;
+}
+
 export type PeerFrame =
   /**
    * A message of the replication protocol that the cluster has used since the entry `since` (rule S23). Empty `bytes` ask for a
@@ -184,6 +192,7 @@ export type PeerFrame =
   | MemoryFrame
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
+  | StandbyScriptFrame
   /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
   | { readonly type: 'busy'; readonly forMs: number };
 
@@ -221,6 +230,7 @@ const typeCodes = {
   'subscribers-answer': 18,
   'key-uses': 19,
   'snapshot-request': 20,
+  'standby-script': 21,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -270,6 +280,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
     case 'forward-request':
     case 'key-uses':
       writer.raw(frame.bytes);
+      return;
+    case 'standby-script':
+      writer.uint53(frame.index).raw(frame.bytes);
       return;
     case 'forward-answer':
       writer.uint53(frame.offset).uint53(frame.totalBytes).raw(frame.bytes);
@@ -403,6 +416,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'subscribers-answer', request: reader.uint53(), isKnown: reader.boolean() };
     case typeCodes['key-uses']:
       return { type: 'key-uses', bytes: reader.raw(reader.remaining) };
+    case typeCodes['standby-script']:
+      return { type: 'standby-script', index: reader.uint53(), bytes: reader.raw(reader.remaining) };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['snapshot-request']:

@@ -112,6 +112,7 @@ const answers: fc.Arbitrary<ForwardedAnswer[]> = fc.array(
 
 const frames: fc.Arbitrary<PeerFrame> = fc.oneof(
   fc.record({ type: fc.constant('forward-request' as const), bytes }),
+  fc.record({ type: fc.constant('standby-script' as const), index: number, bytes }),
   fc.record({ type: fc.constant('protocol' as const), since: number, bytes }),
   fc.record({ type: fc.constant('forward-answer' as const), offset: number, totalBytes: number, bytes }),
   fc.record({ type: fc.constant('snapshot-chunk' as const), transfer: number, offset: number, bytes }),
