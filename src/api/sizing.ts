@@ -59,8 +59,8 @@ export function sharesOf(
 }
 
 /**
- * The volume contains the last snapshot, the log since then (a new snapshot is taken when it is as large as the data), and a
- * reserve for writing the next snapshot: three times the data.
+ * The volume contains the pages, which are about two thirds full, those that a checkpoint or reader still needs, and a snapshot for
+ * another member or a backup: three times the data.
  */
 export const VOLUME_BYTES_PER_DATA_BYTE = 3;
 
@@ -89,6 +89,11 @@ export function dataBytesMaxOf(spec: SizedSpec, reported: readonly number[] = []
   const { memory } = spec.podTemplate.spec.resources.limits;
   const least = reported.length === 0 ? 0 : Math.min(mostDataBytesOf(bytesOf(memory)), ...reported);
   return Math.max(dataBytesMaxOfMemory(memory), least);
+}
+
+/** Whether the data may grow beyond what fits into the memory of a pod. */
+export function exceedsMemory(spec: SizedSpec): boolean {
+  return dataBytesMaxOf(spec) > dataBytesMaxOfMemory(spec.podTemplate.spec.resources.limits.memory);
 }
 
 /** The least default for a memory limit such as `512Mi`. */

@@ -154,15 +154,15 @@ const specRules: readonly ValidationRule[] = [
     message: "set either spec.version (the tag in the operator's own image repository) or spec.image, but not both",
   },
   {
-    rule: `!(${areQuantities}) || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
+    rule: `!(${areQuantities}) || !has(self.version) || !self.version.matches('^0[.][1-4][.]') || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
     message:
-      'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same data and would run out of memory at the same time',
+      'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory before version 0.5.0, because those members keep all data in memory',
     fieldPath: '.limits.dataBytesMax',
   },
   {
     rule: `!(${areQuantities}) || quantity(self.storage.size).asApproximateFloat() >= ${volumeMin}`,
     message:
-      'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve',
+      'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the data, a snapshot and the log',
     fieldPath: '.storage.size',
   },
   ...interfaceRules,
@@ -308,7 +308,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory fail with OOM, unless spec.eviction makes room; deletes still work. It can be set to at most 40% of the memory limit. By default, members of version 0.4.0 or later use more of a limit above 512Mi, if the volume has room.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third of the volume, whatever the memory; before, at most 40% of the memory limit. The default is what fits into memory: 40% of 512Mi, and more of a higher limit if the volume has room.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

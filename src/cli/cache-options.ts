@@ -2,7 +2,6 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
 import { evictionSettings } from '../api/eviction-field.ts';
 import { quantityToInteger } from '../api/quantity.ts';
-import { memoryBytesFor, mostDataBytesOf } from '../api/sizing.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { EVICTION_PREFIX_LENGTH_MAX, EVICTION_PREFIXES_MAX } from '../base/eviction-policy.ts';
 import type { EvictionChoice } from '../base/eviction-policy.ts';
@@ -52,11 +51,4 @@ export function evictionOf({
   if (databases ?? prefixes)
     throw new UsageError('--evict-database and --evict-prefix need --maxmemory-policy, such as allkeys-lru');
   return undefined;
-}
-
-/** Undefined for the default, which 0 also stands for. */
-export function dataLimitOf({ maxmemory = 0 }: CacheOptions, memoryBytes: number): number | undefined {
-  if (maxmemory <= mostDataBytesOf(memoryBytes)) return maxmemory === 0 ? undefined : maxmemory;
-  const [needed, given] = [Math.ceil(memoryBytesFor(maxmemory) / MIB), Math.floor(memoryBytes / MIB)];
-  throw new UsageError(`this --maxmemory needs --memory ${needed}Mi or more, but each member has ${given}Mi`);
 }

@@ -14,7 +14,7 @@ import { EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
 import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { EVICTION_POLICIES } from '../base/eviction-policy.ts';
-import { anotherDatabase, anotherPrefix, dataLimitOf, evictionOf, memorySize } from './cache-options.ts';
+import { anotherDatabase, anotherPrefix, evictionOf, memorySize } from './cache-options.ts';
 import type { CacheOptions } from './cache-options.ts';
 import { byteCount, wholeNumber } from './option-values.ts';
 import { tlsSettingsOf } from './serve-tls.ts';
@@ -96,7 +96,7 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--join <HOST[:PORT]>', 'join the cluster of the member with this Redis address', redisAddress)
     .option('--secret-file <FILE>', 'copy of the file cluster-secret in the folder of that member')
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
-    .option('--maxmemory <SIZE>', 'limit for keys and values, such as 100mb (default: 40 to 70% of --memory)', memorySize)
+    .option('--maxmemory <SIZE>', 'limit for keys and values, which may exceed --memory (default: 40 to 70% of it)', memorySize)
     .option('--maxmemory-policy <POLICY>', 'evict keys at that limit, such as allkeys-lru', oneOf(...EVICTION_POLICIES))
     .option('--evict-database <NUMBER>', 'evict only keys in this database; repeat it for more', anotherDatabase)
     .option('--evict-prefix <TEXT>', 'evict only keys that start with this; repeat it for more', anotherPrefix)
@@ -190,7 +190,7 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     options.memory ?? Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(usableMemoryBytes() / memberCount / MIB) * MIB);
   return {
     eviction: evictionOf(options),
-    dataBytesMax: dataLimitOf(options, memoryBytes),
+    dataBytesMax: options.maxmemory === 0 ? undefined : options.maxmemory,
     folder,
     memberCount,
     secret: folder.keepSecret(secret),

@@ -12,8 +12,9 @@ import type { PageFile } from '../pages/page-file.ts';
 import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
 import type { OpenPageFile } from './disk.ts';
-import { diskErrorOf } from './errno.ts';
+import { diskErrorOf, errnoOf } from './errno.ts';
 import { NodePageFile } from './node-page-file.ts';
+import { MemoryPageFile } from './memory-page-file.ts';
 
 const MIB = 1024 * 1024;
 /** A process may hold two or three states at once. */
@@ -30,7 +31,7 @@ export function scratchPages(): Pages {
   return new Pages(new PageStore(new ScratchFile(tmpdir()), { bytesMax: scratchCacheBytes() }));
 }
 
-/** The file is only created by the first write. The kernel caches it, and it is never synced. */
+/** The file is only created by the first write. The kernel caches it, and it is never synced. Without a writable folder, it is in memory. */
 export class ScratchFile implements OpenPageFile {
   readonly bytes = 0;
   readonly #folder: string;
@@ -47,7 +48,8 @@ export class ScratchFile implements OpenPageFile {
       this.#file = new NodePageFile(openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600), path);
       unlinkSync(path);
     } catch (error) {
-      throw diskErrorOf(`create ${path}`, error);
+      if (!['EROFS', 'EACCES', 'ENOENT'].includes(errnoOf(error) ?? '')) throw diskErrorOf(`create ${path}`, error);
+      this.#file = new MemoryPageFile();
     }
     return this.#file;
   }

@@ -33,6 +33,10 @@ export function parseNodeConfig(text: string): Result<NodeConfig, string> {
   if (typeof document !== 'object' || document === null || Array.isArray(document)) {
     return refuse(`expected one setting per line, such as \`name: member-1\`; ${FILE}`);
   }
+  // Up to release 0.4.0, these could be null. Only that word is a decision; a line without a value may be a mistake (rule S19).
+  for (const key of ['clientPasswordFile', 'memoryLimitBytes'])
+    if (new RegExp(`\\b${key}"?\\s*:[ \\t]*(null\\b|~)`, 'i').test(text) && Reflect.get(document, key) === null)
+      Reflect.deleteProperty(document, key);
   const parsed = nodeSettings.safeParse(document);
   return parsed.success ? succeed(configOf(parsed.data)) : refuse(issuesText(parsed.error, document, NODE_SETTINGS));
 }

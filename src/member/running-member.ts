@@ -69,6 +69,7 @@ import { PageKeeper } from './page-keeper.ts';
 import { Checkpointer } from './snapshots/checkpointer.ts';
 import { Exports } from './snapshots/exports.ts';
 import { restoreState } from './snapshots/state.ts';
+import type { StoredSnapshot } from '../disk/snapshot-files.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -83,6 +84,8 @@ export interface RunningMemberEvents extends ProtocolEvents {
   healed(): void;
   /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
   rolledBack(): void;
+  /** It must be opened again, to start from the snapshot that has just arrived. */
+  needsReopening(): void;
   /** The pages can't be synced, or a change has ended halfway, so the process must exit (rules S10, S32). */
   pagesFailed(error: Error): void;
   /** A page isn't what was written, and the next start can repair that. The process must exit (rule S32). */
@@ -241,6 +244,10 @@ export class RunningMember implements PeerHandler {
         this.replica.network.send(to, 'control', receipt);
       },
       received: async ({ stored, ...sender }) => {
+        if (await this.#lacksRoomToLoad(stored)) {
+          parts.events.needsReopening();
+          return true;
+        }
         const state = await restoreState(saved.snapshots, stored, clock, parts.catalog, pages.store);
         return this.#onSnapshot({ ...sender, base: stored.header.base, state });
       },
@@ -589,6 +596,15 @@ export class RunningMember implements PeerHandler {
     state.pages.garbage.isCollectedInBackground = true;
   }
 
+  /** Whether the pages of a snapshot only fit on the disk instead of the current ones (rule S17). */
+  async #lacksRoomToLoad({ header, fileBytes }: StoredSnapshot): Promise<boolean> {
+    await this.diskWatch.check();
+    const { store } = this.#pages;
+    const isWorthIt = header.base.index > this.replica.appliedIndex && store.usedBytes > this.#parts.config.limits.segmentBytes;
+    const freeBytes = (this.diskWatch.freeBytes ?? Infinity) + Math.max(0, store.fileBytes - store.usedBytes);
+    return isWorthIt && freeBytes - this.diskWatch.reserveBytes() < PAGE_BYTES_PER_SNAPSHOT_BYTE * fileBytes;
+  }
+
   #onSnapshot(snapshot: ReceivedSnapshot): boolean {
     this.#adopt(snapshot.state);
     const earlier = this.replica.state;
@@ -603,4 +619,5 @@ export class RunningMember implements PeerHandler {
   }
 }
 
+const PAGE_BYTES_PER_SNAPSHOT_BYTE = 1.5;
 const TICKS_PER_SECOND = 1000 / TICK_MS;

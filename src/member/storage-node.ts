@@ -383,6 +383,7 @@ export class StorageNode {
       healed: () => this.#begin(async () => this.#onHealed()),
       protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
       rolledBack: () => this.#begin(async () => this.#reopen()),
+      needsReopening: () => this.#begin(async () => this.#reload()),
       pagesFailed: (error) => this.#exitFor(error, async () => undefined),
       pagesDamaged: (error) => this.#exitFor(error, () => recordDamagedPages(this.ports.disk, error.message)),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
@@ -426,6 +427,17 @@ export class StorageNode {
     await this.#open();
     // The log on disk now ends where the histories diverge.
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
+  }
+
+  /** Starts from the snapshot that has just arrived, as after a restart. */
+  async #reload(): Promise<void> {
+    if (this.#stopping || !this.#serving) return;
+    this.#log.info({ event: 'snapshot-reloading' }, 'the disk has no room for a second copy of the data; opening the data again');
+    const { appliedIndex } = this.#serving.replica;
+    await this.#close();
+    await this.#open();
+    // The log may have overtaken the snapshot during its transfer.
+    this.subscriptions.publishedThrough = appliedIndex;
   }
 
   async #onHealed(): Promise<void> {

@@ -45,8 +45,10 @@ export interface Budget {
   spendLazyBytes?(bytes: number): boolean;
   /** See `SpaceCopier`. Missing if there is no limit. */
   readonly workingBytes?: number;
-  /** False if this many more bytes would exceed the memory limit. The command must then reply OUT_OF_MEMORY. */
+  /** False if this many more bytes would exceed the limit for data. The command must then reply OUT_OF_MEMORY. */
   hasRoom(bytes: number): boolean;
+  /** The same for bytes that the command has to hold in memory. Missing if all data is there anyway. */
+  hasMemory?(bytes: number): boolean;
   /** Call this before adding bytes that the client didn't send. */
   spendGeneratedBytes(bytes: number): boolean;
   /**
@@ -116,7 +118,6 @@ export class CommandBudget implements Budget {
     this.reserveShare = 0;
   }
 
-  /** The memory that data could take, but doesn't. */
   get #freeBytes(): number {
     return this.dataBytesMax - this.#keyspace.dataBytes;
   }
@@ -182,7 +183,12 @@ export class CommandBudget implements Budget {
 
   spendGeneratedBytes(bytes: number): boolean {
     this.#keyspace.pace.count(Math.floor(bytes / BYTES_PER_ELEMENT));
-    return this.hasRoom(bytes);
+    return this.hasMemory(bytes) && this.hasRoom(bytes);
+  }
+
+  hasMemory(bytes: number): boolean {
+    const { pages, dataBytes } = this.#keyspace;
+    return bytes <= UNCHECKED_BYTES || bytes <= Math.max(pages.cache.bytesMax - dataBytes, this.workingBytes);
   }
 
   spendElements(count: number): boolean {

@@ -206,6 +206,34 @@ export class ElementTree implements Temporary {
     this.records.removeRange(rank, count);
   }
 
+  /** Whether `deleteBetween` can be logged, or needn't be. */
+  get logsRanges(): boolean {
+    return this.#format !== 'single-elements';
+  }
+
+  /**
+   * Deletes the elements from one to another, as sorted by value and then by key. It reads the whole tree in order, and its edit is short
+   * however many go. All values must be short.
+   */
+  deleteBetween(first: Omit<Element, 'order'>, last: Omit<Element, 'order'>, onPage: () => void = NO_WORK): void {
+    this.#edit(EDIT.deleteBetween, 0)?.bytes(first.value).bytes(first.key).bytes(last.value).bytes(last.key);
+    const { records } = this;
+    const cursor = new Cursor(records, 0);
+    const compare = ({ value, key }: Omit<Element, 'order'>): number => {
+      const byValue = compareBytes(cursor.bytes, cursor.payloadStart, cursor.end, value);
+      if (byValue !== 0) return byValue;
+      const byKey = cursor.key(records.pages).compare(key);
+      cursor.moveTo(cursor.rank);
+      return byKey;
+    };
+    for (let rank = 0; cursor.moveTo(rank); onPage()) {
+      const [end, doomed] = [cursor.leafEnd, new Array<number>()];
+      for (; rank < end && cursor.moveTo(rank); rank += 1) if (compare(first) >= 0 && compare(last) <= 0) doomed.push(rank);
+      rank -= doomed.length;
+      for (const each of doomed.reverse()) if (records.locateRank(each)) records.remove();
+    }
+  }
+
   /** The number of elements before (order, key), whether or not it exists. */
   rankOf(order: number, key: Buffer = NO_BYTES): number {
     return this.records.rankOf(order, key);
@@ -234,6 +262,13 @@ export class ElementTree implements Temporary {
 
 export function longValueAt(pages: Pages, { bytes, payloadStart, end }: Place): LargeValue {
   return LargeValue.decode(pages, copyOfRange(bytes, payloadStart, end), 0, end - payloadStart);
+}
+
+/** For short parts, a loop is faster than `Buffer.compare`. */
+function compareBytes(bytes: Buffer, start: number, end: number, other: Buffer): number {
+  for (let at = 0; at < other.length && start + at < end; at += 1)
+    if (bytes[start + at] !== other[at]) return (bytes[start + at] ?? 0) - (other[at] ?? 0);
+  return end - start - other.length;
 }
 
 function storedAt(pages: Pages, place: Place, bytesMax = Infinity): StringValue {

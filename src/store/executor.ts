@@ -36,6 +36,7 @@ import type { ReplySink, Words } from '../base/words.ts';
 import { readDirectly, writeDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
 import { WorkerReserve } from './worker-reserve.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -411,6 +412,10 @@ export class LeaderExecutor extends Executor {
   }
 
   protected hasRoomFor(command: Command, grows: boolean): boolean {
-    return !grows || this.budget.hasRoom(sentBytesMax(command));
+    if (!grows) return true;
+    const bytes = sentBytesMax(command);
+    // The member has reserved the memory for any other argument.
+    const hasLongName = bytes > LONG_ARGUMENT_BYTES_MIN && command.arguments.some((_, at) => isLongName(command, at));
+    return this.budget.hasRoom(bytes) && !(hasLongName && this.budget.hasMemory?.(bytes / 2) === false);
   }
 }

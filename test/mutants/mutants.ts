@@ -16,6 +16,9 @@ export interface Mutant {
   readonly edits: readonly Edit[];
 }
 
+const pages = 'src/pages/pages.ts';
+const cache = 'src/pages/cache.ts';
+const checkpointer = 'src/member/snapshots/checkpointer.ts';
 const election = 'src/consensus/raft/election.ts';
 const replication = 'src/consensus/raft/replication.ts';
 const reads = 'src/consensus/common/reads.ts';
@@ -240,11 +243,11 @@ export const MUTANTS: readonly Mutant[] = [
   {
     id: 'M47',
     edits: [
-      { file: keyspace, find: 'this.#timeMs = Math.max(this.#timeMs, timeMs);', replace: 'this.#timeMs = timeMs;' },
+      { file: keyspace, find: 'this.nowMs = Math.max(this.nowMs, timeMs);', replace: 'this.nowMs = timeMs;' },
       {
         file: 'src/member/writes/log-time.ts',
-        find: 'if (timeMs <= this.#earliestMs(monotonicMs)) return;',
-        replace: 'if (timeMs > 0) return;',
+        find: 'if (timeMs > this.#earliestMs(monotonicMs)) this.resetTo(timeMs, monotonicMs);',
+        replace: '',
       },
     ],
   },
@@ -254,7 +257,7 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M51',
     'src/member/replica.ts',
-    'this.stop();\n        this.#events.poisoned(entry.index, error);\n        return;',
+    'this.stop();\n        if (isPageError(error)) this.onPagesFailed(error);\n        else this.#events.poisoned(entry.index, error);\n        return;',
     'void error;',
   ),
   one(
@@ -291,8 +294,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M58',
     'src/member/snapshots/taker.ts',
-    'const stored = await files.write(',
-    "replica.note({ type: 'compact', through: index });\n      await log.compact(index);\n      const stored = await files.write(",
+    'const coveredBytes = this.#laterBytes;',
+    'const coveredBytes = this.#laterBytes;\n    await log.compact(replica.appliedIndex);',
   ),
   {
     id: 'M59',
@@ -461,8 +464,8 @@ export const MUTANTS: readonly Mutant[] = [
     'this.#proposedAtMs = this.#clock.monotonicMs();\n      for (const waiter of round.waiters.splice(0)) queueMicrotask(() => waiter(null));',
   ),
   one('M100', changes, 'if (afterTerm !== link.term || afterCount !== link.count) return;', ''),
-  one('M101', stateMachine, 'keyspaceChunks(this.drafts.committedClone(),', 'keyspaceChunks(this.#keyspace.clone(),'),
-  one('M102', keyspace, 'this.#undo.add((keyspace) => inverse(keyspace.databaseAt(number)));', ';'),
+  one('M101', stateMachine, 'return this.drafts.committedFork();', 'return this.#keyspace.fork();'),
+  one('M102', keyspace, 'this.#addInverse(this.#databases.inverseForTombstones(number));', ''),
   one(
     'M103',
     'src/member/reads/read-handler.ts',
@@ -474,4 +477,27 @@ export const MUTANTS: readonly Mutant[] = [
   one('M106', keyspace, 'copy.parts = [...this.parts];', ''),
   one('M107', changes, 'if (offsetOf(part) === 0) return [part];', 'if (!last) return offsetOf(part) === 0 ? [part] : [];'),
   one('M108', stateMachine, 'return this.drafts.committed.announcements;', 'return this.#keyspace.announcements;'),
+  one('M109', pages, 'const isShared = stamp <= this.#pins.stamp || ', 'const isShared = '),
+  one('M110', pages, 'if (stamp > this.#pins.stamp) this.store.free(number);', 'if (stamp > 0) this.store.free(number);'),
+  one(
+    'M111',
+    cache,
+    'if ((frames.flagsOf(frame) & DIRTY) !== 0 && !this.#writeNow(frame)) return false;',
+    'if ((frames.flagsOf(frame) & DIRTY) !== 0) this.#writeNow(frame);',
+  ),
+  one('M112', 'src/pages/background.ts', 'await cache.file.sync();', ''),
+  one(
+    'M113',
+    checkpointer,
+    'const earlier = pages.checkpointPin;',
+    'const earlier = pages.checkpointPin;\n    checkpoint.pin.release();',
+  ),
+  one('M114', 'src/pages/layout.ts', "page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version'", 'null'),
+  one(
+    'M115',
+    'src/member/replica.ts',
+    'if (!this.#stopped) this.#perform(this.#host.step(event));',
+    'this.#perform(this.#host.step(event));',
+  ),
+  one('M116', pages, 'if (kind === REPLACED) used.delete(number);', 'if (kind === CREATED) used.delete(number);'),
 ];

@@ -7,8 +7,9 @@ import type { SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';
 import type { LogBase } from '../../src/consensus/core.ts';
 import { PAGE_BYTES } from '../../src/pages/layout.ts';
-import { MemoryPageFile, SMALL_CACHE_BYTES } from '../support/memory-pages.ts';
+import { SMALL_CACHE_BYTES } from '../support/memory-pages.ts';
 import { durableFilesIn } from './durable-log.ts';
+import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
 
 export interface DurableSnapshot {
   readonly base: LogBase;

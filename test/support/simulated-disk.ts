@@ -12,7 +12,7 @@ import type { Random } from '../../src/base/random.ts';
 import { DiskError } from '../../src/disk/disk.ts';
 import type { Disk, DiskFile, OpenPageFile } from '../../src/disk/disk.ts';
 import { PAGE_BYTES } from '../../src/pages/layout.ts';
-import { MemoryPageFile } from './memory-pages.ts';
+import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
 
 export const TEAR_UNIT_BYTES = 512;
 

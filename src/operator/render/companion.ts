@@ -14,9 +14,11 @@ import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
+import { exceedsMemory } from '../../api/sizing.ts';
 
 export const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
+const SCRATCH_PATH = '/scratch';
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
 
 export type Flags = Readonly<Record<string, string | number | readonly string[] | undefined>>;
@@ -94,6 +96,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
     ...identityEnvironment(storage),
+    ...(exceedsMemory(cluster.spec) && { TMPDIR: SCRATCH_PATH }),
   };
   return {
     ...serviceAccountFields(storage.serviceAccountName ?? pod.serviceAccountName),
@@ -151,6 +154,9 @@ function mountsOf({ metadata, spec }: StorageCluster, { archive, secrets: furthe
     }));
   const readOnly = archive?.isReadOnly === true ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
+  // Only then, because `kubectl drain` needs a flag for such a pod.
+  if (exceedsMemory(spec))
+    mounts.push({ name: 'scratch', mountPath: SCRATCH_PATH, readOnly: undefined, source: { emptyDir: {} } });
   return [...mounts, ...identityMounts(archive?.storage ?? {})];
 }
 

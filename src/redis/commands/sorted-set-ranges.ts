@@ -154,7 +154,7 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
       const { start, end } = find(set);
       if (!writer.budget.spendElements(end - start)) return ELEMENTS_EXCEEDED;
       if (end > start) {
-        set.deleteRange(start, end);
+        set.deleteRange(start, end, () => writer.budget.isFormat2 || writer.budget.spendElements(1));
         writer.notify('z', event, key);
         writer.putOrRemove(key, set, deadlineMs);
       }

@@ -22,7 +22,8 @@ const PARSING_FACTOR = 8;
 
 export function jsonAt({ budget }: KeyspaceWriter, command: CommandArguments, at: number): ParsedJson {
   const bytes = argumentAt(command, at);
-  if (bytes.length > LONG_TEXT_BYTES_MIN && bytes.length <= JSON_BYTES_MAX && !budget.hasRoom(PARSING_FACTOR * bytes.length))
+  const parsedBytes = bytes.length > LONG_TEXT_BYTES_MIN && bytes.length <= JSON_BYTES_MAX ? PARSING_FACTOR * bytes.length : 0;
+  if (parsedBytes > 0 && (!budget.hasRoom(parsedBytes) || budget.hasMemory?.(parsedBytes) === false))
     throw new JsonError(OUT_OF_MEMORY);
   return parseJson(bytes, () => budget.spendElements(1));
 }

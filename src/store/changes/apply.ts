@@ -121,9 +121,18 @@ function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace, isSeq
     else if (kind === EDIT.replaceAt) tree.replaceAt(place, reader.bytes());
     else if (kind === EDIT.deleteAt) tree.deleteAt(place);
     else if (kind === EDIT.deleteRange) deleteRange(tree, place, reader.number(), isSequence);
+    else if (kind === EDIT.deleteBetween)
+      tree.deleteBetween(readBound(reader), readBound(reader), () => pace.count(PAGE_ELEMENTS));
     else throw new MalformedBytesError(`unsupported edit ${kind}`);
   }
   return tree;
+}
+
+/** About how many a page has. */
+const PAGE_ELEMENTS = 64;
+
+function readBound(reader: ChangeReader): { readonly value: Buffer; readonly key: Buffer } {
+  return { value: reader.bytes(), key: reader.bytes() };
 }
 
 function deleteRange(tree: ElementTree, rank: number, count: number, isSequence: boolean): void {

@@ -88,6 +88,8 @@ export const EDIT = {
   deleteAt: 5,
   /** Rank, number of elements. From feature level 4 on. */
   deleteRange: 6,
+  /** 0, and the value and key of the first and of the last element: all between them in that order go. From feature level 4 on. */
+  deleteBetween: 7,
 } as const;
 
 /** The order defines their codes. */

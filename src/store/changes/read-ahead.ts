@@ -49,7 +49,7 @@ function searchChange(ahead: ReadAhead, reader: ChangeReader): boolean {
 function searchEdits(ahead: ReadAhead, tree: ElementTree, reader: ChangeReader): boolean {
   for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
     const place = reader.number();
-    if (ahead.isFull) return false;
+    if (ahead.isFull || kind === EDIT.deleteBetween) return false;
     if (kind === EDIT.set || kind === EDIT.delete) ahead.element(tree, place, reader.bytes());
     else ahead.ends(tree);
     if (kind === EDIT.set || kind === EDIT.insertAt || kind === EDIT.replaceAt) reader.skip();

@@ -96,8 +96,8 @@ export class ConsumerGroups {
   }
 
   destroy(group: Group): void {
+    this.#records.deleteFrom(this.#records.rankOf(PENDING + group.number), this.pendingCount(group));
     for (const consumer of [...this.consumers(group)]) this.deleteConsumer(group, consumer);
-    for (const { key } of [...this.#within(PENDING + group.number)]) this.#records.delete(PENDING + group.number, key);
     this.#records.delete(NAMES + group.number);
     this.#records.delete(GROUPS, group.name);
   }
@@ -133,7 +133,9 @@ export class ConsumerGroups {
   /** Also removes the consumer's pending entries. */
   deleteConsumer(group: Group, consumer: Consumer): void {
     const order = OWNED + consumer.number;
-    for (const { key } of [...this.#within(order)]) this.#records.delete(PENDING + group.number, key);
+    if (this.#countIn(order) >= this.pendingCount(group))
+      this.#records.deleteFrom(this.#records.rankOf(PENDING + group.number), this.pendingCount(group));
+    else for (const { key } of [...this.#within(order)]) this.#records.delete(PENDING + group.number, key);
     this.#records.deleteFrom(this.#records.rankOf(order), this.#countIn(order));
     this.#records.delete(NAMES + consumer.number);
     this.#records.delete(CONSUMERS + group.number, consumer.name);

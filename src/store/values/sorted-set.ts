@@ -21,6 +21,10 @@ export interface Scored {
 const NO_MEMBER: Buffer = Buffer.alloc(0);
 const SCORE_BYTES = 8;
 
+/** The log names each member that is searched. */
+const SEARCHES_MAX = 100_000;
+const SEARCHED_SHARE_MAX = 1 / 16;
+
 export class SortedSetValue extends Collection {
   readonly type = 'zset';
 
@@ -85,10 +89,21 @@ export class SortedSetValue extends Collection {
     this.#scores.delete(order, key);
   }
 
-  /** Removes the ranks from `start` to before `end`. Takes time for those members, or for the others if they are fewer. */
-  deleteRange(start: number, end: number): void {
+  /**
+   * Removes the ranks from `start` to before `end`. Takes time for those members, or for the others if they are fewer. If both are many,
+   * one pass through all pages is faster than a search for each.
+   */
+  deleteRange(start: number, end: number, onPage?: () => void): void {
+    const fewer = Math.min(end - start, this.size - (end - start));
     if (this.packed) this.repack(this.packed.splice(2 * start, 2 * (end - start)));
-    else if (end - start <= this.size / 2) {
+    else if (fewer > Math.min(SEARCHES_MAX, this.size * SEARCHED_SHARE_MAX) && this.#members.logsRanges) {
+      const boundOf = ({ member, score }: Scored): Omit<Element, 'order'> => ({
+        key: member,
+        value: Buffer.from(encodeScore(score)),
+      });
+      this.#members.deleteBetween(boundOf(this.at(start)), boundOf(this.at(end - 1)), onPage);
+      this.#scores.deleteRange(start, end - start);
+    } else if (end - start <= this.size / 2) {
       let left = end - start;
       for (const { member } of left > 0 ? this.from(start) : []) {
         this.#members.delete(hashOf(member), member);

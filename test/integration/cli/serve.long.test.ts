@@ -239,7 +239,6 @@ test.each([
   ['--maxmemory 100', 'at least 1mb'],
   ['--evict-prefix page:', 'need --maxmemory-policy'],
   ['--maxmemory-policy allkeys-lru --evict-database 16', 'needs --databases 17'],
-  ['--memory 512Mi --maxmemory 1gb', 'needs --memory 1650Mi'],
   ['--bind 0.0.0.0', 'set a password with --requirepass'],
   ['--bind ::', 'set a password with --requirepass'],
   ['--join localhost', '--join needs --secret-file'],

@@ -36,6 +36,11 @@ describe('the configuration file', () => {
     });
   });
 
+  test.each(['null', '~'])('still takes the word %s for no password and no memory limit', (word) => {
+    const config = parseNodeConfig(`${whole}clientPasswordFile: ${word}\nmemoryLimitBytes: ${word}\n`);
+    expect(config).toMatchObject({ ok: true, value: { clientPasswordFile: null, memoryLimitBytes: null } });
+  });
+
   test.each([
     ['no YAML', 'name: [', 'invalid YAML'],
     ['an unknown key', `${whole}clientport: 1`, 'clientport'],

@@ -37,7 +37,7 @@ test('every trap and every rule of the store has a mutant, except for those list
   expect(traps).toHaveLength(24);
   const without = [...list.matchAll(/^Trap (\d+) has no mutant: /gm)].map(([, number]) => number);
   expect(traps.filter((trap) => !broken.has(trap))).toEqual(without);
-  const rules = [1, 2, 3, 5, 6, 10, 11, 12, 13, 14, 15, 16, 17, 18].map((number) => `S${number}`);
+  const rules = [1, 2, 3, 5, 6, 10, 11, 12, 13, 14, 15, 16, 17, 18, 30, 31, 32].map((number) => `S${number}`);
   expect(rules.filter((rule) => !new RegExp(`\\b${rule}\\b`).test(breaks))).toEqual([]);
 });
 

@@ -20,7 +20,7 @@ afterEach(() => model.stop());
 test('the earlier names of limits, and a memory limit of 256Mi, still work', async () => {
   model.run('operator');
   const podTemplate = { spec: { resources: { limits: { memory: '256Mi' } } } };
-  expect(() => model.sync({ limits: { maxDataBytes: '200Mi' }, podTemplate })).toThrow('at most 40%');
+  expect(() => model.sync({ version: '0.1.0', limits: { maxDataBytes: '200Mi' }, podTemplate })).toThrow('at most 40%');
   await model.deploy({ replicas: 1, limits: { maxDataBytes: '50M', maxClients: 7 }, podTemplate });
   expect(environment()).toContainEqual({ name: 'QUORATE_LIMITS_DATA_BYTES_MAX', value: '50000000' });
   expect(environment()).toContainEqual({ name: 'QUORATE_LIMITS_CLIENTS_MAX', value: '7' });

@@ -104,3 +104,25 @@ test('S21: a member is not ready once it was too far behind for a read, even if 
   await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
   expect(laggard.node?.readiness().ready).toBe(true);
 });
+
+test('S17: a member whose disk has no room for two copies of its pages starts from the snapshot', async () => {
+  const capacities = [Infinity, Infinity, Infinity];
+  const group = await NodeGroup.create(3, { trailingEntries: 1, snapshotLogBytes: 1 }, (position) => ({
+    get capacityBytes() {
+      return Math.min(2 ** 40, capacities[position] ?? 0);
+    },
+  }));
+  const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
+  const fill = async (letter: string): Promise<void> => {
+    for (let key = 0; key < 20; key += 1) await group.run(leader, 'SET', `k${key}`, letter.repeat(150_000));
+    await group.time.advance(3000);
+  };
+  await fill('a');
+  await group.stop(laggard);
+  await fill('b');
+  capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + 5_000_000;
+  await group.start(laggard);
+  await group.until('it has reopened', () => laggard.logged.includes('snapshot-reloading'));
+  await group.time.advance(3000);
+  expect([await group.run(laggard, 'GETRANGE', 'k19', '0', '2'), laggard.fatal]).toEqual(['bbb', []]);
+});

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { Driver, restore, snapshotOf } from '../driver.ts';
+import { Driver, restore, snapshotOf, stateAt } from '../driver.ts';
 import { StateMachine } from '../../../../src/store/state-machine.ts';
 
-function withMembers(count: number): Driver {
-  const driver = new Driver();
+function withMembers(count: number, level = 2): Driver {
+  const driver = new Driver(stateAt(level));
   driver.run('ZADD', 'z', ...Array.from({ length: count }, (_, at) => [String(((at % 700) - 350) / 7), `m${at}`]).flat());
   return driver;
 }
@@ -23,6 +23,20 @@ test.each([
   for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])
     expect(driver.read(line)).toEqual(expected.read(line));
   expect(snapshotOf(clone).equals(before)).toBe(true);
+});
+
+test.each([
+  [500, 1900],
+  [0, 1500],
+  [1201, 2999],
+])('from level 4 on, removing the ranks %i to %i takes a short entry, which has the same effect on a follower', (first, last) => {
+  const [driver, expected] = [withMembers(3000, 4), withMembers(3000)];
+  const follower = new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
+  expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.line(`ZREMRANGEBYRANK z ${first} ${last}`));
+  expect(Buffer.concat(driver.lastPayloads).length).toBeLessThan(200);
+  for (const payload of driver.lastPayloads) follower.state.apply(driver.index, payload);
+  for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])
+    expect([driver.read(line), follower.read(line)]).toEqual([expected.read(line), expected.read(line)]);
 });
 
 test.each([1, 2])('a union with weight %i is independent of its large source, also after a restore', (weight) => {
