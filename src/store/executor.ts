@@ -37,6 +37,8 @@ import { readDirectly, writeDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
 import { WorkerReserve } from './worker-reserve.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
+import { WakeAllowance } from '../base/wake-allowance.ts';
+import { replyBytes } from '../base/reply-size.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -64,6 +66,8 @@ export abstract class Executor {
   protected abstract runQueued(commands: readonly Command[]): Reply;
   protected abstract runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
   protected directForScript?(words: Words, out: ReplySink, script: ScriptAccess): boolean;
+  /** Null where every member runs the commands, and has to serve the same waiters. */
+  protected readonly allowance: WakeAllowance | null = null;
   protected abstract runRead(action: ReadAction): Reply;
   protected abstract runScan(action: ScanAction, command: Command): Reply;
   protected abstract countCommand(command: Command): void;
@@ -97,7 +101,7 @@ export abstract class Executor {
   }
 
   protected serveWaiters(): void {
-    this.keyspace.waiters.serveChanged(this.#tryWaiter);
+    this.keyspace.waiters.serveChanged(this.#tryWaiter, this.#blockedUntilMs);
   }
 
   #runEntered(operation: Operation): Reply {
@@ -178,12 +182,16 @@ export abstract class Executor {
     return BLOCKED;
   }
 
+  readonly #blockedUntilMs = (): number | null => this.allowance?.blockedUntilMs(this.keyspace.nowMs) ?? null;
+
   readonly #tryWaiter = (waiter: Waiter, changed: Key): boolean => {
     if (waitOf(waiter.command).endsAt?.(this.keyspace, changed) === false) return false;
     this.beginOperation(true);
     const reply = this.runCommand(waiter.command, true);
-    if (reply !== BLOCKED) this.#serve(waiter, reply);
-    return reply !== BLOCKED;
+    if (reply === BLOCKED) return false;
+    this.allowance?.spend(replyBytes(reply));
+    this.#serve(waiter, reply);
+    return true;
   };
 
   #serve(waiter: Waiter, reply: Reply): void {
@@ -258,6 +266,7 @@ export class LeaderExecutor extends Executor {
   readonly #scans = new ReadView(this.keyspace, this.budget);
   readonly #evictor = new Evictor(this.keyspace, this.budget);
   readonly #reserve = new WorkerReserve(this.keyspace, this.budget);
+  protected override readonly allowance = new WakeAllowance();
   #memberBytesMax = 0;
 
   /**
@@ -272,6 +281,8 @@ export class LeaderExecutor extends Executor {
     this.budget.dataBytesMax = keyspace.eviction.limit(dataBytesMax);
     this.beginOperation(false);
     this.expire(timeMs, hasTick);
+    for (const key of hasTick ? keyspace.waiters.takePostponed(keyspace.nowMs) : [])
+      keyspace.waiters.keyChanged(key, keyspace.find(key)?.type ?? null);
     if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
   }
 

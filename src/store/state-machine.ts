@@ -394,6 +394,13 @@ export class StateMachine {
     return this.#keyspace.find(key)?.type === 'stream';
   }
 
+  /** For a new leader, which can't know whether the last one has postponed blocked commands. The next tick runs those whose keys exist. */
+  recheckWaiters(): void {
+    const { waiters } = this.#keyspace;
+    for (const { command } of this.featureLevel > 1 ? waiters.all() : [])
+      for (const key of command.keys) if (this.#keyspace.find(key)) waiters.postpone(key, 0);
+  }
+
   /** Whether a blocked command is still waiting. */
   isWaiting(waiter: WaiterId): boolean {
     return this.#keyspace.waiters.get(waiter) !== undefined;

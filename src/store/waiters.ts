@@ -35,6 +35,9 @@ export class Waiters {
   /** Keys with waiters that changed since the last call of `serveChanged`, in order. */
   #changed = new Map<string, { readonly key: Key; readonly type: ValueType | null }>();
 
+  /** Only on the leader: keys whose waiters get their turn at a later tick, and its time. */
+  #postponed: { readonly keys: Map<string, Key>; readonly atMs: number } | null = null;
+
   get size(): number {
     return this.#all.size;
   }
@@ -93,7 +96,7 @@ export class Waiters {
   }
 
   nextDeadlineMs(): number | null {
-    let next = Infinity;
+    let next = this.#postponed?.atMs ?? Infinity;
     for (const { deadlineMs, command } of this.#all.values())
       next = Math.min(next, deadlineMs ?? Infinity, waitOf(command).retry?.atMs ?? Infinity);
     return next === Infinity ? null : next;
@@ -107,6 +110,19 @@ export class Waiters {
       retry.atMs = timeMs + SKIPPED_RETRY_MS;
       for (const key of command.keys) this.keyChanged(key, type);
     }
+  }
+
+  /** The next tick runs the waiters of this key, unless others are postponed until later. */
+  postpone(key: Key, atMs: number): void {
+    (this.#postponed ??= { keys: new Map(), atMs }).keys.set(keyId(key), key);
+  }
+
+  /** The keys whose turn has come. The caller reports them as changed. */
+  takePostponed(timeMs: number): Iterable<Key> {
+    const postponed = this.#postponed;
+    if (!postponed || postponed.atMs > timeMs) return [];
+    this.#postponed = null;
+    return postponed.keys.values();
   }
 
   /** @param type the type of the key's new value; null if the key was removed */
@@ -128,8 +144,9 @@ export class Waiters {
    * XREADGROUP also runs if its stream is gone, and then fails.
    *
    * @param run returns false if the command has to wait longer
+   * @param blockedUntilMs a time if no further command may run now
    */
-  serveChanged(run: (waiter: Waiter, changed: Key) => boolean): void {
+  serveChanged(run: (waiter: Waiter, changed: Key) => boolean, blockedUntilMs?: () => number | null): void {
     while (this.#changed.size > 0) {
       const changed = this.#changed;
       this.#changed = new Map();
@@ -139,6 +156,11 @@ export class Waiters {
         for (const waiter of this.#byKey.get(place) ?? []) {
           const { type: waitsFor, group } = waitOf(waiter.command);
           if (emptyFor.has(group) || (waitsFor !== 'stream' && waitsFor !== type)) continue;
+          const untilMs = blockedUntilMs?.() ?? null;
+          if (untilMs !== null) {
+            this.postpone(key, untilMs);
+            break;
+          }
           if (!run(waiter, key)) emptyFor.add(group);
         }
       }

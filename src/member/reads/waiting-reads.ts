@@ -20,6 +20,8 @@ import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { ReadCall, ReadHandler } from './read-handler.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { Leader } from '../writes/leader.ts';
+import { WakeAllowance } from '../../base/wake-allowance.ts';
+import { replyBytes } from '../../base/reply-size.ts';
 
 interface WaitingRead {
   isWaiting: boolean;
@@ -40,6 +42,10 @@ export class WaitingReads implements ReplicaComponent {
   #mustRepeat = false;
   readonly #clock: Clock;
   readonly #open = new Set<WaitingRead>();
+  /** Those whose streams have changed, in the order of their turns. */
+  readonly #due = new Set<WaitingRead>();
+  readonly #allowance = new WakeAllowance();
+  #isPostponed = false;
   /** Waiting reads by the keys of their streams. */
   readonly #byKey = new WaitingByKey<WaitingRead>();
 
@@ -107,6 +113,7 @@ export class WaitingReads implements ReplicaComponent {
 
   settle(): void {
     if (this.#mustRepeat && !this.#leader.hasPausedScript) this.#repeatAll();
+    else if (this.#due.size > 0) this.#repeat([]);
   }
 
   /** A snapshot replaced entries that may have changed the streams. */
@@ -145,10 +152,22 @@ export class WaitingReads implements ReplicaComponent {
 
   #repeat(reads: Iterable<WaitingRead>): void {
     const { state } = this.#replica;
-    if (this.#leader.hasPausedScript) this.#mustRepeat = true;
-    for (const read of this.#leader.hasPausedScript ? [] : [...reads]) {
+    if (this.#leader.hasPausedScript) {
+      this.#mustRepeat = true;
+      return;
+    }
+    for (const read of reads) this.#due.add(read);
+    const nowMs = this.#clock.monotonicMs();
+    for (const read of this.#due) {
+      const untilMs = this.#allowance.blockedUntilMs(nowMs);
+      if (untilMs !== null) {
+        this.#postpone(untilMs - nowMs);
+        return;
+      }
+      this.#due.delete(read);
       const reply = read.isAnswered ? NULL_ARRAY : state.read(read.command, state.timeMs);
       if (reply === NULL_ARRAY) continue;
+      this.#allowance.spend(replyBytes(reply));
       read.isAnswered = true;
       this.#leader.whenCommitted((failure) => {
         read.isAnswered = false;
@@ -158,12 +177,22 @@ export class WaitingReads implements ReplicaComponent {
     }
   }
 
+  #postpone(delayMs: number): void {
+    if (this.#isPostponed) return;
+    this.#isPostponed = true;
+    this.#clock.schedule(delayMs, () => {
+      this.#isPostponed = false;
+      this.#replica.wake();
+    });
+  }
+
   #reply(read: WaitingRead, reply: Reply): void {
     this.#finish(read, { type: 'replied', reply });
   }
 
   #finish(read: WaitingRead, outcome: Outcome): void {
     if (!this.#open.delete(read)) return;
+    this.#due.delete(read);
     read.cancelTimeout();
     if (read.isWaiting) this.#byKey.remove(read);
     read.done(outcome);

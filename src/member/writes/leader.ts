@@ -301,6 +301,7 @@ export class Leader implements ReplicaComponent {
     const round = this.#current;
     this.#current = null;
     this.#replica.state.drafts.undo(0);
+    this.#replica.state.recheckWaiters();
     if (round) this.#clock.schedule(0, () => round.end(LOST));
     this.onStateChanged();
   }
@@ -345,6 +346,7 @@ export class Leader implements ReplicaComponent {
   observe(status: CoreStatus): void {
     const isLeader = status.role === 'leader' && this.#appliedTerm === status.term;
     if (this.#term !== null && (!isLeader || this.#term !== status.term)) this.#resign();
+    if (isLeader && this.#term === null) this.#replica.state.recheckWaiters();
     this.#term = isLeader ? status.term : null;
     // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;

@@ -29,6 +29,7 @@ import { willAllocate } from '../../base/memory/allocations.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Holder } from '../../base/memory/holders.ts';
 import { connectionBytes } from '../../net/connection-memory.ts';
+import { StuckPipeline } from './stuck-pipeline.ts';
 
 const KEEP_ALIVE_MS = 300_000;
 const LISTEN_BACKLOG = 511;
@@ -291,6 +292,7 @@ class Connection implements UnauthenticatedClient, Holder {
   readonly #output: SocketOutput;
   readonly #session: ClientSession;
   readonly #clock: Clock;
+  readonly #pipeline: StuckPipeline;
   #ended = false;
   #isReading = true;
   readonly #turns: InputTurns;
@@ -341,6 +343,11 @@ class Connection implements UnauthenticatedClient, Holder {
         this.#giveMemory();
       },
     });
+    this.#pipeline = new StuckPipeline(clock, {
+      unreadBytes: () => client.unreadBytes(),
+      changed: () => this.#updateFlowControl(),
+      end: () => client.disconnectSlowReader(),
+    });
     client.flush = () => this.flush();
     this.#ownBytes = connectionBytes(socket);
     registry.memory.add('connections', this.#ownBytes);
@@ -358,6 +365,7 @@ class Connection implements UnauthenticatedClient, Holder {
     socket.on('close', () => {
       this.#session.disconnect();
       this.#cancelInputCheck?.();
+      this.#pipeline.stop();
       this.#giveMemory();
       registry.close(client);
       events.closed();
@@ -414,6 +422,7 @@ class Connection implements UnauthenticatedClient, Holder {
   takeOver(onInput: (bytes: Buffer) => void): Promise<Socket> {
     this.flush();
     this.#ended = true;
+    this.#pipeline.stop();
     this.#divertInput = onInput;
     this.#socket.resume();
     return new Promise((resolve) => {
@@ -437,6 +446,7 @@ class Connection implements UnauthenticatedClient, Holder {
     if (output.length > 0) this.#output.send(output);
     if (this.#session.isOver) {
       this.#ended = true;
+      this.#pipeline.stop();
       this.#output.finish(() => closeGracefully(this.#socket, this.#clock));
     } else this.#updateFlowControl();
   }
@@ -509,7 +519,10 @@ class Connection implements UnauthenticatedClient, Holder {
     }
     this.#watchInput();
     if (this.#ended) return;
-    const wantsInput = this.#session.wantsInput && !this.#isThrottled;
+    const session = this.#session;
+    const hasRoom = session.wantsInput || (this.#pipeline.isStuck && session.hasRoomForPipeline);
+    if (!hasRoom || this.#pipeline.isWatching) this.#pipeline.update(session.isBehind, !hasRoom);
+    const wantsInput = hasRoom && !this.#isThrottled;
     if (wantsInput === this.#isReading) return;
     this.#isReading = wantsInput;
     if (wantsInput) this.#socket.resume();

@@ -82,6 +82,9 @@ const notRedis = new Set(['post', 'host:']);
 
 const SUBSCRIPTION_BYTES_MIN = 80;
 
+/** Input that waits for its client to read leaves this share of the memory pool to others. */
+const PIPELINE_SPARED_SHARE = 0.4;
+
 const NO_PUBSUB = errorReply('ERR PUBSUB asks all members, which a transaction cannot wait for; run it outside MULTI');
 const NO_MONITOR = errorReply("ERR MONITOR isn't allowed for DENY BLOCKING client");
 const RESET_DONE: Reply = { type: 'simple', text: 'RESET' };
@@ -196,6 +199,18 @@ export class ClientSession {
     const { heldBytes } = this.#parser;
     if (heldBytes < SHORT_HELD_BYTES_MAX || (this.#held === null && !this.#isStopped)) return true;
     return heldBytes < HELD_BYTES_MAX && (this.#waits.isWaiting || !this.#environment.registry.memory.isShort);
+  }
+
+  /** Whether no command runs until the client has read replies. */
+  get isBehind(): boolean {
+    return !this.#ending && this.#reads.isBehind;
+  }
+
+  /** Whether it can keep more input for a client that doesn't read before it has sent everything (stuck-pipeline.ts). */
+  get hasRoomForPipeline(): boolean {
+    const { limits, registry } = this.#environment;
+    const hasMemory = registry.memory.freeBytes > PIPELINE_SPARED_SHARE * registry.memory.poolBytes;
+    return !this.#ending && !this.#room.isWaiting && hasMemory && this.#parser.heldBytes < limits.clientUnreadBytesMax;
   }
 
   /** The memory that ending the connection would free, apart from that of the connection itself. */

@@ -1,0 +1,40 @@
+/** Rule S17: one write wakes many blocked readers, whose replies must not be in memory all at once. */
+import { expect, test } from '@jest/globals';
+import { present } from '../../../src/base/assert.ts';
+import { MemberClient } from '../../support/member-client.ts';
+import { NodeGroup } from '../../support/node-group.ts';
+
+const [READERS, EVENT] = [30, 'x'.repeat(500_000)];
+const READS = {
+  XREAD: () => 'XREAD BLOCK 0 STREAMS events $',
+  XREADGROUP: (reader: number) => `XREADGROUP GROUP group-${reader} main BLOCK 0 STREAMS events >`,
+};
+
+async function withReaders(size: number, read: (reader: number) => string) {
+  const group = await NodeGroup.create(size, { segmentBytes: 4 * 1024 * 1024, cacheBytesMax: 8 * 1024 * 1024 });
+  const leader = present(group.leader(), 'elected');
+  const readers = Array.from({ length: READERS }, () => new MemberClient(group, group.followers()[0] ?? leader));
+  for (const [at, reader] of readers.entries()) {
+    await group.run(leader, 'XGROUP', 'CREATE', 'events', `group-${at}`, '$', 'MKSTREAM');
+    await reader.send(read(at));
+  }
+  await group.time.advance(100);
+  let served = 0;
+  const countServed = (): number => (served += readers.filter((reader) => reader.takeOutput().includes(EVENT)).length);
+  await group.run(leader, 'XADD', 'events', '*', 'body', EVENT);
+  return { group, leader, countServed };
+}
+
+test.each(Object.entries(READS))('the readers in %s all get a long event, a few at a time', async (_, read) => {
+  const { group, countServed } = await withReaders(1, read);
+  await group.time.advance(10);
+  expect(countServed()).toBeLessThan(READERS / 2);
+  await group.until('all have it', () => countServed() === READERS, 1000);
+});
+
+test('the next leader serves the groups whose turn had not come', async () => {
+  const { group, leader, countServed } = await withReaders(3, READS.XREADGROUP);
+  await group.kill(leader);
+  expect(countServed()).toBeLessThan(READERS / 2);
+  await group.until('all have it', () => countServed() === READERS, 5000);
+});
