@@ -10,7 +10,11 @@ process.on('unhandledRejection', (error) => {
 
 const [, file = 'quorate', ...given] = process.argv;
 const invocation = invocationOf(file, given);
-if (invocation.words[0] === 'node') restartWithMemberFlags(process.env);
+if (invocation.words[0] === 'node') {
+  // With the default of four, a sync of the log would wait behind the pages that are read ahead.
+  process.env['UV_THREADPOOL_SIZE'] ??= '24';
+  restartWithMemberFlags(process.env);
+}
 const { env, stdin, stdout, stderr } = process;
 const context = { env, stdin, stdout, stderr };
 // Exit explicitly: a stopped server may still have an open socket that keeps the process alive.
