@@ -60,15 +60,16 @@ test(
       memoryLimit: SOAK_MEMORY,
       limits,
       interfaces: ['s3', 'etcd'],
-      featureLevels: [2],
     });
     const peaksMib: number[] = [];
     // The kernel drops the pages of Node.js itself before it kills anything.
     const programMib = Math.max(...cluster.members.map((member) => memoryMibOf(cluster.processId(member), 'RssFile')));
     const notePeak = (member: LocalMember): number => peaksMib.push(memoryMibOf(cluster.processId(member), 'VmHWM') - programMib);
+    const restarted = new Set<LocalMember | undefined>();
     const restart: Workload = async (episode) => {
       const member = present(cluster.members[episode.random.below(3)], 'a member');
       notePeak(member);
+      restarted.add(member);
       await cluster.kill(member);
       await repeat(episode, 1, () => new Promise((resolve) => setTimeout(resolve, 100)));
       await cluster.start(member);
@@ -93,12 +94,12 @@ test(
         scale: Math.ceil(LIMIT_BYTES / (1024 * MIB)),
         only: SOAK_ONLY === undefined ? undefined : new RegExp(SOAK_ONLY),
         more: { ...otherInterfaces(cluster), 'a restart': restart },
+        wasRestarted: (position) => restarted.has(cluster.members[position]),
         ...(SOAK_TRACE === undefined ? {} : { onEpisode: trace }),
       });
       cluster.members.forEach(notePeak);
       if (SOAK_TRACE !== undefined) process.stderr.write(`${JSON.stringify({ ...report, peaksMib }, null, 1)}\n`);
       expect(report.faults).toEqual([]);
-      expect(report.acknowledged).toBeGreaterThan(report.episodes);
       expect(Math.max(...peaksMib)).toBeLessThan(LIMIT_BYTES / MIB);
     } finally {
       await cluster.stop();

@@ -69,7 +69,6 @@ test(
     };
     writeFileSync(figuresFileOf('soak'), table(Object.keys(figures), [Object.values(figures)]));
     expect(report.faults).toEqual([]);
-    expect(report.acknowledged).toBeGreaterThan(report.episodes);
   },
   DURATION_MS + 20 * 60_000,
 );

@@ -1,19 +1,23 @@
 /**
  * The soak test (rule S17): fills a cache, and then runs random mixes of workloads. Meanwhile, a witness on each member keeps writing
- * short values, which must all succeed and survive. The caller watches the members' memory.
+ * short values, which must not wait too long, and must survive. The caller watches the members' memory.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
-import { describeOutcome, RespClient } from '../resp-client.ts';
+import { RespClient } from '../resp-client.ts';
 import type { RespAddress } from '../resp-client.ts';
 import { LoadClient } from './load-client.ts';
+import { Witness } from './witness.ts';
+import type { Progress } from './witness.ts';
 import { cached, DOCUMENT, RANKING, WORKLOADS } from './workloads.ts';
 import type { Episode, Workload } from './workloads.ts';
 
 const EPISODE_MS = 6000;
 const WORKLOADS_AT_ONCE = 3;
-const WITNESS_PAUSE_MS = 50;
+/** The longest time without an acknowledgement. A member that restarts has to load its data and catch up under the same load. */
+const WAIT_MS_MAX = { running: 60_000, restarted: 180_000 } as const;
+const EPISODES_PER_WRITE_MAX = 2;
 
 export interface SoakOptions {
   readonly addresses: readonly RespAddress[];
@@ -25,6 +29,8 @@ export interface SoakOptions {
   readonly scale?: number;
   /** Such as other interfaces, or restarts. */
   readonly more?: Readonly<Record<string, Workload>>;
+  /** Whether one of `more` has restarted the member at this position of `addresses`. */
+  readonly wasRestarted?: (position: number) => boolean;
   /** Runs only the workloads with such a name, one at a time. */
   readonly only?: RegExp | undefined;
   readonly onEpisode?: (names: readonly string[]) => void | Promise<void>;
@@ -33,7 +39,9 @@ export interface SoakOptions {
 export interface SoakReport {
   readonly episodes: number;
   readonly acknowledged: number;
-  /** Of the witnesses' writes. */
+  /** In the order of the addresses. */
+  readonly acknowledgedByMember: readonly number[];
+  /** Of the witnesses' writes, including their failed attempts. */
   readonly medianWaitMs: number;
   readonly longestWaitMs: number;
   /** How often the workloads got each error. */
@@ -95,11 +103,16 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
   } finally {
     await Promise.all(witnesses.map((witness) => witness.stop()));
   }
-  const faults = (await Promise.all(witnesses.map((witness) => witness.faults()))).flat();
+  const requiredOf = (position: number): Progress =>
+    options.wasRestarted?.(position) === true
+      ? { writesMin: 1, waitMsMax: WAIT_MS_MAX.restarted }
+      : { writesMin: Math.ceil(episodes / EPISODES_PER_WRITE_MAX), waitMsMax: WAIT_MS_MAX.running };
+  const faults = (await Promise.all(witnesses.map((witness, position) => witness.faults(requiredOf(position))))).flat();
   const waitsMs = witnesses.flatMap((witness) => witness.waitsMs).sort((left, right) => left - right);
   return {
     episodes,
     acknowledged: witnesses.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
+    acknowledgedByMember: witnesses.map(({ acknowledged }) => acknowledged.length),
     medianWaitMs: waitsMs[waitsMs.length >> 1] ?? 0,
     longestWaitMs: waitsMs.at(-1) ?? 0,
     errors,
@@ -126,62 +139,4 @@ async function fill(address: RespAddress, password: string, newKey: () => string
       throw new Error('failed to fill the cache');
   client.socket.destroy();
   control.close();
-}
-
-class Witness {
-  readonly acknowledged: number[] = [];
-  readonly waitsMs: number[] = [];
-  readonly #connect: () => Promise<RespClient>;
-  readonly #key: string;
-  readonly #faults: string[] = [];
-  readonly #writing: Promise<void>;
-  #isOver = false;
-
-  constructor(address: RespAddress, password: string, key: string) {
-    this.#connect = () => RespClient.connect({ ...address, password, commandTimeoutMs: 60_000, connectTimeoutMs: 20_000 });
-    this.#key = key;
-    this.#writing = this.#write();
-  }
-
-  async #write(): Promise<void> {
-    let client: RespClient | null = null;
-    for (let number = 0; !this.#isOver; number += 1) {
-      await sleep(WITNESS_PAUSE_MS);
-      // Its member may be restarting.
-      if (!client?.isOpen) client = await this.#connect().catch(() => null);
-      const startMs = Date.now();
-      const outcome = await client?.call('SADD', this.#key, number);
-      if (outcome?.type !== 'replied') continue;
-      this.waitsMs.push(Date.now() - startMs);
-      if (outcome.reply.type !== 'error') this.acknowledged.push(number);
-      else if (!/^(LOADING|UNKNOWNOUTCOME)/.test(outcome.reply.message)) this.#faults.push(describeOutcome(outcome));
-    }
-    client?.close();
-  }
-
-  stop(): Promise<void> {
-    this.#isOver = true;
-    return this.#writing;
-  }
-
-  async faults(): Promise<readonly string[]> {
-    const stored = await this.#read();
-    const lost = this.acknowledged.filter((number) => !stored.has(number));
-    return [...this.#faults, ...lost.map((number) => `${this.#key} lost write ${number}`)];
-  }
-
-  /** A member may still be catching up. */
-  async #read(attempts = 120): Promise<ReadonlySet<number>> {
-    try {
-      const client = await this.#connect();
-      const reply = await client.ask('SMEMBERS', this.#key).finally(() => client.close());
-      return new Set(
-        reply.type === 'array' ? reply.items.map((item) => (item.type === 'bulk' ? Number(item.bytes.toString()) : -1)) : [],
-      );
-    } catch (error) {
-      if (attempts === 0) throw error;
-      await sleep(1000);
-      return this.#read(attempts - 1);
-    }
-  }
 }
