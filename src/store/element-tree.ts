@@ -226,7 +226,9 @@ export class ElementTree implements Temporary {
       cursor.moveTo(cursor.rank);
       return byKey;
     };
-    for (let rank = 0; cursor.moveTo(rank); onPage()) {
+    let rank = 0;
+    while (cursor.moveTo(rank)) {
+      onPage();
       const [end, doomed] = [cursor.leafEnd, new Array<number>()];
       for (; rank < end && cursor.moveTo(rank); rank += 1) if (compare(first) >= 0 && compare(last) <= 0) doomed.push(rank);
       rank -= doomed.length;

@@ -427,6 +427,6 @@ export class LeaderExecutor extends Executor {
     const bytes = sentBytesMax(command);
     // The member has reserved the memory for any other argument.
     const hasLongName = bytes > LONG_ARGUMENT_BYTES_MIN && command.arguments.some((_, at) => isLongName(command, at));
-    return this.budget.hasRoom(bytes) && !(hasLongName && this.budget.hasMemory?.(bytes / 2) === false);
+    return this.budget.hasRoom(bytes) && !(hasLongName && !this.budget.hasMemory(bytes / 2));
   }
 }
