@@ -8,11 +8,10 @@ import { bytes, cpu } from './quantity-field.ts';
 import { reservedKeyRule } from './reserved-keys.ts';
 import { field } from './schema.ts';
 import type { ValidationRule } from './schema.ts';
+import { MEMORY_LIMIT_ACCEPTED_MIN } from './sizing.ts';
 
 export const DEFAULT_CPU_REQUEST = '100m';
 export const DEFAULT_MEMORY_LIMIT = '512Mi';
-/** Manifests for version 0.1.0 may have this limit. */
-const MEMORY_LIMIT_ACCEPTED_MIN = '256Mi';
 export const DEFAULT_TERMINATION_GRACE_PERIOD_SECONDS = 30;
 
 const anyObject = () => z.record(z.string(), z.unknown());

@@ -37,16 +37,19 @@ const PROGRAM_BYTES = 125 * MIB;
 const GAPS_SHARE = 1 / 16;
 /** Enough for a command of 32 MiB. */
 const POOL_BYTES_MIN = 100 * MIB;
+/** Below MEMORY_LIMIT_MIN, the pool mostly borrows what the data doesn't use. */
+const SMALL_POOL_BYTES_MIN = 24 * MIB;
 
 /** The garbage that a process may have when its memory is full. */
 const GARBAGE_SHARE = 1 / 20;
 
-/** How a member divides its memory (base/memory/budget.ts). A limit below the minimum only scales the limits that derive from it. */
+/** How a member divides its memory (base/memory/budget.ts). No process fits into less than the accepted minimum. */
 export function sharesOf(
   memoryBytes: number,
   allDataBytesMax = Infinity,
 ): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes' | 'garbageBytes', number>> {
-  const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_MIN));
+  const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_ACCEPTED_MIN));
+  const poolBytesMin = limitBytes < bytesOf(MEMORY_LIMIT_MIN) ? SMALL_POOL_BYTES_MIN : POOL_BYTES_MIN;
   const dataBytesMax = Math.min(allDataBytesMax, mostDataBytesOf(limitBytes));
   const garbageBytes = GARBAGE_SHARE * limitBytes;
   const runtimeBytes = PROGRAM_BYTES + 3 * semiSpaceMibOf(limitBytes) * MIB + garbageBytes + GAPS_SHARE * limitBytes;
@@ -54,7 +57,7 @@ export function sharesOf(
     limitBytes,
     dataBytesMax,
     garbageBytes,
-    poolBytes: Math.floor(Math.max(POOL_BYTES_MIN, limitBytes - runtimeBytes - dataBytesMax)),
+    poolBytes: Math.floor(Math.max(poolBytesMin, limitBytes - runtimeBytes - dataBytesMax)),
   };
 }
 
@@ -71,6 +74,8 @@ export const VOLUME_BYTES_FIXED = 256 * MIB;
 
 /** With less, the runtime and the pool would leave little for data. */
 export const MEMORY_LIMIT_MIN = '512Mi';
+/** Manifests for version 0.1.0 may have this limit. */
+export const MEMORY_LIMIT_ACCEPTED_MIN = '256Mi';
 export const STORAGE_SIZE_MIN = '1Gi';
 
 interface SizedSpec {

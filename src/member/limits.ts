@@ -3,7 +3,7 @@ import type { NodeLimits } from '../api/node-settings.ts';
 import { cacheBytesOf, DATA_MEMORY_FRACTION } from '../api/sizing.ts';
 
 const MIB = 1024 * 1024;
-const MEMORY_BYTES_DEFAULT = 512 * MIB;
+export const MEMORY_BYTES_DEFAULT = 512 * MIB;
 
 /** @param memoryLimitBytes the pod's memory limit; null if there is none */
 export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {

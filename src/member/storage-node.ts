@@ -18,7 +18,7 @@ import { Admission } from './writes/admission.ts';
 import { Freeze } from './writes/freeze.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
 import type { AdminRefusalReason } from './membership/admin-handler.ts';
-import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
+import { MEMORY_BYTES_DEFAULT, RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
 import { NodeService } from './calls/node-service.ts';
@@ -94,7 +94,7 @@ export class StorageNode {
     this.#fatal = parts.fatal;
     this.#dataFolder = parts.dataFolder;
     const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
-    const memoryBytes = parts.config.memoryLimitBytes ?? memoryBytesFor(dataBytesMax);
+    const memoryBytes = parts.config.memoryLimitBytes ?? Math.max(MEMORY_BYTES_DEFAULT, memoryBytesFor(dataBytesMax));
     this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
     this.subscriptions = new Subscriptions(this.memory.dataBytesMax, this.memory);
     this.writeGaps = new WriteGaps(this.ports.clock);

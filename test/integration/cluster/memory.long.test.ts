@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
-import { dataBytesMaxOfMemory, MEMORY_LIMIT_MIN } from '../../../src/api/sizing.ts';
+import { dataBytesMaxOfMemory, MEMORY_LIMIT_ACCEPTED_MIN, MEMORY_LIMIT_MIN } from '../../../src/api/sizing.ts';
 import { present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
@@ -10,7 +10,6 @@ import { buildProgram } from '../../support/program.ts';
 import { describeOutcome, RespClient } from '../../support/resp-client.ts';
 
 const program = buildProgram();
-const LIMIT_BYTES = present(quantityToInteger(MEMORY_LIMIT_MIN), 'the limit is a quantity');
 const DATA_BYTES_MAX = dataBytesMaxOfMemory(MEMORY_LIMIT_MIN);
 const BATCH_BYTES = 1024 * 1024;
 /** MEMORY_SEEDS=5,6,7 tries other shapes. */
@@ -79,9 +78,9 @@ class Filler {
 }
 
 /** Returns the size of the data at the end. */
-async function staysWithinLimit(act: (filler: Filler) => Promise<void>): Promise<number> {
+async function staysWithinLimit(act: (filler: Filler) => Promise<void>, memoryLimit = MEMORY_LIMIT_MIN): Promise<number> {
   const limits = { segmentBytes: 16 * 1024 * 1024 };
-  const cluster = await LocalCluster.create({ program, members: 1, memoryLimit: MEMORY_LIMIT_MIN, limits });
+  const cluster = await LocalCluster.create({ program, members: 1, memoryLimit, limits });
   try {
     const member = await cluster.leader();
     const address = { host: '127.0.0.1', port: member.clientPort };
@@ -89,7 +88,7 @@ async function staysWithinLimit(act: (filler: Filler) => Promise<void>): Promise
     await act(new Filler(client));
     client.close();
     const status = readFileSync(`/proc/${cluster.processId(member)}/status`, 'utf8');
-    expect(1024 * Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1])).toBeLessThan(LIMIT_BYTES);
+    expect(1024 * Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)?.[1])).toBeLessThan(quantityToInteger(memoryLimit) ?? 0);
     return present(await cluster.status(member), 'the member answers').dataBytes;
   } finally {
     await cluster.stop();
@@ -115,6 +114,19 @@ test('S17: if new values never fit into the gaps of deleted ones, writes fail in
     await filler.fill({ type: 'string', elements: 1, elementBytes: 10_000 });
   });
   expect(dataBytes).toBeGreaterThan(DATA_BYTES_MAX / 4);
+});
+
+test('S17: a member with the lowest accepted limit can be filled, and stays within it', async () => {
+  const limit = MEMORY_LIMIT_ACCEPTED_MIN;
+  const dataBytes = await staysWithinLimit(async (filler) => {
+    for (const elementBytes of [10_000, 1_000_000, 100_000]) {
+      await filler.fill({ type: 'string', elements: 1, elementBytes });
+      await filler.delete((number) => number % 6 !== 0);
+    }
+    await filler.delete(() => true);
+    await filler.fill({ type: 'string', elements: 1, elementBytes: 10_000 });
+  }, limit);
+  expect(dataBytes).toBeGreaterThan(dataBytesMaxOfMemory(limit) / 2);
 });
 
 test.each(SEEDS)(

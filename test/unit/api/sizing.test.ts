@@ -58,7 +58,14 @@ test('S17: the image and the example have the settings for the C library', () =>
     expect(readFileSync(file, 'utf8')).toContain(`GLIBC_TUNABLES=${MALLOC_TUNABLES.GLIBC_TUNABLES}`);
 });
 
-test.each([512, 1024, 2048])('S17: the limits page has the shares of %d MiB', (mib) => {
+test('S17: a smaller member never has a larger pool, and its guard protects the limit that it has', () => {
+  const limits = [256, 320, 384, 511, 512, 1024].map((mib) => mib * 2 ** 20);
+  const pools = limits.map((bytes) => sharesOf(bytes).poolBytes);
+  expect(pools).toEqual(pools.toSorted((left, right) => left - right));
+  expect(limits.map((bytes) => sharesOf(bytes).limitBytes)).toEqual(limits);
+});
+
+test.each([256, 512, 1024, 2048])('S17: the limits page has the shares of %d MiB', (mib) => {
   const text = (bytes: number): string => `${Math.round(bytes / 2 ** 20).toLocaleString('en')} MiB`;
   const row = `${text(mostDataBytesOf(mib * 2 ** 20))} | ${text(sharesOf(mib * 2 ** 20).poolBytes)} |`;
   expect(readFileSync('docs/reference/limits.md', 'utf8')).toContain(row);
