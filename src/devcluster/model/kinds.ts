@@ -192,6 +192,7 @@ export interface ReplicaSet extends StoredObject {
     readonly readyReplicas?: number;
     readonly availableReplicas?: number;
     readonly observedGeneration?: number;
+    readonly conditions?: readonly Condition[];
   };
 }
 

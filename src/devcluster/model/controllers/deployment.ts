@@ -3,6 +3,7 @@
  * strategy.
  */
 import { objectAt, sameJson, withField } from '../../../base/json.ts';
+import { ApiFailure } from '../failure.ts';
 import type { Condition, Deployment, ReplicaSet } from '../kinds.ts';
 import { conditionOf, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
@@ -53,7 +54,7 @@ export class DeploymentController implements Controller {
   #roll(deployment: Deployment): void {
     const { old } = this.#setsOf(deployment);
     const { replicas, paused = false, strategy } = deployment.spec;
-    const fresh = this.#setsOf(deployment).fresh ?? (paused ? null : this.#createSet(deployment, old));
+    const fresh = this.#setsOf(deployment).fresh ?? (paused ? null : this.#createOrReport(deployment, old));
     if (fresh === null) return;
     if (strategy.type === 'Recreate') {
       for (const set of old) this.#scale(deployment, set, 0);
@@ -61,6 +62,21 @@ export class DeploymentController implements Controller {
       if (isOldGone) this.#scale(deployment, fresh, replicas);
     } else this.#rollingUpdate(deployment, fresh, old);
     this.#cleanUp(deployment, old);
+  }
+
+  #createOrReport(deployment: Deployment, old: readonly ReplicaSet[]): ReplicaSet {
+    try {
+      return this.#createSet(deployment, old);
+    } catch (error) {
+      const stored = this.#client.find(DEPLOYMENTS, keyOf(deployment));
+      if (!(error instanceof ApiFailure) || error.code === 409 || stored === null) throw error;
+      const name = `${deployment.metadata.name}-${safeHash(deployment.spec.template)}`;
+      const message = `Failed to create new replica set "${name}": ${error.message}`;
+      const failure: Condition = { type: 'Progressing', status: 'False', reason: 'ReplicaSetCreateError', message };
+      const status = { ...stored.status, conditions: withCondition(stored.status?.conditions, failure, this.#client.nowText) };
+      if (!sameJson(status, stored.status)) this.#client.replaceStatus(DEPLOYMENTS, stored, status);
+      throw error;
+    }
   }
 
   #createSet(deployment: Deployment, old: readonly ReplicaSet[]): ReplicaSet {
@@ -202,9 +218,10 @@ export class DeploymentController implements Controller {
             message: `ReplicaSet "${name}" has timed out progressing.`,
           }
         : { type: 'Progressing', status: 'True', reason: 'ReplicaSetUpdated', message: `ReplicaSet "${name}" is progressing.` };
-    const others = isSame
-      ? deployment.status?.conditions
-      : deployment.status?.conditions?.filter(({ type }) => type !== 'Progressing');
+    const kept = (deployment.status?.conditions ?? []).filter(
+      ({ type }) => type !== 'ReplicaFailure' && (isSame || type !== 'Progressing'),
+    );
+    const others = [...kept, ...(fresh?.status?.conditions ?? [])];
     const conditions = withCondition(withCondition(others, available, now), progressing, now).map((condition) => ({
       ...condition,
       lastUpdateTime: updateTimeOf(condition, deployment.status?.conditions) ?? now,

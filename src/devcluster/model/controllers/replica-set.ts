@@ -1,7 +1,8 @@
 /** The ReplicaSet controller. It keeps a given number of interchangeable pods running. */
 import { sameJson } from '../../../base/json.ts';
-import type { Pod, ReplicaSet } from '../kinds.ts';
-import { isPodReady } from '../kinds.ts';
+import { ApiFailure } from '../failure.ts';
+import type { Condition, Pod, ReplicaSet } from '../kinds.ts';
+import { isPodReady, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
 import { labelSelectorOf, selects } from '../selectors.ts';
 import type { StoreChange } from '../store.ts';
@@ -33,8 +34,13 @@ export class ReplicaSetController implements Controller {
     if (set === null) return null;
     const pods = claimPods(this.#client, set, set.spec.selector, () => true).filter((pod) => !isTerminalPod(pod));
     const active = pods.filter((pod) => !isTerminating(pod));
-    if (!isTerminating(set)) this.#control(set, active);
-    return this.#writeStatus(set);
+    try {
+      if (!isTerminating(set)) this.#control(set, active);
+    } catch (error) {
+      if (error instanceof ApiFailure && active.length < set.spec.replicas) this.#writeStatus(set, error.message);
+      throw error;
+    }
+    return this.#writeStatus(set, null);
   };
 
   #control(set: ReplicaSet, active: readonly Pod[]): void {
@@ -51,7 +57,8 @@ export class ReplicaSetController implements Controller {
     }
   }
 
-  #writeStatus({ metadata }: ReplicaSet): number | null {
+  /** @param rejection why a pod could not be created */
+  #writeStatus({ metadata }: ReplicaSet, rejection: string | null): number | null {
     const set = this.#client.find(REPLICA_SETS, keyOf({ metadata }));
     if (set === null) return null;
     const pods = this.#client
@@ -66,10 +73,17 @@ export class ReplicaSetController implements Controller {
       fullyLabeledReplicas: pods.length === 0 ? undefined : pods.length,
       readyReplicas: ready === 0 ? undefined : ready,
       availableReplicas: available === 0 ? undefined : available,
+      conditions: rejection === null ? undefined : this.#failureOf(set, rejection),
     };
     if (!sameJson(status, set.status)) this.#client.replaceStatus(REPLICA_SETS, set, status);
     const left = waits.filter((ms) => ms !== null);
     return left.length === 0 ? null : Math.min(...left);
+  }
+
+  /** Keeps the first message, because each attempt has another pod name. */
+  #failureOf({ status }: ReplicaSet, message: string): readonly Condition[] {
+    const failure = { type: 'ReplicaFailure', status: 'True', reason: 'FailedCreate', message } as const;
+    return status?.conditions ?? withCondition([], failure, this.#client.nowText);
   }
 }
 

@@ -221,13 +221,24 @@ export class StatefulSetController implements Controller {
       const key = { namespace: set.metadata.namespace ?? null, name: claimNameOf(set, template, ordinal) };
       const claim = this.#client.find(CLAIMS, key);
       if (claim === null) {
-        this.#client.create(CLAIMS, claimOf(set, template, ordinal));
-        const message = `create Claim ${key.name} Pod ${set.metadata.name}-${ordinal} in StatefulSet ${set.metadata.name} success`;
-        this.#client.event(set, 'Normal', 'SuccessfulCreate', message);
+        this.#createClaim(set, template, ordinal);
       } else if (isTerminating(claim)) {
         throw new ApiFailure(409, 'Conflict', `pvc ${key.name} is being deleted`);
       }
     }
+  }
+
+  #createClaim(set: StatefulSet, template: ClaimTemplate, ordinal: number): void {
+    const { name } = set.metadata;
+    const what = `create Claim ${claimNameOf(set, template, ordinal)} Pod ${name}-${ordinal} in StatefulSet ${name}`;
+    try {
+      this.#client.create(CLAIMS, claimOf(set, template, ordinal));
+    } catch (error) {
+      if (error instanceof ApiFailure)
+        this.#client.event(set, 'Warning', 'FailedCreate', `${what} failed error: ${error.message}`);
+      throw error;
+    }
+    this.#client.event(set, 'Normal', 'SuccessfulCreate', `${what} success`);
   }
 
   #updateClaimOwners(set: StatefulSet, pod: Pod, isCondemned: boolean): void {
