@@ -42,7 +42,9 @@ class LineDisplay implements Display {
   }
 
   show(scene: Scene): void {
-    for (const happening of sceneChanges(this.#last, scene)) this.showMessage(happening);
+    const changes = sceneChanges(this.#last, scene);
+    const isBrief = this.#mode === 'lines' && (isStarting(scene) || (this.#last !== null && isStarting(this.#last)));
+    for (const happening of isBrief ? changes.filter(mattersAtStart) : changes) this.showMessage(happening);
     this.#last = scene;
   }
 
@@ -56,6 +58,19 @@ class LineDisplay implements Display {
   close(): void {
     // There is nothing to restore.
   }
+}
+
+/** A start that takes longer has a problem, which the details may explain. */
+const BRIEF_START_MS_MAX = 60_000;
+
+function isStarting({ steps, elapsedMs }: Scene): boolean {
+  return elapsedMs < BRIEF_START_MS_MAX && steps.some(({ state }) => state !== 'done');
+}
+
+/** Members always begin unready, so that is no warning yet. */
+function mattersAtStart({ event, meaning }: SceneChange): boolean {
+  if (event === 'start-step') return meaning === 'good';
+  return event !== 'member-changed' && (meaning === 'warning' || meaning === 'bad');
 }
 
 /** Used if the terminal does not report its size. */

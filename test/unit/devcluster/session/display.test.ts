@@ -5,8 +5,9 @@ import { describe, expect, test } from '@jest/globals';
 import { openDisplay } from '../../../../src/devcluster/session/display.ts';
 import { listenToKeys } from '../../../../src/devcluster/session/keys.ts';
 import { ENTER_SCREEN, LEAVE_SCREEN } from '../../../../src/devcluster/live-view/redraw.ts';
+import type { Scene } from '../../../../src/devcluster/live-view/scene.ts';
 import { Collected } from '../../../support/command-line.ts';
-import { atRest } from '../live-view/scenes.ts';
+import { atRest, starting } from '../live-view/scenes.ts';
 
 class Terminal extends Collected {
   readonly isTTY = true;
@@ -88,6 +89,30 @@ test('text and JSON output have one line per change, with the same content', () 
   }
   expect(lines.text).toBe('   1.5 s  chaos             kill the leader\n');
   expect(JSON.parse(json.text)).toEqual({ atMs: 1_500, event: 'fault-injected', about: 'chaos', text: 'kill the leader' });
+});
+
+describe('the lines of a start', () => {
+  const subjectsOf = (...scenes: readonly Scene[]): readonly string[] => {
+    const terminal = new Terminal();
+    const display = openDisplay('lines', contextOn(terminal));
+    for (const scene of scenes) display.show(scene);
+    return [...terminal.text.matchAll(/^ *[\d.:]+(?: s)? +(\S+)/gm)].map(([, about = '']) => about);
+  };
+  const busy = { ...atRest, steps: starting.steps, elapsedMs: 5_000 };
+
+  test('are only the finished steps and the warnings', () => {
+    const ready = { ...atRest, elapsedMs: 8_000 };
+    expect(subjectsOf(starting, busy, { ...busy, notes: ['a problem'] }, ready)).toEqual([
+      'devcluster',
+      'note',
+      'operator',
+      'orders',
+    ]);
+  });
+
+  test('have all changes once it takes long', () => {
+    expect(subjectsOf({ ...busy, elapsedMs: 60_000 })).toContain('orders-shard-0-0');
+  });
 });
 
 test('keys arrive one by one, Ctrl-C and Ctrl-D count as q, and raw mode ends', () => {
