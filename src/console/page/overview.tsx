@@ -119,21 +119,16 @@ function Members({ place, cluster }: Props) {
   );
 }
 
-function Plan({ summary, operatorRunning, notes, unseen, steps, blockedBy }: Views['plan']) {
+function Plan({ summary, operatorRunning, notes, unseen, steps, later, blockedBy }: Views['plan']) {
   return (
     <>
       {!operatorRunning && <Notes notes={['No operator is running, so nothing will be done until you start it.']} />}
       <Notes notes={[...notes, ...unseen.map((what) => `The plan may be incomplete; ${what}`)]} />
       <div class="plan">
         <p>{summary}</p>
-        <ol>
-          {steps.map(({ does, because, disruptive }) => (
-            <li>
-              <b>{does}</b> {disruptive && <Badge text="Disruptive" tone="warning" />}
-              <small>because {because}</small>
-            </li>
-          ))}
-        </ol>
+        <Steps steps={steps} />
+        {later.length > 0 && <p>Later, these objects are deleted:</p>}
+        <Steps steps={later} />
         {blockedBy.map(({ gate, member, since, message, unblock }) => (
           <div class="gate">
             <b>
@@ -151,6 +146,19 @@ function Plan({ summary, operatorRunning, notes, unseen, steps, blockedBy }: Vie
         ))}
       </div>
     </>
+  );
+}
+
+function Steps({ steps }: Pick<Views['plan'], 'steps'>) {
+  return (
+    <ol>
+      {steps.map(({ does, because, disruptive }) => (
+        <li>
+          <b>{does}</b> {disruptive && <Badge text="Disruptive" tone="warning" />}
+          <small>because {because}</small>
+        </li>
+      ))}
+    </ol>
   );
 }
 

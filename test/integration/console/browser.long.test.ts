@@ -281,6 +281,19 @@ test('the runbook link of every alert resolves, without signing in', async () =>
   await screenshot('runbooks');
 });
 
+test('the plan shows what the removal of a shard will delete', async () => {
+  const later = [
+    { type: 'tear-down', does: 'delete StatefulSet orders-shard-1', because: 'it is not needed', disruptive: false },
+  ];
+  await open(`${plugin.line}/clusters/shop/orders`);
+  await page.route('**/api/plan*', async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...((await response.json()) as object), later } });
+  });
+  await see('delete StatefulSet orders-shard-1', card('Plan'));
+  await page.unrouteAll({ behavior: 'wait' });
+});
+
 test('the plan says what blocks a change, and how to unblock it', async () => {
   await world.api.mergePatch(STORAGE_CLUSTERS, ORDERS, { spec: { paused: true, replicas: 5 } });
   await open(`${plugin.line}/clusters/shop/orders`);
