@@ -2,8 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { loadAll } from 'js-yaml';
 import type { ArchiveStorage } from '../../../../src/api/archive-fields.ts';
+import { LABEL_VALUES, LABELS } from '../../../../src/api/storage-cluster.ts';
+import { valueAt } from '../../../../src/base/json.ts';
+import { labelSelectorOf, selects } from '../../../../src/devcluster/model/selectors.ts';
 import type { Deployment, PodTemplateSpec } from '../../../../src/kubernetes/objects.ts';
 import { archiverDeployment } from '../../../../src/operator/render/archiver.ts';
+import { archiverLabels } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field } from '../../../support/model-api.ts';
 import { healthy } from '../../../support/operator-observation.ts';
@@ -37,15 +41,6 @@ test('the archiver gets the variables of a proxy', () => {
   }));
   const { archiver } = rendered({ s3: { ...s3, proxySecret: 'proxy' } });
   expect(field(archiver, 'template.spec.containers.0.env')).toEqual(expect.arrayContaining(variables));
-});
-
-test('the egress policies in the docs select the members and the archiver', () => {
-  const { members, archiver } = rendered({ s3 });
-  const [, yaml = ''] = /## Egress.*?```yaml(.*?)```/s.exec(readFileSync('docs/security.md', 'utf8')) ?? [];
-  const [all, own] = loadAll(yaml).map((policy) => field(policy, 'spec.podSelector.matchLabels') as Record<string, string>);
-  expect(members.metadata?.labels).toMatchObject(all!);
-  expect(members.metadata?.labels).not.toMatchObject(own!);
-  expect(field(archiver, 'template.metadata.labels')).toMatchObject({ ...all, ...own });
 });
 
 /** The examples of the guide, with their defaults. */
@@ -85,4 +80,24 @@ test('the archiver has the service account of the members, unless it has its own
   expect(pods.map((pod) => field(pod, 'serviceAccountName'))).toEqual(['orders', 'orders']);
   // Unless the operator owns this alias, the API server restores a removed name from it.
   expect(pods.map((pod) => field(pod, 'serviceAccount'))).toEqual(['orders', 'orders']);
+});
+
+test('the egress policies in the docs select all pods of the cluster, and the archivers of all shards', () => {
+  const [, manifests = ''] = /## Egress\n.*?```yaml\n(.*?)```/s.exec(readFileSync('docs/security.md', 'utf8')) ?? [];
+  const { members, archiver } = rendered({ s3 });
+  const pods = {
+    member: members.metadata?.labels,
+    first: field(archiver, 'template.metadata.labels') as Record<string, string>,
+    further: archiverLabels('orders', 12),
+    link: { [LABELS.cluster]: 'orders', [LABELS.component]: LABEL_VALUES.componentLink },
+    foreign: archiverLabels('carts'),
+  };
+  const selected = loadAll(manifests).map((policy) => {
+    const selector = labelSelectorOf(valueAt(policy, 'spec', 'podSelector')) ?? [];
+    return Object.entries(pods).flatMap(([name, labels]) => (selects(selector, labels) ? name : []));
+  });
+  expect(selected).toEqual([
+    ['member', 'first', 'further', 'link'],
+    ['first', 'further'],
+  ]);
 });
