@@ -12,11 +12,11 @@ import type { NodeStatus } from '../../api/node-status.ts';
 import { memberName } from '../render/names.ts';
 import { continuesOwnArchive, restoreSourceOf } from '../render/restore-source.ts';
 import { waitReason } from './awaited.ts';
-import { recoverCommand } from './dead-members.ts';
 import { mayHaveData, planInitialMembers } from './initial-members.ts';
 import type { Facts } from './facts.ts';
 import { initialFeatureLevel } from './feature-level.ts';
 import { retainOlderVolumes } from './generation.ts';
+import { areAllVolumesEmpty, hasArchive, lostDataAdvice, rebuildAdvice } from './lost-data.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import { outdatedMembers } from './outdated.ts';
 import { foreignVolumes, hasExistingData, isUnmanaged } from './past.ts';
@@ -36,7 +36,7 @@ export function planBootstrap(facts: Facts, nowMs: number): Proposal {
   if (facts.identity !== null) return planInitialMembers(facts, facts.identity, nowMs);
   if (hasExistingData(facts)) return planRebuild(facts);
   const { adoptClusterId } = facts.shard;
-  if (adoptClusterId !== undefined) return planNothingToAdopt(adoptClusterId);
+  if (adoptClusterId !== undefined) return planNothingToAdopt(facts, adoptClusterId);
   return planNew(facts);
 }
 
@@ -53,7 +53,8 @@ function planForeign(facts: Facts, foreign: readonly ForeignVolume[]): Proposal 
   const members = foreign.map(({ member }) => member).join(', ');
   const serves = isUnmanaged(facts);
   const isNameable = ids.length === 1 && facts.shard.number === 0;
-  const otherwise = serves ? '.' : ' to use them, or delete their claims to create a new cluster.';
+  const afterDeletion = hasArchive(facts) ? 'restore the archive, for example if the volumes are empty' : 'create a new cluster';
+  const otherwise = serves ? '.' : ` to use them, or delete their claims to ${afterDeletion}.`;
   const unblock = isNameable
     ? `Set spec.adoptClusterId to ${ids[0] ?? ''}${otherwise}`
     : 'Delete the claims that do not belong to the cluster you want to use.';
@@ -112,9 +113,10 @@ function labelForeign(facts: Facts): readonly Step[] {
   });
 }
 
-function planNothingToAdopt(adoptClusterId: string): Proposal {
+function planNothingToAdopt(facts: Facts, adoptClusterId: string): Proposal {
   const message = `spec.adoptClusterId is ${adoptClusterId}, but this cluster has no volumes in this namespace, so no cluster was created.`;
-  const unblock = `Restore the claims of cluster ${adoptClusterId}, labelled with its id, or correct spec.adoptClusterId.`;
+  const lost = hasArchive(facts) && facts.shard.number === 0 ? ` If they are permanently lost, ${rebuildAdvice(facts)}.` : '';
+  const unblock = `Restore the claims of cluster ${adoptClusterId}, labelled with its id, or correct spec.adoptClusterId.${lost}`;
   return proposal({ blockedBy: [gate('ExpectedVolumes', null, message, unblock)] });
 }
 
@@ -139,8 +141,13 @@ function planRebuild(facts: Facts): Proposal {
   }
   const bootstrap = bootstrapOf(ours.filter((status) => status.generation?.number === newest));
   if (bootstrap !== null) return proposal({ steps: [bootstrap], activity });
+  if (areAllVolumesEmpty(facts)) {
+    const message = `The claims have the label of cluster ${expectedClusterId}, but all their volumes are empty.`;
+    const unblock = `Restore the content of the volumes. If it is permanently lost: ${lostDataAdvice(facts)}`;
+    return proposal({ blockedBy: [gate('ExpectedVolumes', null, message, unblock)] });
+  }
   const message = `Volumes of cluster ${expectedClusterId} exist, but no leader has a quorum yet.`;
-  const unblock = `Waiting for a majority of its members. Check their pods. If more than half of the volumes are permanently lost: ${recoverCommand(facts)}`;
+  const unblock = `Waiting for a majority of its members. Check their pods. If more than half of the volumes are permanently lost: ${lostDataAdvice(facts)}`;
   return proposal({ blockedBy: [gate('ExpectedVolumes', null, message, unblock)], activity });
 }
 

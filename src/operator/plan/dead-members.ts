@@ -11,6 +11,7 @@ import { evidenceOfLoss, foreignClusterOf } from './evidence.ts';
 import type { Evidence } from './evidence.ts';
 import { awaitChunkCopies, chunkCopiesOverride } from './chunk-copies.ts';
 import { maintenanceGate } from './maintenance.ts';
+import { lostDataAdvice } from './lost-data.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation } from './observation.ts';
 import { peerNetworkGates } from './peer-network.ts';
@@ -70,14 +71,14 @@ function planWithoutLeader(facts: Facts, nowMs: number): Proposal {
   const empty = members.filter((member) => answerOf(member)?.state === 'awaiting-membership');
   if (empty.length > 0) {
     const message = `No leader has a quorum: ${empty.length} of ${voters.length} volumes are new and empty (${empty.map(({ name }) => name).join(', ')}).`;
-    const unblock = `Restore the old volumes. If they are permanently lost: ${recoverCommand(facts)}`;
+    const unblock = `Restore the old volumes. If they are permanently lost: ${lostDataAdvice(facts)}`;
     return proposal({ blockedBy: [gate('ConfirmedLeader', null, message, unblock)] });
   }
   const recovered = planAwaitRecovered(facts);
   if (recovered !== null) return recovered;
   const who = lacking.length === 0 ? '' : `. Inactive: ${lacking.join(', ')}`;
   const message = `No leader has a quorum${who}.`;
-  const unblock = `Waiting for a majority of the ${voters.length} voters. Check their pods. If their volumes are permanently lost: ${recoverCommand(facts)}`;
+  const unblock = `Waiting for a majority of the ${voters.length} voters. Check their pods. If their volumes are permanently lost: ${lostDataAdvice(facts)}`;
   const reasons = [
     ...peerNetworkGates(
       facts,
@@ -96,11 +97,6 @@ function planAwaitRecovered({ identity, newestGeneration, observation }: Facts):
   const message = `The cluster was recovered, and only ${names.join(', ')} has its newest data (generation ${newestGeneration}). The other members do not serve.`;
   const unblock = `Waiting for ${names.join(', ')}. Check its pod. If its volume is permanently lost, restore a backup.`;
   return proposal({ blockedBy: [gate('ConfirmedLeader', null, message, unblock)] });
-}
-
-export function recoverCommand({ cluster, shard }: Facts): string {
-  const flag = shard.number === 0 ? '' : ` --shard ${shard.number}`;
-  return `kubectl quorate recover ${cluster.metadata.name}${flag} -n ${cluster.metadata.namespace}`;
 }
 
 function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, { because, countedOnly }: Evidence): Proposal {

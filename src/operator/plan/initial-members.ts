@@ -6,11 +6,11 @@ import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import { memberName } from '../render/names.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { waitReason } from './awaited.ts';
-import { recoverCommand } from './dead-members.ts';
 import { belongsTo, quorumOf } from './facts.ts';
 import { confirmationFor, unusedName } from './confirmations.ts';
 import type { Facts, Identity } from './facts.ts';
 import { initialFeatureLevel } from './feature-level.ts';
+import { lostDataAdvice } from './lost-data.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import { peerNetworkGates } from './peer-network.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
@@ -112,7 +112,7 @@ function membersWithData({ observation }: Facts, { clusterId }: Identity): reado
 /** The initial members formed the cluster before this was recorded in status, and most of them are lost: their data is never set aside (S5). */
 function awaitQuorum(facts: Facts, withData: readonly string[], lost: readonly InitialMember[]): Proposal {
   const message = `No leader has a quorum. ${withData.join(', ')} may have data of the cluster. Missing: ${namesAndIds(lost)}.`;
-  const unblock = `Restore the missing volumes. If they are permanently lost: ${recoverCommand(facts)}`;
+  const unblock = `Restore the missing volumes. If they are permanently lost: ${lostDataAdvice(facts)}`;
   return proposal({ blockedBy: [gate('ConfirmedLeader', null, message, unblock)] });
 }
 
