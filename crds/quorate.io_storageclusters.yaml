@@ -3428,6 +3428,37 @@ spec:
                       format: date-time
                   required:
                     - state
+                hibernation:
+                  description: Whether the archive has the last writes before a hibernation; absent without spec.backup.
+                  type: object
+                  properties:
+                    state:
+                      description: >-
+                        Archiving while the members reject writes and the archive catches up. Then they stop: Archived if it has
+                        all writes, otherwise Incomplete.
+                      type: string
+                      enum:
+                        - Archiving
+                        - Archived
+                        - Incomplete
+                    since:
+                      description: When the state last changed.
+                      type: string
+                      format: date-time
+                    message:
+                      description: What the hibernation is waiting for, or which writes the archive may lack.
+                      type: string
+                      maxLength: 1024
+                    frozenTime:
+                      description: No write was accepted after this time.
+                      type: string
+                      format: date-time
+                    frozenTerms:
+                      description: Identifies the leaders at that time.
+                      type: string
+                      maxLength: 64
+                  required:
+                    - state
                 restoreInPlace:
                   description: Progress of spec.restoreInPlace. The operator records each state before it acts on it.
                   type: object

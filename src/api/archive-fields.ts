@@ -187,6 +187,18 @@ export const archiveStatusSchema = z.object({
 });
 export type ArchiveStatus = DeepReadonly<z.output<typeof archiveStatusSchema>>;
 
+export const hibernationStatusSchema = z.object({
+  state: field(
+    z.enum(['Archiving', 'Archived', 'Incomplete']),
+    'Archiving while the members reject writes and the archive catches up. Then they stop: Archived if it has all writes, otherwise Incomplete.',
+  ),
+  since: timeField('When the state last changed.'),
+  message: field(z.string().max(1024).optional(), 'What the hibernation is waiting for, or which writes the archive may lack.'),
+  frozenTime: timeField('No write was accepted after this time.'),
+  frozenTerms: field(z.string().max(64).optional(), 'Identifies the leaders at that time.'),
+});
+export type HibernationStatus = DeepReadonly<z.output<typeof hibernationStatusSchema>>;
+
 export const restoreStatusSchema = z.object({
   state: field(z.enum(['Restoring', 'Failing', 'Completed']), 'A failing restore is retried. A completed one is never repeated.'),
   since: timeField('When the state last changed.'),

@@ -63,6 +63,8 @@ export type CheckResult = DeepReadonly<z.output<typeof checkResult>>;
 const standingRequests = z.object({
   check: checkRequest.optional(),
   finalBackup: backupRequest.optional(),
+  /** The members are waiting for the archive before they stop. Archivers up to 0.4.0 ignore it. */
+  isUrgent: z.boolean().optional(),
   /** The IDs that the cluster had before restores in place. Their folders expire like its own. */
   replacedClusters: z.array(clusterId()).max(REPLACED_CLUSTERS_MAX).optional(),
 });

@@ -38,6 +38,7 @@ export const CONDITION_REASONS = {
     'NoQuorum',
     'SlotsUnclaimed',
     'MembersUnreachable',
+    'Hibernating',
     'Hibernated',
     'InvalidSpec',
     'Deleting',
@@ -162,6 +163,8 @@ export const BLOCKING_GATES = [
   'ValidUsers',
   /** Another object already has the name of a child object. */
   'NameTaken',
+  /** Kubernetes rejects an object, for example because of a quota or an admission policy. */
+  'Rejected',
   /** Other shards are being disrupted, or slots are moving (`spec.disruptionsMax`). */
   'ShardTurn',
   /** S25: no shard with a leader owns some slots. */

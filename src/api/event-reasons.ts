@@ -22,6 +22,7 @@ export const EVENT_REASONS = [
   'RestoreClaim',
   'ReleaseVolume',
   // Other events of a plan.
+  'ArchiveIncomplete',
   'Bootstrapping',
   'BootstrapRetried',
   'FeatureLevelRaised',

@@ -207,6 +207,8 @@ const nodeStatus = z.object({
   healing: printableText.nullable().optional(),
   /** It rejects the writes of clients, and all earlier ones have ended (S29). */
   isFrozen: z.boolean().optional(),
+  /** Only while it is frozen, and absent up to 0.4.0. No write has a later time. */
+  logTimeMs: z.int().min(0).max(Date.UTC(9999, 0)).optional(),
   /** The latest since the process started, oldest first. */
   writeGaps: list(writeGap).optional(),
   /** Absent if the member has no certificate. */

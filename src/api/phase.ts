@@ -42,12 +42,12 @@ function phaseOfProgress(reason: ConditionReason<'Progressing'>): StorageCluster
     case 'Updating':
     case 'SwitchingProtocol':
     case 'Restoring':
+    case 'Hibernating':
       return 'Updating';
     case 'Deleting':
       return 'Deleting';
     case 'Starting':
     case 'Replacing':
-    case 'Hibernating':
     case 'Waking':
     case 'Stable':
     case 'Paused':

@@ -1,6 +1,6 @@
 /**
  * The status of a StorageCluster (S20): observations, not the state of a state machine. Absent fields were never observed. Only
- * `clusterId`, `generation` (S5), `bootstrap` (S6) and `restoreInPlace` (S29) are records that must survive the operator.
+ * `clusterId`, `generation` (S5), `bootstrap` (S6), `restoreInPlace` (S29) and `hibernation` are records that must survive the operator.
  */
 import * as z from 'zod';
 import { confirmationsField } from './confirmation-fields.ts';
@@ -12,7 +12,7 @@ import { endpointsField, interfacesStatusField } from './interfaces.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 import { sitesStatusSchema } from './site-fields.ts';
-import { archiveStatusSchema, restoreStatusSchema } from './archive-fields.ts';
+import { archiveStatusSchema, hibernationStatusSchema, restoreStatusSchema } from './archive-fields.ts';
 import { restoreDrillStatusField, restoreInPlaceStatusField } from './restore-fields.ts';
 import { tlsStatus } from './tls.ts';
 import { bindingField, userStatusesField } from './user-fields.ts';
@@ -260,6 +260,10 @@ export const storageClusterStatusSchema = field(
     backup: field(archiveStatusSchema.optional(), 'State of the archive; absent without spec.backup.'),
     sites: field(sitesStatusSchema.optional(), 'Role of this site, and state of the replication; absent without spec.sites.'),
     restore: field(restoreStatusSchema.optional(), 'Progress of the restore from spec.restoreFrom or spec.backup.'),
+    hibernation: field(
+      hibernationStatusSchema.optional(),
+      'Whether the archive has the last writes before a hibernation; absent without spec.backup.',
+    ),
     restoreInPlace: restoreInPlaceStatusField,
     restoreDrill: restoreDrillStatusField,
     binding: bindingField,

@@ -53,6 +53,7 @@ export const CLUSTER_WIDE_STATUS = {
   backup: true,
   restore: true,
   sites: true,
+  hibernation: true,
   restoreInPlace: true,
   restoreDrill: true,
   binding: true,

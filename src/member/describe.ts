@@ -51,7 +51,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
       damaged: serving.scrubber.damaged,
     },
     healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
-    ...(node.freeze.isInEffect && { isFrozen: true }),
+    ...(node.freeze.isInEffect && { isFrozen: true, logTimeMs: serving?.replica.timeMs() }),
     writeGaps: node.writeGaps.latest,
     clients: 0,
     shard: serving?.shards.report() ?? null,

@@ -44,6 +44,8 @@ import { registerOperatorMetrics, registerPartMetrics } from './metrics.ts';
 import type { MeasuredReflector, OperatorMetrics } from './metrics.ts';
 import type { NodeClient } from './observe/node-client.ts';
 import type { ClusterKey, OperatorCaches } from './observe/objects.ts';
+import { eventSubject } from './execute/execute.ts';
+import { deletionWarning } from './plan/last-writes.ts';
 import { createReconciler } from './reconcile.ts';
 import type { Reconciler } from './reconcile.ts';
 import { ReconcileCounters } from './reconcile-counters.ts';
@@ -142,6 +144,7 @@ export class Operator {
   readonly #elector: LeaseElector;
   readonly #caches: OperatorCaches;
   readonly #gonePods: PodDeletionNotifier;
+  readonly #events: ApiEventRecorder;
   readonly #reconciler: Reconciler;
   #shards: ObjectCache<StorageShard> | null = null;
   #shardWatches: readonly Promise<void>[] = [];
@@ -181,7 +184,7 @@ export class Operator {
       clusters: this.#cacheOf(
         STORAGE_CLUSTERS,
         (cluster) => cluster.metadata.name,
-        (change) => this.#restoreReclaimPolicies(change),
+        (change) => this.#followDeletion(change),
       ),
       statefulSets: this.#cacheOf(STATEFUL_SETS, clusterNameOf),
       pods: this.#cacheOf(PODS, clusterNameOf, (change) => this.#gonePods.onChange(change)),
@@ -198,6 +201,7 @@ export class Operator {
       controller: 'quorate.io/operator',
       instance: identity,
     });
+    this.#events = events;
     const { archivers, registry } = parts;
     this.#backups = archivers ? this.#makeBackupsQueue({ archivers, events, clock, operatorName: `${namespace}/${name}` }) : null;
     this.#reconciler = (parts.createReconciler ?? createReconciler)({
@@ -324,9 +328,11 @@ export class Operator {
   }
 
   /** Best effort: without an operator, the volumes of a deleted cluster keep the policy Retain, and the newest claims stay. */
-  #restoreReclaimPolicies({ type, object }: ObjectChange<StoredStorageCluster>): void {
+  #followDeletion({ type, object }: ObjectChange<StoredStorageCluster>): void {
     const parsed = type === 'deleted' && this.isLeader ? parseStorageCluster(object) : null;
     if (parsed?.ok !== true) return;
+    const warning = deletionWarning(parsed.value);
+    if (warning !== null) this.#events.event(eventSubject(parsed.value), warning);
     const { namespace, name } = parsed.value.metadata;
     const { shards } = listShards(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
     const retainedVolumes = shards.flatMap(({ status }) => status.retainedVolumes ?? []);

@@ -1,6 +1,6 @@
 /**
  * Checks where the acknowledged writes are: in the archive at every time that the status offers (S20), and at its end when the operator
- * deletes the members (S29). Restores take no virtual time, so they run at the end, on copies of the storage.
+ * stops the members or deletes them (S29). Restores take no virtual time, so they run at the end, on copies of the storage.
  */
 import { restore } from '../../src/backup/archive/restore.ts';
 import { errorMessage } from '../../src/base/error-message.ts';
@@ -71,10 +71,10 @@ export class ArchivePromises {
     }
   }
 
-  /** The operator has begun to delete the members, so the archive has the only copy. */
-  tornDown(clusterId: string, archive: Omit<Promised, 'what' | 'clusterId' | 'timeMs'>): void {
+  /** The operator has stopped the members, or has begun to delete them. */
+  finished(event: string, clusterId: string, archive: Omit<Promised, 'what' | 'clusterId' | 'timeMs'>): void {
     const writes = archive.writes.map((write) => ({ ...write }));
-    const what = 'S29: the members are deleted, so the archive needs all writes';
+    const what = `${event}, so the archive needs all writes`;
     this.#promised.push({ ...archive, bucket: archive.bucket.copy(), writes, what, clusterId, timeMs: undefined });
   }
 

@@ -16,6 +16,7 @@ export class WriteChecker {
   shardsOfSites = 0;
   /** A user has confirmed a promotion, and the old primary can't know yet. */
   allowsTwoPrimaries = false;
+  finishedArchives = 0;
   readonly #world: OperatorSimulation;
   readonly #teardowns = new Set<string>();
   #countedAtMs = 0;
@@ -75,10 +76,22 @@ export class WriteChecker {
     if (field(request, 'confirm') !== meant)
       this.#world.failed(`S29: members are deleted, although nobody has confirmed ${meant}`);
     if (field(request, 'finalBackup') !== false)
-      this.archive.tornDown(textOf(field(resource, 'status.clusterId')), this.#archiveOf(cluster));
+      this.archive.finished(
+        'S29: the members are deleted',
+        textOf(field(resource, 'status.clusterId')),
+        this.#archiveOf(cluster),
+      );
     const timeMs = Date.parse(textOf(field(request, 'time')));
     this.#world.writer.forget(({ acknowledgedAtMs = Infinity }) => acknowledgedAtMs >= timeMs);
     return true;
+  }
+
+  /** Call this once all pods have stopped. The archive needs all writes, unless the status says otherwise. */
+  hibernated(): void {
+    const world = this.#world;
+    if (world.status('hibernation.state') === 'Incomplete') return;
+    this.finishedArchives += 1;
+    this.archive.finished('S20: the members have stopped', textOf(world.status('clusterId')), this.#archiveOf(CLUSTER));
   }
 
   async finish(): Promise<void> {

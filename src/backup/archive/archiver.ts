@@ -116,10 +116,11 @@ export class Archiver {
     };
   }
 
-  #accept({ wanted, retention, check, finalBackup, replacedClusters = [] }: Omit<ArchiverRequest, 'atMs'>): void {
+  #accept({ wanted, retention, check, finalBackup, isUrgent, replacedClusters = [] }: Omit<ArchiverRequest, 'atMs'>): void {
     this.#wanted = wanted ?? this.#wanted;
     this.#retention = retention ?? this.#retention;
     this.#finalBackup = finalBackup;
+    this.#shipper.isAwaited = isUrgent === true;
     this.#checker.ask(check);
     // The archiver of shard 0 looks after all shards.
     if (this.#parts.shard || replacedClusters.join() === this.#replacedIds.join()) return;

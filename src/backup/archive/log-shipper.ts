@@ -15,6 +15,7 @@ const ENTRY_OVERHEAD_BYTES = 128;
 /** Without writes, an empty segment is uploaded after this many intervals. It proves that nothing happened. */
 const IDLE_INTERVALS = 6;
 const IDLE_MS_MAX = 300_000;
+const AWAITED_INTERVAL_MS = 1000;
 
 export interface ShipperParts {
   readonly archive: Archive;
@@ -35,6 +36,8 @@ export interface Leader extends LogPage {
 export class LogShipper {
   /** If set, every interval ends with an upload: the writes of other shards are only recoverable up to the end of this log. */
   isOneOfSeveral = false;
+  /** If set, the members stop as soon as the archive has caught up, so uploads don't wait for the interval. */
+  isAwaited = false;
   readonly #parts: ShipperParts;
   #leader: Leader | null = null;
   /** `#unsent` follows this index. */
@@ -92,6 +95,7 @@ export class LogShipper {
     const { logIntervalMs } = this.#parts;
     // The next upload causes a backup of the copy. If that had an earlier time, it would hide the data that the copy has replaced.
     if (this.#throughMs < this.#copiedAtMs) return IDLE_MS_MAX;
+    if (this.isAwaited) return Math.min(logIntervalMs, AWAITED_INTERVAL_MS);
     return this.#unsent.length > 0 || this.isOneOfSeveral ? logIntervalMs : Math.min(IDLE_INTERVALS * logIntervalMs, IDLE_MS_MAX);
   }
 

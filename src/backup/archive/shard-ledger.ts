@@ -135,12 +135,13 @@ export class ShardLedger {
   /**
    * Writes and reads summaries. Returns the backups that this shard should take. Shard 0 takes each one last.
    * @param wanted ignored unless this is shard 0
+   * @param isUrgent reads the summaries even if that is not due
    */
-  async exchange(wanted: readonly BackupRequest[]): Promise<readonly BackupRequest[]> {
+  async exchange(wanted: readonly BackupRequest[], isUrgent = false): Promise<readonly BackupRequest[]> {
     if (!this.isActive) return wanted;
     const { clock, logIntervalMs } = this.#parts;
     const { whole, clusterId } = this.#whole;
-    if (clock.monotonicMs() - this.#readAtMs >= logIntervalMs / 2) {
+    if (isUrgent || clock.monotonicMs() - this.#readAtMs >= logIntervalMs / 2) {
       const all = this.#number === 0 ? await whole.readSummaries(clusterId) : [await whole.readSummary(clusterId, clusterId)];
       this.#others = all.filter((summary) => summary !== null).filter((summary) => summary.clusterId !== this.#clusterId);
       this.#readAtMs = clock.monotonicMs();

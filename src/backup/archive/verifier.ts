@@ -101,7 +101,7 @@ export class Verifier {
     await this.catchUp(folder);
     const { archive } = this.#parts;
     const backups = archive.timelines.flatMap((timeline) => timeline.backups);
-    const due = await this.ledger.exchange(wanted);
+    const due = await this.ledger.exchange(wanted, this.#shipper.isAwaited);
     if (this.#replay && this.audit.isSearchDue) {
       // There is only memory for one copy of the data.
       this.#replay = null;

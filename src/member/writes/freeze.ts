@@ -1,6 +1,6 @@
 /**
- * A frozen leader rejects all writes of clients, so that the final backup before a restore in place has every write (rule S29). A file
- * keeps the member frozen across restarts.
+ * A frozen leader rejects all writes of clients, so that the archive has every write before a hibernation or a restore in place
+ * (rule S29). A file keeps the member frozen across restarts.
  */
 import { errorReply } from '../../base/reply.ts';
 import { CURRENT_FOLDER } from '../../disk/data-folder.ts';
@@ -10,7 +10,7 @@ import type { OrderedOperation } from './operations.ts';
 
 const FILE = 'frozen';
 
-export const FROZEN = errorReply('READONLY the cluster is about to be restored in place; nothing was changed');
+export const FROZEN = errorReply('READONLY the cluster is about to hibernate, or to be restored in place; nothing was changed');
 
 export class Freeze {
   rejectsWrites = false;

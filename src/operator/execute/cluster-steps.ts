@@ -70,6 +70,8 @@ export async function carryOutOnCluster(
       return api.delete(resourceOfChild(step.kind), { namespace, name: step.name }, { preconditions: { uid: step.uid }, signal });
     case 'record-autoscale':
       return record(api, cluster, { autoscale: step.decisions }, signal);
+    case 'record-hibernation':
+      return record(api, cluster, { hibernation: step.hibernation }, signal);
     case 'record-restore':
       return record(api, cluster, { restoreInPlace: step.restore, ...(step.erasesIdentity && ERASED) }, signal);
     default:

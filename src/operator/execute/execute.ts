@@ -7,7 +7,7 @@ import { generationPatch } from '../../api/generation-file.ts';
 import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
-import { objectAt } from '../../base/json.ts';
+import { objectAt, valueAt } from '../../base/json.ts';
 import { NO_VERSION } from '../../kubernetes/api.ts';
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../kubernetes/api.ts';
@@ -181,6 +181,7 @@ class Execution {
       case 'apply-companion':
       case 'delete-companion':
       case 'record-autoscale':
+      case 'record-hibernation':
       case 'record-restore':
         return carryOutOnCluster(this.#world, this.#target.shard.cluster, step, this.#signal);
       case 'directory':
@@ -463,7 +464,10 @@ async function applyChild(api: KubernetesApi, wanted: RenderedObject, signal: Ab
 
 /** An apply keeps what others have added. That is invalid for a second port with the same name, and for `minAvailable`. */
 async function repairOf(api: KubernetesApi, { kind, metadata }: RenderedObject, signal: AbortSignal): Promise<object | null> {
-  if (kind === DISRUPTION_BUDGETS.kind) return { spec: { minAvailable: null } };
+  if (kind === DISRUPTION_BUDGETS.kind) {
+    const budget = await api.find(DISRUPTION_BUDGETS, metadata, { signal });
+    return valueAt(budget, 'spec', 'minAvailable') === undefined ? null : { spec: { minAvailable: null } };
+  }
   const stored = kind === SERVICES.kind ? await api.find(SERVICES, metadata, { signal }) : null;
   const before = stored?.spec?.ports ?? [];
   const ports = before.map((port) => ({ ...port, port: portNumberOf(port.name) ?? port.port }));

@@ -15,6 +15,8 @@ export function eventOfDone(step: Step, cluster: StorageCluster): PlannedEvent |
   const reason = announcementOf(step);
   if (reason !== null) return { type: 'Normal', reason, action: reason, note: step.because };
   if (step.type === 'record-autoscale') return { type: 'Normal', reason: 'Autoscaled', action: 'Autoscale', note: step.because };
+  if (step.type === 'record-hibernation' && step.hibernation?.state === 'Incomplete')
+    return { type: 'Warning', reason: 'ArchiveIncomplete', action: 'Hibernate', note: `The members stop, but ${step.because}` };
   return step.type === 'record-restore' ? eventOfRestore(step, cluster) : eventOfSharding(step);
 }
 

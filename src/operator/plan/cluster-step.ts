@@ -1,4 +1,5 @@
 /** The steps that concern a cluster as a whole, or that outlast the members of a shard. None of them disrupts members that serve. */
+import type { HibernationStatus } from '../../api/archive-fields.ts';
 import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import type { RenderedObject } from '../render/applied.ts';
@@ -31,7 +32,8 @@ export type ClusterAction =
       readonly name: string;
       readonly uid: string;
     }
-  /** Both only succeed if the resource is unchanged. */
+  /** These only succeed if the resource is unchanged. */
+  | { readonly type: 'record-hibernation'; readonly hibernation: HibernationStatus | undefined }
   | { readonly type: 'record-autoscale'; readonly decisions: NonNullable<StorageClusterStatus['autoscale']> }
   | {
       readonly type: 'record-restore';

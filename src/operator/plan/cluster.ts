@@ -1,4 +1,5 @@
 /** Plans a whole cluster: each of its shards (plan.ts), what concerns several (sharding.ts), its archivers and its link. */
+import type { HibernationStatus } from '../../api/archive-fields.ts';
 import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
@@ -8,6 +9,7 @@ import { planAutoscale } from './autoscale.ts';
 import type { ClusterObservation, SeveralShards } from './cluster-observation.ts';
 import { planCompanions } from './companions.ts';
 import { factsOf } from './facts.ts';
+import { nextHibernationState } from './last-writes.ts';
 import { planLeaderSpread } from './leader-spread.ts';
 import type { Observation, OtherShards } from './observation.ts';
 import { plan } from './plan.ts';
@@ -50,6 +52,8 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   if (hashOf([restore]) !== hashOf([cluster.status?.restoreInPlace])) return recording(restore, false);
   if (restore !== undefined && remains !== undefined) return planDeletion(restore, remains, nowMs);
   if (seen.shards.length === 0) return { ...NO_PLAN, withoutMembers: restore ?? null };
+  const hibernation = nextHibernationState(seen, nowMs);
+  if (hashOf([hibernation]) !== hashOf([cluster.status?.hibernation])) return recordingHibernation(hibernation);
   const autoscale = planAutoscale(cluster, seen.shards);
   if (autoscale?.type === 'grow') {
     const { decisions, because } = autoscale;
@@ -74,6 +78,14 @@ function recording(restore: RestoreInPlaceStatus | undefined, erasesIdentity: bo
   const because =
     restore === undefined ? 'spec.restoreInPlace was removed' : (restore.message ?? 'the cluster has the restored data');
   return { ...NO_PLAN, sequences: [[{ type: 'record-restore', restore, erasesIdentity, because }]] };
+}
+
+function recordingHibernation(hibernation: HibernationStatus | undefined): ClusterPlan {
+  const because =
+    hibernation === undefined
+      ? 'spec.hibernate or spec.backup was removed'
+      : (hibernation.message ?? 'the archive has all writes');
+  return { ...NO_PLAN, sequences: [[{ type: 'record-hibernation', hibernation, because }]] };
 }
 
 function planDeletion(restore: RestoreInPlaceStatus, remains: Remains, nowMs: number): ClusterPlan {

@@ -18,13 +18,12 @@ import { hashOf } from '../render/applied.ts';
 import { hasShards } from '../render/shards.ts';
 import { truncate } from '../status/text.ts';
 import type { Facts } from './facts.ts';
+import { freezeSteps, frozenTermsOf } from './freeze.ts';
 import { answerOf } from './observation.ts';
 import { proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
-import type { Step } from './step.ts';
-import { refuse, succeed } from '../../base/result.ts';
+import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
-import type { Observation } from './observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 
 /** How long writes may be rejected for the final backup. */
@@ -82,16 +81,6 @@ export function nextRestoreState(seen: ClusterObservation, nowMs: number): Resto
     restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
   const link = cluster.spec.sites && (shards[0]?.link ?? refuse('the link has not started yet'));
   return followEvidence(cluster, restore, { report, frozenTerms, dataLimits, link }, nowMs);
-}
-
-/** @param unobserved shards that have volumes, but no StorageShard yet */
-function frozenTermsOf(shards: readonly Observation[], unobserved: readonly number[]): Result<string, string> {
-  const leaderless = unobserved[0] ?? shards.find(({ leader }) => leader === null)?.shard.number;
-  if (leaderless !== undefined) return refuse(`waiting for a leader of shard ${leaderless}`);
-  const answers = shards.flatMap(({ members }) => members.map(answerOf));
-  const isOpen = answers.some((status) => status?.state === 'member' && status.isFrozen !== true);
-  if (isOpen || shards.some(({ leader }) => leader?.status.isFrozen !== true)) return refuse('freezing the members');
-  return succeed(JSON.stringify(shards.map(({ shard, leader }) => `${shard.number}:${leader?.replication.term}`).sort()));
 }
 
 /** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
@@ -245,17 +234,9 @@ export function replacedClusterIds(cluster: StorageCluster): readonly ClusterId[
   return current < 0 || first === null ? [] : [first, ...restored.slice(0, current).slice(1 - REPLACED_CLUSTERS_MAX)];
 }
 
-/** A freeze is on the member's volume. So it is also removed if the volume was adopted, or status was erased. */
-export function planFreeze({ cluster, shard, observation }: Facts): Proposal {
-  const state = cluster.status?.restoreInPlace?.state;
-  const isFrozen = state === 'Frozen' || state === 'Deleting';
-  const because = isFrozen ? 'the final backup must have all writes' : 'no restore in place is waiting for a final backup';
-  const steps = observation.members.flatMap((member): readonly Step[] => {
-    const status = answerOf(member);
-    const isToBeTold = status?.state === 'member' && (status.isFrozen === true) !== isFrozen;
-    return isToBeTold ? [{ type: 'freeze-node', member: member.name, isFrozen, because }] : [];
-  });
-  const restore = shard.status.restoreInPlace;
+export function planFreeze(facts: Facts): Proposal {
+  const steps = freezeSteps(facts);
+  const restore = facts.shard.status.restoreInPlace;
   return proposal({ steps, activity: isUnderWay(restore) ? { reason: 'Restoring', message: progressText(restore) } : null });
 }
 

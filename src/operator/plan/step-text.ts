@@ -109,6 +109,10 @@ export function stepText(step: Action): string {
       return `apply ${step.object.kind} ${step.object.metadata.name}`;
     case 'record-autoscale':
       return 'record the decision of spec.autoscale in status';
+    case 'record-hibernation':
+      return step.hibernation === undefined
+        ? 'remove the hibernation from status'
+        : `record the state ${step.hibernation.state} of the hibernation`;
     case 'record-restore':
       if (step.restore === undefined) return 'remove the restore in place from status';
       return `record the state ${step.restore.state} of the restore in place${step.erasesIdentity ? ', and forget the old members' : ''}`;

@@ -230,6 +230,7 @@ export function isDisruptive(step: Action): boolean {
     case 'apply-companion':
     case 'delete-companion':
     case 'record-autoscale':
+    case 'record-hibernation':
     case 'record-restore':
       return false;
     default:

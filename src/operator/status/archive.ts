@@ -5,6 +5,7 @@ import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
+import { awaitsLastWrites } from '../plan/last-writes.ts';
 import type { Plan } from '../plan/plan.ts';
 import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
@@ -16,16 +17,20 @@ export const ARCHIVER_SILENT_MS_MAX = 120_000;
 const ARCHIVER_STARTING_MS_MAX = 3_600_000;
 const MESSAGE_CHARACTERS_MAX = 1024;
 
-export type ArchiveStatuses = Pick<StorageClusterStatus, 'backup' | 'restore' | 'restoreInPlace' | 'restoreDrill'>;
+export type ArchiveStatuses = Pick<
+  StorageClusterStatus,
+  'backup' | 'hibernation' | 'restore' | 'restoreInPlace' | 'restoreDrill'
+>;
 
 export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): ArchiveStatuses {
   // They concern the whole cluster.
   if (facts.shard.number > 0) return {};
   const restore = restoreStatus(facts, plan, nowMs);
   const restoreDrill = drillStatus(facts.cluster, reportOf(facts, 'archive').report, nowMs);
-  const restoreInPlace = facts.shard.status.restoreInPlace;
+  const { hibernation, restoreInPlace } = facts.shard.status;
   return {
     ...(facts.cluster.spec.backup && { backup: backupStatus(facts, nowMs) }),
+    ...(hibernation && { hibernation }),
     ...(restore && { restore }),
     ...(restoreInPlace && { restoreInPlace }),
     ...(restoreDrill && { restoreDrill }),
@@ -68,19 +73,23 @@ export function stateOf<State extends string>(
 }
 
 function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
-  const isStopped = mayHibernate(facts) || facts.configuration === null;
-  const previous = isStopped ? facts.shard.status.backup : statusOfThisSpec(facts).backup;
+  const isStopped = (mayHibernate(facts) && !awaitsLastWrites(facts.observation)) || facts.configuration === null;
+  const previous = isStopped || mayHibernate(facts) ? facts.shard.status.backup : statusOfThisSpec(facts).backup;
   const { report, silence } = reportOf(facts, 'archive');
   const is = (state: ArchiveStatus['state'], message: string | null): ArchiveStatus => ({
     ...stateOf(previous, state, message, nowMs),
     ...(report?.recoverable ?? recoverableSchema.parse(previous ?? {})),
   });
-  if (isStopped) return is('Stopped', 'the cluster is not running');
+  if (isStopped) return is('Stopped', stoppedText(facts.shard.status));
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);
   const startingMs = previous?.state === 'Starting' ? nowMs - Date.parse(previous.since ?? '') : 0;
   const isOverdue = previous?.state === 'Failing' || startingMs >= (report ? ARCHIVER_STARTING_MS_MAX : ARCHIVER_SILENT_MS_MAX);
   return is(isOverdue ? 'Failing' : 'Starting', silence ?? 'the archiver has not verified a backup yet');
+}
+
+function stoppedText({ hibernation }: StorageClusterStatus): string {
+  return `the cluster is not running${hibernation?.state === 'Incomplete' ? `, and ${hibernation.message ?? ''}` : ''}`;
 }
 
 function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): RestoreStatus | undefined {

@@ -17,6 +17,7 @@ import { mayHibernate, membersLosingVolumes } from '../plan/claim-deletion.ts';
 import { quorumOf, takesPart, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import { membersToGrow } from '../plan/growth.ts';
+import { awaitsLastWrites } from '../plan/last-writes.ts';
 import { answerOf, memberNamed } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import type { Plan } from '../plan/plan.ts';
@@ -155,6 +156,8 @@ export function isSilent(member: MemberObservation): boolean {
 function readiness(snapshot: Snapshot, quorum: Finding<'QuorumAvailable'>, nowMs: number): Finding<'Ready'> {
   const { facts } = snapshot;
   if (isDeleting(snapshot)) return { status: 'False', reason: 'Deleting', message: 'The cluster is being deleted.' };
+  if (mayHibernate(facts) && awaitsLastWrites(facts.observation))
+    return { status: 'False', reason: 'Hibernating', message: 'The members stop once the archive has their last writes.' };
   if (mayHibernate(facts)) return { status: 'False', reason: 'Hibernated', message: 'spec.hibernate is set.' };
   const foreign = gateNamed(snapshot, 'ForeignVolumes');
   if (foreign) return { status: 'False', reason: 'ForeignVolumes', message: `${foreign.message} ${foreign.unblock}` };
@@ -200,6 +203,7 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
   const invalid = gateNamed(snapshot, 'ValidUsers');
   if (invalid) return { status: 'False', reason: 'InvalidUsers', message: `The cluster is available. ${invalid.message}` };
   const unfinished =
+    unfinishedThaw(snapshot.facts) ??
     unfinishedScaleIn(snapshot.facts) ??
     unfinishedGrowth(snapshot) ??
     unfinishedTlsChange(observation) ??
@@ -235,6 +239,12 @@ function missingBackup({ archive }: Snapshot, nowMs: number): Finding<'Ready'> |
 
 function updating(message: string): Finding<'Ready'> {
   return { status: 'False', reason: 'Updating', message: `The cluster is available. ${message}` };
+}
+
+/** Members start frozen after a hibernation. */
+function unfinishedThaw({ observation }: Facts): string | null {
+  const frozen = observation.members.filter((member) => answerOf(member)?.isFrozen === true).map(({ name }) => name);
+  return frozen.length === 0 ? null : `Still rejecting writes: ${listOf(frozen)}.`;
 }
 
 function unfinishedScaleIn(facts: Facts): string | null {

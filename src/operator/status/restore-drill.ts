@@ -14,7 +14,12 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 /** They follow from the resource alone, so every call to the archiver repeats them, and either side can restart. */
 export function standingRequests(cluster: StorageCluster, nowMs: number): StandingRequests {
   const replacedClusters = replacedClusterIds(cluster);
-  return { ...checkRequests(cluster, nowMs), ...(replacedClusters.length > 0 && { replacedClusters }) };
+  const isUrgent = cluster.status?.hibernation?.state === 'Archiving';
+  return {
+    ...checkRequests(cluster, nowMs),
+    ...(isUrgent && { isUrgent }),
+    ...(replacedClusters.length > 0 && { replacedClusters }),
+  };
 }
 
 function checkRequests({ spec, status = {} }: StorageCluster, nowMs: number): StandingRequests {

@@ -9,6 +9,7 @@ import { timestampOf } from '../../kubernetes/time.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
 import { inState, recordedConfirmations } from '../plan/confirmations.ts';
 import type { Facts } from '../plan/facts.ts';
+import { awaitsLastWrites } from '../plan/last-writes.ts';
 import { hashOf } from '../render/applied.ts';
 import { truncate } from './text.ts';
 import type { Shard } from '../shard.ts';
@@ -32,7 +33,8 @@ export function sitesStatusOf(facts: Facts, nowMs: number): { readonly sites?: S
     const message = 'this cluster is a standby and takes no writes; set spec.sites again, and promote it before you remove that';
     return leader?.status.isStandby === true ? is('Failing', message, { role: 'Standby' }) : {};
   }
-  if (mayHibernate(facts) || configuration === null) return is('Stopped', 'the cluster is not running');
+  if ((mayHibernate(facts) && !awaitsLastWrites(observation)) || configuration === null)
+    return is('Stopped', 'the cluster is not running');
   const { link } = observation;
   if (link?.ok !== true) {
     const silentMs = previous?.state === 'Starting' ? nowMs - Date.parse(previous.since ?? '') : 0;

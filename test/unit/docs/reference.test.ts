@@ -131,6 +131,7 @@ describe('docs/reference/events.md', () => {
       'apply-companion': true,
       'delete-companion': true,
       'record-autoscale': true,
+      'record-hibernation': true,
       'record-restore': true,
     };
     // Use a scale-in, because a scale-out disrupts nothing and is not announced.

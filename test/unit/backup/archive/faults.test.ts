@@ -271,3 +271,18 @@ test('after the storage has failed, a restore continues with the segment that it
   const contents = reads.filter((name) => !name.includes('/backups/'));
   expect(contents).toEqual([...new Set(contents)]);
 });
+
+test('while the members wait for the archive, the log is uploaded every second, whatever the interval', async () => {
+  const parts = { archive, members: [client as MemberClient], clock: group.time, log: pino({ enabled: false }) };
+  const slow = new LogShipper({ ...parts, logIntervalMs: 300_000 });
+  const uploadsInASecond = async (): Promise<number> => {
+    const before = objects.size;
+    await group.time.advance(1000);
+    await slow.ship();
+    return objects.size - before;
+  };
+  await slow.ship();
+  expect(await uploadsInASecond()).toBe(0);
+  slow.isAwaited = true;
+  expect(await uploadsInASecond()).toBe(1);
+});
