@@ -6,12 +6,14 @@ import type { StoredStorageCluster } from '../kubernetes/objects.ts';
 import { STORAGE_CLUSTERS } from '../kubernetes/resources.ts';
 import { mapShards, someOf } from './concurrently.ts';
 import { eventSubject } from './execute/execute.ts';
-import type { Executed } from './execute/execute.ts';
+import type { Executed, FailedStep } from './execute/execute.ts';
 import type { ExecutedCluster } from './execute/plan.ts';
 import { patchStatus } from './execute/status.ts';
 import type { ClusterObservation } from './plan/cluster-observation.ts';
 import type { ClusterPlan } from './plan/cluster.ts';
 import { reportOf } from './plan/facts.ts';
+import { isRejection } from './execute/step-failure.ts';
+import { rejectionGates } from './plan/rejections.ts';
 import { numberOf } from './plan/sharding.ts';
 import type { PlannedShard } from './plan/sharding.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS, requeueAfterMs } from './requeue.ts';
@@ -33,18 +35,19 @@ const STATUS_WRITES_MAX = 128;
 /** Returns when to reconcile again. */
 export async function report(
   world: ReconcileContext,
-  { cluster, sharding: several }: ClusterObservation,
+  { cluster, sharding: several, companions }: ClusterObservation,
   plan: ClusterPlan,
   executed: ExecutedCluster,
   signal: AbortSignal,
 ): Promise<number> {
   const nowMs = world.clock.wallMs();
-  // Those of archivers and links are only events (plan/companions.ts).
-  const failed = executed.sequences.flatMap((each) => each.failed).filter(({ step }) => !('noun' in step));
+  const failed = executed.sequences.flatMap((each) => each.failed);
   const failure = failed.find((each) => !each.failure.isPassing)?.failure.message ?? null;
   const shards = plan.shards.map((shard) => {
     const result = executed.shards.get(numberOf(shard)) ?? nothingDone(shard.facts.shard);
-    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, result, nowMs) };
+    // The status of shard 0 is the base of the cluster's, so it also gets what concerns no shard.
+    const outcome = numberOf(shard) === 0 ? outcomeOf(result, failed, companions.rejections) : outcomeOf(result, [], []);
+    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, outcome, nowMs) };
   });
   const [first, ...others] = shards;
   if (first === undefined) return reportWithoutShards(world, firstShard(cluster), plan, failure, signal);
@@ -85,11 +88,11 @@ function nothingDone({ holder: { resourceVersion } }: Shard): Executed {
 function statusOfShard(
   world: ReconcileContext,
   { facts, plan }: PlannedShard,
-  executed: Executed,
+  outcome: Omit<Outcome, 'operator'>,
   nowMs: number,
 ): StorageClusterStatus {
   const { observation, shard } = facts;
-  const derived = deriveStatus(observation, plan, { ...outcomeOf(executed), operator: world.operatorName }, nowMs);
+  const derived = deriveStatus(observation, plan, { ...outcome, operator: world.operatorName }, nowMs);
   if (observation.otherShards === undefined) return derived;
   const owned = reportOf(facts)?.owned;
   const status = { ...derived, slots: owned && countSlots(owned) };
@@ -124,13 +127,20 @@ async function writeStatus(
     world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'CrossSlotCommands', action: 'Reconcile', note });
 }
 
-function outcomeOf({ recorded, written, failed }: Executed): Omit<Outcome, 'operator'> {
-  const messages = failed.filter(({ failure }) => !failure.isPassing).map(({ failure }) => failure.message);
+/** @param others failed steps of the whole cluster */
+function outcomeOf(
+  { recorded, written, failed }: Executed,
+  others: readonly FailedStep[],
+  rejectedPods: readonly string[],
+): Omit<Outcome, 'operator'> {
+  const failures = [...failed, ...others].map(({ failure }) => failure);
+  const lasting = failures.filter(({ isPassing }) => !isPassing);
+  const rejected = lasting.filter(({ error }) => isRejection(error)).map(({ message }) => message);
   return {
     recorded,
     written,
-    blockedBy: failed.flatMap(({ failure }) => failure.gate ?? []),
-    failure: messages.length === 0 ? null : messages.join('; '),
+    blockedBy: [...failures.flatMap(({ gate }) => gate ?? []), ...rejectionGates([...rejected, ...rejectedPods])],
+    failure: lasting.length === 0 ? null : lasting.map(({ message }) => message).join('; '),
   };
 }
 

@@ -10,11 +10,12 @@ import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
 import { BACKUPS, SCHEDULED_BACKUPS } from '../../kubernetes/resources.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
+import { isRejection } from '../execute/step-failure.ts';
 import { adminToken } from '../observe/admin-token.ts';
 import type { ArchiverClient } from '../observe/archiver.ts';
 import type { ClusterKey } from '../observe/objects.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from '../requeue.ts';
-import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule } from '../status/backups.ts';
+import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule, rejectedSchedule } from '../status/backups.ts';
 import type { ScheduledCluster } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
@@ -40,12 +41,21 @@ export async function reconcileBackups(
     metadata.namespace === namespace && spec.cluster === name && metadata.deletionTimestamp === undefined;
   const [backups, schedules] = [world.backups.all().filter(isOurs), world.schedules.all().filter(isOurs)];
   const source = cluster.ok ? archived(cluster.value) : cluster;
-  if (backups.length > 0) await updateBackups(world, source, backups, signal);
   const obstacle = source.ok ? null : { message: source.reason, isExpected: cluster.ok && cluster.value.spec.hibernate };
-  for (const schedule of schedules) await updateSchedule(world, schedule, backups, { obstacle }, signal);
+  await eachInTurn([
+    ...(backups.length > 0 ? [() => updateBackups(world, source, backups, signal)] : []),
+    ...schedules.map((schedule) => () => updateSchedule(world, schedule, backups, { obstacle }, signal)),
+  ]);
   if (source.ok && backups.some((backup) => isUnfinished(backup) || awaitsRetention(backup)))
     return { requeueAfterMs: BUSY_REQUEUE_MS };
   return { requeueAfterMs: schedules.length === 0 && !backups.some(isUnfinished) ? null : IDLE_REQUEUE_MS };
+}
+
+/** A task that fails doesn't hold up the later ones. @throws the first error */
+async function eachInTurn(tasks: readonly (() => Promise<void>)[]): Promise<void> {
+  const errors: unknown[] = [];
+  for (const task of tasks) await task().catch((error: unknown) => errors.push(error));
+  if (errors.length > 0) throw errors[0];
 }
 
 function archived(cluster: StorageCluster): Result<StorageCluster, string> {
@@ -76,8 +86,8 @@ async function updateBackups(
   };
   const answer = source.ok ? await ask(source.value) : source;
   const clusterId = source.ok ? source.value.status?.clusterId : undefined;
-  for (const backup of backups)
-    await writeStatus(world, BACKUPS, backup, backupStatusOf(backup, clusterId, answer, world.clock.wallMs()), signal);
+  const statusOf = (backup: Backup): object => backupStatusOf(backup, clusterId, answer, world.clock.wallMs());
+  await eachInTurn(backups.map((backup) => () => writeStatus(world, BACKUPS, backup, statusOf(backup), signal)));
 }
 
 async function updateSchedule(
@@ -87,26 +97,54 @@ async function updateSchedule(
   scheduled: ScheduledCluster,
   signal: AbortSignal,
 ): Promise<void> {
-  const { name, namespace = '', uid } = schedule.metadata;
-  const { cluster, deadlineSeconds, keep } = schedule.spec;
+  const { namespace = '', uid } = schedule.metadata;
   const own = backups.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid) === true);
   const { create, remove, status } = planSchedule(schedule, own, scheduled, world.clock.wallMs());
-  if (create !== null) {
-    const labels = { [LABELS.cluster]: cluster, [SCHEDULE_LABEL]: name };
-    const ownerReferences = [{ apiVersion: API_VERSION, kind: SCHEDULED_BACKUPS.kind, name, uid, controller: true }];
-    const backup = {
-      apiVersion: API_VERSION,
-      kind: BACKUPS.kind,
-      metadata: { name: create, namespace, labels, ownerReferences },
-      spec: { cluster, deadlineSeconds, keep },
-    };
-    await world.api.create(BACKUPS, backup, { signal }).catch(ignoreOutdated);
+  const rejection =
+    create === null
+      ? null
+      : await rejectionOf(
+          world,
+          schedule,
+          `create Backup ${create}`,
+          world.api.create(BACKUPS, backupOf(schedule, create), { signal }),
+        );
+  const next = rejection === null ? status : rejectedSchedule(schedule, status, rejection, world.clock.wallMs());
+  await writeStatus(world, SCHEDULED_BACKUPS, schedule, next, signal);
+  for (const { name, uid: backupUid } of remove.map(({ metadata }) => metadata)) {
+    const deletion = world.api.delete(BACKUPS, { namespace, name }, { preconditions: { uid: backupUid }, signal });
+    await rejectionOf(world, schedule, `delete Backup ${name}`, deletion);
   }
-  await writeStatus(world, SCHEDULED_BACKUPS, schedule, status, signal);
-  for (const { metadata } of remove) {
-    await world.api
-      .delete(BACKUPS, { namespace, name: metadata.name }, { preconditions: { uid: metadata.uid }, signal })
-      .catch(ignoreOutdated);
+}
+
+function backupOf({ metadata, spec: { cluster, deadlineSeconds, keep } }: ScheduledBackup, backupName: string) {
+  const { name, namespace = '', uid } = metadata;
+  const labels = { [LABELS.cluster]: cluster, [SCHEDULE_LABEL]: name };
+  const ownerReferences = [{ apiVersion: API_VERSION, kind: SCHEDULED_BACKUPS.kind, name, uid, controller: true }];
+  return {
+    apiVersion: API_VERSION,
+    kind: BACKUPS.kind,
+    metadata: { name: backupName, namespace, labels, ownerReferences },
+    spec: { cluster, deadlineSeconds, keep },
+  };
+}
+
+/** Null unless the API server rejects the call, which an event then reports. */
+async function rejectionOf(
+  { events }: BackupsWorld,
+  { metadata }: ScheduledBackup,
+  what: string,
+  call: Promise<unknown>,
+): Promise<string | null> {
+  try {
+    await call.catch(ignoreOutdated);
+    return null;
+  } catch (error) {
+    if (!isRejection(error)) throw error;
+    const note = `Failed to ${what}: ${error.message}`;
+    const regarding = { apiVersion: API_VERSION, kind: SCHEDULED_BACKUPS.kind, metadata };
+    events.event(regarding, { type: 'Warning', reason: 'ReconcileFailed', action: 'Reconcile', note });
+    return note;
   }
 }
 

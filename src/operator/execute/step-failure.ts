@@ -3,7 +3,7 @@
  * handles.
  */
 import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { KubernetesApiErrorKind } from '../../kubernetes/errors.ts';
+import type { KubernetesApiError, KubernetesApiErrorKind } from '../../kubernetes/errors.ts';
 import type { NodeFailure } from '../observe/node-client.ts';
 import { gate } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';
@@ -60,6 +60,11 @@ export function failureOf(step: Step, error: unknown, namespace: string): StepFa
     (held !== null || isTransient(error) || isLate(step, error));
   const reason = lacksCertManager(step, error) ? 'cert-manager is not installed' : error.message;
   return { message: `failed to ${stepText(step)}: ${reason}`, isPassing: passes, gate: held, error };
+}
+
+/** The API server has answered, and will probably give the same answer again. */
+export function isRejection(error: unknown): error is KubernetesApiError {
+  return isKubernetesApiError(error) && !passingKinds.has(error.kind);
 }
 
 const passingKinds: ReadonlySet<KubernetesApiErrorKind> = new Set([

@@ -56,16 +56,25 @@ export async function observeCompanions(
   try {
     const template = await provenTemplate(world.api, cluster, members, signal);
     const rendered = render(cluster, template, { ...archivedShards(cluster, surroundings), deployments });
-    if (!rendered.ok) return { companions: [], failure: rendered.reason };
+    if (!rendered.ok) return { ...NO_COMPANIONS, failure: rendered.reason };
     const companions = await mapShards(rendered.value, async (companion) => ({
       noun: companion.noun,
       objects: await observeObjects(world, cluster, companion, deployments.get(companion.name) ?? null, signal),
     }));
-    return { companions, failure: null };
+    const rejections = rendered.value.flatMap(({ name }) => rejectionOf(deployments.get(name)) ?? []);
+    return { companions, rejections, failure: null };
   } catch (error) {
     if (!isKubernetesApiError(error) || signal.aborted) throw error;
-    return { companions: [], failure: error.message };
+    return { ...NO_COMPANIONS, failure: error.message };
   }
+}
+
+/** Kubernetes creates the ReplicaSets and pods of a Deployment, and reports a rejection in its conditions. */
+function rejectionOf(deployment: Deployment | undefined): string | undefined {
+  const found = deployment?.status?.conditions?.find(
+    ({ type, status, reason }) => (type === 'ReplicaFailure' && status === 'True') || reason === 'ReplicaSetCreateError',
+  );
+  return found && `Deployment ${deployment?.metadata.name} gets no pod: ${found.message ?? found.reason}`;
 }
 
 /** Somebody may have broken the template of the members. The same reconcile has to repair that. */

@@ -10,14 +10,15 @@ import type { Gate, Proposal } from './proposal.ts';
 /** A gate reports pods that take longer than this to start. */
 export const STARTING_MS = 60_000;
 
-/** @param named gates that are already closed: one for each member is enough */
+/** @param named gates that are already closed: one for each member is enough, unless it would hide a rejection */
 export function planAwaited(facts: Facts, named: readonly Gate[], nowMs: number): Proposal {
   const starting: string[] = [];
   const blockedBy: Gate[] = [];
   for (let ordinal = 0; ordinal < facts.target; ordinal += 1) {
     const name = memberName(facts.shard, ordinal);
     const member = memberNamed(facts.observation, name);
-    if (member === null || !isAwaited(facts, member) || named.some((other) => other.member === name)) continue;
+    if (member === null || !isAwaited(facts, member)) continue;
+    if (named.some((other) => other.member === name) && !isRejected(facts, member)) continue;
     // It answers, and a gate already says that the members cannot reach each other.
     if (answerOf(member)?.halt === null && named.some((other) => other.gate === 'Reachable' && other.member === null)) continue;
     if (isStarting(facts, member, nowMs)) starting.push(`${name}: ${waitReason(facts, member)}`);
@@ -26,6 +27,11 @@ export function planAwaited(facts: Facts, named: readonly Gate[], nowMs: number)
   if (starting.length === 0 && blockedBy.length === 0) return NOTHING;
   const activity = starting.length === 0 ? null : { reason: 'Starting' as const, message: `waiting for ${starting.join('; ')}` };
   return proposal({ blockedBy, activity });
+}
+
+/** Kubernetes has failed to create its pod or its claim. */
+export function isRejected({ observation }: Facts, { pod }: MemberObservation): boolean {
+  return pod === null && observation.podCreationFailure !== null;
 }
 
 /** Members that answer but are not voters yet are handled by bootstrap.ts and joining.ts. */
@@ -59,7 +65,7 @@ export function waitReason({ observation }: Facts, member: MemberObservation): s
   return halt === null ? (pod.sidecarProblem ?? 'it is not ready yet') : `it halted (${halt.reason}): ${halt.message}`;
 }
 
-function awaitedGate(facts: Facts, member: MemberObservation): Gate {
+export function awaitedGate(facts: Facts, member: MemberObservation): Gate {
   const [{ name, pod, claim, node }, { namespace }] = [member, facts.cluster.metadata];
   const message = `Waiting for ${name}: ${waitReason(facts, member)}.`;
   if (claim?.classMissing === true)

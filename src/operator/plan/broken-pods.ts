@@ -3,6 +3,7 @@
  * participating, it is deleted by UID regardless of the quorum margin, as soon as its StatefulSet has a new template for it.
  * Otherwise, the fix for a typo in an image name would wait for the pod to become ready, which the typo prevents.
  */
+import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import { losesVolume } from './claim-deletion.ts';
 import { countsForPeers } from './evidence.ts';
 import { votersOf } from './facts.ts';
@@ -70,15 +71,12 @@ function reasonBroken(member: MemberObservation): string | null {
 
 function podStart({ cluster }: Facts, { name, claim }: MemberObservation, { kind, message }: PodProblem): Gate {
   const { namespace } = cluster.metadata;
-  const mayBeLost = kind === 'pending' && claim !== null && claim.volumeName !== null;
-  return gate(
-    'PodStart',
-    name,
-    `${name} does not start: ${message}`,
-    kind === 'pending' && !mayBeLost
-      ? `See kubectl -n ${namespace} describe pod ${name}.`
-      : mayBeLost
-        ? `See kubectl -n ${namespace} describe pod ${name}. If the machine of its volume is permanently lost, delete its Node or taint it with node.kubernetes.io/out-of-service.`
-        : `See kubectl -n ${namespace} describe pod ${name}; a corrected spec is applied to it immediately.`,
+  const see = `See kubectl -n ${namespace} describe pod ${name}`;
+  const closed = (unblock: string): Gate => gate('PodStart', name, `${name} does not start: ${message}`, unblock);
+  if (kind !== 'pending') return closed(`${see}; a corrected spec is applied to it immediately.`);
+  if (claim === null || claim.volumeName === null) return closed(`${see}.`);
+  const replace = `kubectl -n ${namespace} annotate --overwrite stc ${cluster.metadata.name} ${ANNOTATIONS.replace}=${claim.memberId ?? name}`;
+  return closed(
+    `${see}. If its volume is local to a node that was drained, uncordon that node, or move the member to a new volume with: ${replace} (if the node is permanently lost, delete its Node or taint it with node.kubernetes.io/out-of-service).`,
   );
 }

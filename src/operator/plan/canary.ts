@@ -5,6 +5,7 @@
  */
 import type { MemberObservation, RolledBack, StatefulSetObservation } from './observation.ts';
 import { answerOf } from './observation.ts';
+import { isRejected } from './awaited.ts';
 import type { Facts } from './facts.ts';
 import { isHandsOff } from './maintenance.ts';
 import { isFullyScaled, isSteady, outdatedMembers } from './outdated.ts';
@@ -29,9 +30,7 @@ export function judgeTrial(facts: Facts, nowMs: number): Trial {
   if (statefulSet === null || statefulSet.rolledBack !== null || target === 1 || !isFullyScaled(facts)) return NO_TRIAL;
   const provenRevision = shard.status.lastHealthyTemplate?.revision ?? null;
   if (provenRevision !== null && provenRevision === statefulSet.updateRevision) return NO_TRIAL;
-  const updated = facts.observation.members.filter(
-    ({ pod, ordinal }) => pod?.revision === statefulSet.updateRevision && ordinal < target,
-  );
+  const updated = updatedMembers(facts, statefulSet);
   // The first updated member has the highest ordinal; others follow it or were restarted meanwhile.
   const canary = updated.at(-1);
   const previous = provenRevision ?? mostCommonRevision(outdated);
@@ -40,7 +39,7 @@ export function judgeTrial(facts: Facts, nowMs: number): Trial {
   const isFirst = updated.length === 1;
   // Later members are only updated after a successful canary. So if there are several updated members, ignore them unless they
   // are all broken, which means that their pods failed for other reasons.
-  if (!isFirst && !updated.every(isBrokenByItself)) return NO_TRIAL;
+  if (!isFirst && !updated.every((member) => isBrokenByItself(facts, member))) return NO_TRIAL;
   const { deadlineSeconds } = cluster.spec.update.canary;
   const isOutage = facts.leader === null && !isFirst;
   const isOver = isOutOfTime(facts, canary, isOutage ? Math.min(OUTAGE_SECONDS_MAX, deadlineSeconds) : deadlineSeconds, nowMs);
@@ -49,8 +48,21 @@ export function judgeTrial(facts: Facts, nowMs: number): Trial {
   return { kind: 'failed', rollback: planRollback(facts, statefulSet, canary, previous) };
 }
 
+/** Until a pod has the new template, those that are missing count: Kubernetes may be rejecting it. */
+function updatedMembers(
+  { observation, target }: Facts,
+  { updateRevision }: StatefulSetObservation,
+): readonly MemberObservation[] {
+  const wanted = observation.members.filter(({ ordinal }) => ordinal < target);
+  const updated = wanted.filter(({ pod }) => pod?.revision === updateRevision);
+  if (updated.length > 0 || updateRevision === null) return updated;
+  // Without its claim, a pod would be missing with any template.
+  return wanted.filter(({ pod, claim }) => pod === null && claim?.terminating === false);
+}
+
 /** Independent of the other members. A pending pod may lack a machine, which is not the template's fault. */
-function isBrokenByItself(member: MemberObservation): boolean {
+function isBrokenByItself(facts: Facts, member: MemberObservation): boolean {
+  if (isRejected(facts, member)) return true;
   const halt = answerOf(member)?.halt ?? null;
   if (halt !== null) return halt.reason !== 'StateDiverged';
   const kind = member.pod?.problem?.kind ?? 'pending';
@@ -79,6 +91,7 @@ function isToBlame(facts: Facts, canary: MemberObservation): boolean {
   const halt = answerOf(canary)?.halt ?? null;
   // Keep the evidence and stop the update (S15).
   if (halt?.reason === 'StateDiverged') return false;
+  if (isRejected(facts, canary)) return true;
   if (halt !== null || (canary.pod?.problem ?? canary.pod?.sidecarProblem ?? null) !== null) return true;
   return facts.leader !== null && facts.observation.members.every((member) => member === canary || isSteady(facts, member));
 }
@@ -106,7 +119,7 @@ function planRollback(facts: Facts, statefulSet: StatefulSetObservation, canary:
   const rolledBack: RolledBack = {
     generation: facts.cluster.metadata.generation,
     member: canary.name,
-    reason: unhealthyReason(canary),
+    reason: unhealthyReason(facts, canary),
   };
   const because = `${canary.name} did not become healthy with the new template (${rolledBack.reason}), so it is rolled back to ${revision}`;
   return proposal({
@@ -117,13 +130,14 @@ function planRollback(facts: Facts, statefulSet: StatefulSetObservation, canary:
   });
 }
 
-function unhealthyReason(canary: MemberObservation): string {
+function unhealthyReason({ observation }: Facts, canary: MemberObservation): string {
   const { pod } = canary;
+  if (pod === null) return observation.podCreationFailure ?? 'Kubernetes did not create its pod';
   const status = answerOf(canary);
   if (status?.halt) return `halted: ${status.halt.reason}`;
-  if (pod?.problem) return `${pod.problem.kind}: ${pod.problem.message}`;
-  if (pod?.terminating === true) return 'its pod does not terminate';
+  if (pod.problem) return `${pod.problem.kind}: ${pod.problem.message}`;
+  if (pod.terminating) return 'its pod does not terminate';
   if (status === null) return 'it does not answer';
-  if (pod?.sidecarProblem) return pod.sidecarProblem;
-  return pod?.ready === true ? 'it has not caught up' : 'it is not ready';
+  if (pod.sidecarProblem) return pod.sidecarProblem;
+  return pod.ready ? 'it has not caught up' : 'it is not ready';
 }

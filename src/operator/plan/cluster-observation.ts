@@ -36,6 +36,8 @@ export interface SeveralShards {
 export interface CompanionsObservation {
   /** The archivers and the link, each with those of its objects that are not in their desired state. */
   readonly companions: readonly { readonly noun: CompanionNoun; readonly objects: readonly CompanionObject[] }[];
+  /** Why Kubernetes creates no pods for their Deployments. */
+  readonly rejections: readonly string[];
   /** Why they could not be read. */
   readonly failure: string | null;
 }
@@ -44,4 +46,4 @@ export interface CompanionObject extends ChildObservation {
   readonly wanted: RenderedObject | null;
 }
 
-export const NO_COMPANIONS: CompanionsObservation = { companions: [], failure: null };
+export const NO_COMPANIONS: CompanionsObservation = { companions: [], rejections: [], failure: null };

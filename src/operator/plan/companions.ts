@@ -22,7 +22,6 @@ export function planCompanions({ companions, failure }: CompanionsObservation): 
   return { sequences, events };
 }
 
-/** Only an event: the members work without them, and `status.backup` and `status.sites` report the consequences. */
 export function companionFailure(noun: string, reason: string): PlannedEvent {
   return { type: 'Warning', reason: 'ReconcileFailed', action: 'Reconcile', note: `Failed to update the ${noun}: ${reason}` };
 }

@@ -7,6 +7,7 @@ import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import { statefulSetName } from '../render/names.ts';
 import type { ConfirmedLeader, MemberObservation, RolledBack } from './observation.ts';
 import { answerOf } from './observation.ts';
+import { awaitedGate, isRejected } from './awaited.ts';
 import { judgeTrial } from './canary.ts';
 import { membersLosingVolumes } from './claim-deletion.ts';
 import { marginWithout, quorumOf, votersOf } from './facts.ts';
@@ -106,8 +107,7 @@ function divergenceGate({ name, node }: MemberObservation): Gate {
 
 function planNext(facts: Facts, leader: ConfirmedLeader, outdated: readonly MemberObservation[]): Proposal {
   const waitFor = facts.observation.members.find((member) => !isSteady(facts, member) && !canBeNext(member, outdated));
-  if (waitFor !== undefined && waitFor.ordinal < facts.target)
-    return proposal({ blockedBy: [gateOf(waitFor, facts.cluster.metadata.namespace)] });
+  if (waitFor !== undefined && waitFor.ordinal < facts.target) return proposal({ blockedBy: [gateOf(facts, waitFor)] });
   const followers = outdated.filter(({ name }) => name !== leader.member.name);
   const victim = followers.find((member) => !isSteady(facts, member)) ?? followers[0];
   if (victim !== undefined) return planEviction(facts, victim);
@@ -119,8 +119,9 @@ function canBeNext(member: MemberObservation, outdated: readonly MemberObservati
   return outdated.includes(member) && member.pod?.terminating === false;
 }
 
-function gateOf(member: MemberObservation, namespace: string): Gate {
-  const { name, pod } = member;
+function gateOf(facts: Facts, member: MemberObservation): Gate {
+  if (isRejected(facts, member)) return awaitedGate(facts, member);
+  const [{ name, pod }, { namespace }] = [member, facts.cluster.metadata];
   const halt = answerOf(member)?.halt ?? null;
   if (halt?.reason === 'UnknownFormat') {
     return gate(

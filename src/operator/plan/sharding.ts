@@ -329,7 +329,7 @@ function objectsGate(shards: ShardPlan['withObjects']): Gate {
   const blobs = shards.reduce((sum, shard) => sum + shard.blobs, 0);
   const message = `The content of objects must leave ${shardsText(shards.map(({ number }) => number))} first: ${blobs === 1 ? '1 blob is' : `${blobs} blobs are`} left (one for each upload or part).`;
   const unblock =
-    'Waiting for the leader of shard 0 to move them. If the number does not fall, check its log and the free disk space of the remaining shards, delete objects with the storage class LOST, and abort old multipart uploads.';
+    'Waiting for the leader of shard 0 to move them. An interrupted upload counts until it expires, after 5 minutes. If the number does not fall by then, check its log and the free disk space of the remaining shards, delete objects with the storage class LOST, and abort old multipart uploads.';
   return gate('ShardObjects', null, message, unblock);
 }
 

@@ -38,7 +38,8 @@ export function backupStatusOf(
       result.damage === undefined
         ? retentionOf(spec.keep === true, result.kept)
         : (['Stalled', `The backup cannot be restored: ${result.damage}`] as const);
-    return { ...is('Completed', type, message), ...backupResultSchema.parse(result), kept: result.kept };
+    const verifiedTime = verifiedTimeOf(result, status, nowMs);
+    return { ...is('Completed', type, message), ...backupResultSchema.parse(result), verifiedTime, kept: result.kept };
   }
   // The archiver of a new cluster with the same name knows nothing about the backups of the old one.
   const listedClusters = [clusterId, ...((answer.ok && answer.value.replacedClusters) || [])];
@@ -58,6 +59,17 @@ export function backupStatusOf(
   if (nowMs - createdAtMs(backup) >= spec.deadlineSeconds * 1000)
     return is('Failed', 'Stalled', `Not completed within ${spec.deadlineSeconds} s: ${reason}`);
   return is(archived ? 'Running' : 'Pending', 'Reconciling', reason);
+}
+
+/**
+ * The archiver names the time at which it verified the snapshot of shard 0. A backup of several shards can have a later time, and is
+ * only reported once the log of all shards is verified up to there.
+ */
+function verifiedTimeOf({ time, verifiedTime }: BackupStatus, before: BackupStatus, nowMs: number): string | undefined {
+  const timeMs = Date.parse(time ?? '');
+  if (!(Date.parse(verifiedTime ?? '') < timeMs)) return verifiedTime;
+  const reportedAtMs = before.verifiedTime === undefined ? nowMs : Date.parse(before.verifiedTime);
+  return new Date(Math.max(timeMs, reportedAtMs)).toISOString();
 }
 
 /** @param kept undefined if the archiver can't keep this backup */
@@ -131,6 +143,16 @@ export function planSchedule(
     create: isDue ? nameAt(schedule, dueMs) : null,
     status: { ...plan.status, nextScheduleTime: timestampOf(dueMs) },
   };
+}
+
+/** The Backup stays due, so the operator keeps trying to create it. */
+export function rejectedSchedule(
+  schedule: ScheduledBackup,
+  planned: ScheduledBackupStatus,
+  message: string,
+  nowMs: number,
+): ScheduledBackupStatus {
+  return { ...planned, ...conditionsOf(schedule, 'Stalled', 'BackupRejected', message, nowMs) };
 }
 
 /** A schedule that can't keep its backups still takes them. @param last its newest finished Backup */

@@ -28,6 +28,7 @@ export const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalle
   LeadershipTransfer: 'ProgressDeadlineExceeded',
   PodStart: 'ProgressDeadlineExceeded',
   Reachable: 'ProgressDeadlineExceeded',
+  Rejected: 'ProgressDeadlineExceeded',
   ShardRoom: 'Blocked',
   SlotMove: 'ProgressDeadlineExceeded',
   SlotOwner: 'ProgressDeadlineExceeded',

@@ -23,7 +23,7 @@ import { memberSilent } from './member-silent.ts';
 import { volumeGrown } from './volume-grown.ts';
 import { scaledByHand } from './scaled-by-hand.ts';
 import { deletedByHand } from './deleted-by-hand.ts';
-import { hibernate } from './hibernate.ts';
+import { hibernate, hibernateWithArchive } from './hibernate.ts';
 import { madeAgain } from './made-again.ts';
 import { deletedWithVolumes } from './deleted-with-volumes.ts';
 import { orphaned } from './orphaned.ts';
@@ -44,6 +44,7 @@ import { scaleInWithoutQuorum } from './scale-in-without-quorum.ts';
 import { scaleInBesideAPartition } from './scale-in-beside-a-partition.ts';
 import { leaderCutOff } from './leader-cut-off.ts';
 import { archiveOutage, restoreInPlace, restoreOfShards } from './restores.ts';
+import { canaryRejected, everyKindRejected } from './rejections.ts';
 import { promotion, shardsOfSites, switchover } from './sites.ts';
 import { rollOfShards, shardsAndBack } from './shards.ts';
 
@@ -99,4 +100,7 @@ export const SCENARIOS: readonly Scenario[] = [
   restoreOfShards,
   promotion,
   shardsOfSites,
+  everyKindRejected,
+  canaryRejected,
+  hibernateWithArchive,
 ];

@@ -1,4 +1,4 @@
-/** The operator and the archiver: rebuilds from Git, and mistakes in the spec. */
+/** The operator and the archiver: rebuilds from Git, mistakes in the spec, and rejected objects. */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
@@ -7,6 +7,7 @@ import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
 import type { LinkReport } from '../../../src/api/site-calls.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
 import type { Result } from '../../../src/base/result.ts';
+import { acceptAll, rejectedKindsIn, REJECTION, rejectNew } from '../../support/admission-policy.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 
@@ -108,4 +109,45 @@ test('a new standby is only archived after it has stopped being an empty primary
   report = { state: 'Copying', role: 'Standby' };
   await model.until('the archiver exists', () => model.exists(ARCHIVER));
   expect(container('args.1')).toBe('run');
+});
+
+describe('an object that Kubernetes rejects', () => {
+  const SCHEDULES = '/apis/quorate.io/v1alpha1/namespaces/shop/scheduledbackups';
+  const rejectedKinds = (): readonly string[] =>
+    (model.status.blockedBy ?? []).flatMap(({ message }) => rejectedKindsIn(message));
+
+  test.each(['deployments', 'networkpolicies', 'replicasets', 'pods'])(
+    "is named if it is among the archiver's %s",
+    async (plural) => {
+      await model.deploy({ replicas: 1 });
+      rejectNew(model, { plural });
+      model.sync({ replicas: 1, backup });
+      await model.until('the status names it', () => rejectedKinds().includes(plural), 30_000);
+      acceptAll(model);
+      await model.until('the gate opens', () => rejectedKinds().length === 0);
+    },
+  );
+
+  test('is named although a lost quorum is the worse problem', async () => {
+    await model.deploy({ replicas: 1 });
+    rejectNew(model, { plural: 'statefulsets' });
+    model.call('DELETE', '/apis/apps/v1/namespaces/shop/statefulsets/orders-shard-0');
+    await model.untilReason('Degraded', 'NoQuorum');
+    expect(rejectedKinds()).toEqual(['statefulsets']);
+  });
+
+  test('stalls its schedule until it is accepted, and holds up no other schedule', async () => {
+    await model.deploy({ replicas: 1, backup });
+    rejectNew(model, { plural: 'backups', unless: "object.metadata.name.startsWith('second')" });
+    const spec = { cluster: 'orders', schedule: '0 3 1 6 *', immediate: true };
+    for (const name of ['first', 'second'])
+      model.call('POST', SCHEDULES, { apiVersion: 'quorate.io/v1alpha1', kind: 'ScheduledBackup', metadata: { name }, spec });
+    const statusOf = (name: string, path: string): unknown => field(model.get(`${SCHEDULES}/${name}`), `status.${path}`);
+    await model.until('the second has a Backup', () => statusOf('second', 'lastBackup') !== undefined, 30_000);
+    const stalled = { type: 'Stalled', status: 'True', reason: 'BackupRejected', message: expect.stringContaining(REJECTION) };
+    expect(statusOf('first', 'conditions')).toContainEqual(expect.objectContaining(stalled));
+    acceptAll(model);
+    await model.until('the first has a Backup', () => statusOf('first', 'lastBackup') !== undefined, 30_000);
+    expect(statusOf('first', 'conditions')).toContainEqual(expect.objectContaining({ type: 'Ready', status: 'True' }));
+  });
 });

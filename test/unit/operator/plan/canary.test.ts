@@ -185,3 +185,40 @@ describe('after a rollback', () => {
     expect(status.conditions?.find(({ type }) => type === 'Ready')).toMatchObject({ status: 'False', reason: 'RolledBack' });
   });
 });
+
+describe('a pod that Kubernetes does not create', () => {
+  const QUOTA = 'exceeded quota: memory';
+  const absent = { pod: null, node: { kind: 'absent' } } as const;
+  const without = (observation: Observation, ordinals: readonly number[], podCreationFailure: string | null): Observation => ({
+    ...observation,
+    members: observation.members.map((member) => (ordinals.includes(member.ordinal) ? { ...member, ...absent } : member)),
+    podCreationFailure,
+  });
+  const rollbackIn = (observation: Observation) => planOf(observation).steps.find(({ type }) => type === 'roll-back');
+
+  test('is a canary, and a gate has the reason until the deadline', () => {
+    const rejected = without(trial({ closedFor: 599 }), [2], QUOTA);
+    expect(rollbackIn(rejected)).toBeUndefined();
+    expect(planOf(rejected).blockedBy).toMatchObject([
+      { gate: 'PodStart', message: expect.stringContaining(QUOTA) },
+      { gate: 'Canary' },
+    ]);
+  });
+
+  test.each([QUOTA, null])('is rolled back after the deadline, with the reason %s', (reason) => {
+    expect(rollbackIn(without(trial({ closedFor: 600 }), [2], reason))).toMatchObject({
+      revision: 'old',
+      rolledBack: { member: nameOf(2), reason: reason ?? expect.any(String) },
+    });
+  });
+
+  test('is rolled back after a minute if the rejected pods cost the quorum', () => {
+    expect(rollbackIn({ ...without(trial({ closedFor: 60 }), [1, 2], QUOTA), leader: null })).toMatchObject({ revision: 'old' });
+  });
+
+  test('is reported, but not rolled back, if the canary has passed', () => {
+    const second = without(trial({ closedFor: 600, pod: readyFor(600) }), [1], QUOTA);
+    expect(rollbackIn(second)).toBeUndefined();
+    expect(gatesOf(second)).toEqual([`PodStart ${nameOf(1)}`]);
+  });
+});

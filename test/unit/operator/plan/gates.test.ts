@@ -38,6 +38,8 @@ import type { ShardReport } from '../../../../src/api/shards.ts';
 import { Registry } from 'prom-client';
 import { ReconcileCounters } from '../../../../src/operator/reconcile-counters.ts';
 import { factsOf } from '../../../../src/operator/plan/facts.ts';
+import { rejectionGates } from '../../../../src/operator/plan/rejections.ts';
+import { INTENT_MS } from '../../../../src/s3/objects/blobs.ts';
 import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
@@ -206,6 +208,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
     ...healthy(3),
     tls: { conflict: null, source: { state: 'pending', problem: 'The certificate is not issued yet.' }, deployed: null },
   },
+  Rejected: deriveStatus(healthy(3), planOf(healthy(3)), { ...NOTHING_DONE, blockedBy: rejectionGates(['no quota']) }, NOW_MS),
   ShardTurn: { ...outdated(), otherShards: { hasTurn: false, rolledBack: null, featureLevelMax: 1, members: [] } },
   SlotOwner: twoShards(2, half(0), {}),
   SlotMove: twoShards(2, half(0), { ...half(8192), outgoing: { target: 0, slots: [], phase: 'copying', problem: 'no answer' } }),
@@ -236,6 +239,21 @@ describe('status.blockedBy contains every gate and how to unblock it', () => {
     expect(progressing).not.toMatchObject({ reason: 'Stable' });
     expect(parseStatus(status)).toMatchObject({ ok: true });
   });
+});
+
+test('the gate ShardObjects says how long an interrupted upload keeps it closed', () => {
+  const found = statusOf(closed.ShardObjects).blockedBy?.find(({ gate }) => gate === 'ShardObjects');
+  expect(found?.unblock).toContain(`${INTENT_MS / 60_000} minutes`);
+});
+
+test('the gate PodStart shows how to move a member whose volume holds it on a drained node', () => {
+  const problem = { kind: 'pending', message: '1 node(s) were unschedulable' } as const;
+  const pod = podOf(2, { ready: false, notReadySinceMs: NOW_MS - 90_000, nodeName: null, problem });
+  const drained = { ...only(2, { node: SILENT, pod }), leader: leaderOf({ members: voters(3), behind: [2] }) };
+  const unblock = planOf(drained).blockedBy.find(({ gate }) => gate === 'PodStart')?.unblock ?? '';
+  const [, request = ''] = /quorate\.io\/replace=(\S+)/.exec(unblock) ?? [];
+  const { steps } = planOf(annotated(drained, { 'quorate.io/replace': request }));
+  expect(steps).toContainEqual(expect.objectContaining({ type: 'remove-member', member: nameOf(2) }));
 });
 
 test('a lost shard is in the status and in the metrics', async () => {

@@ -181,6 +181,17 @@ test('a kept Backup is Stalled while the archiver reports damage, and names the 
   expect(trueOnes(after({ ...backup, status }))).toMatchObject([{ type: 'Ready' }]);
 });
 
+test('a Backup whose time follows its last snapshot counts as verified when the archiver first reports it', () => {
+  const at = (laterMs: number): string => new Date(NOW_MS + laterMs).toISOString();
+  const report = reporting({ backups: [{ uid: 'manual', verifiedTime: at(0), time: at(2000) }] });
+  const running = backupOf('manual', 'Running');
+  const status = backupStatusOf(running, 'ours', report, NOW_MS + 9000);
+  expect(status.verifiedTime).toBe(at(9000));
+  expect(backupStatusOf({ ...running, status }, 'ours', report, NOW_MS + HOUR_MS).verifiedTime).toBe(at(9000));
+  const ofEarlierRelease = { ...running, status: { ...status, verifiedTime: at(0) } };
+  expect(backupStatusOf(ofEarlierRelease, 'ours', report, NOW_MS + HOUR_MS).verifiedTime).toBe(at(2000));
+});
+
 describe('a ScheduledBackup', () => {
   function planned(changes: object, laterMs: number, ...backups: readonly Backup[]) {
     const schedule: ScheduledBackup = {
