@@ -320,7 +320,7 @@ export function wasTrue({ shard }: Pick<Facts, 'shard'>, type: ConditionType): b
 function updated(snapshot: Snapshot): Finding<'Updated'> {
   const { facts } = snapshot;
   const { statefulSet, members } = facts.observation;
-  if (mayHibernate(facts)) return { status: 'Unknown', reason: 'Hibernated', message: 'All pods are stopped.' };
+  if (mayHibernate(facts)) return { status: 'Unknown', reason: 'Hibernated', message: 'spec.hibernate is set.' };
   if (statefulSet === null) return { status: 'Unknown', reason: 'NotObserved', message: 'There is no StatefulSet yet.' };
   const rolledBack = gateNamed(snapshot, 'RolledBack');
   if (rolledBack) return { status: 'False', reason: 'RolledBack', message: `${rolledBack.message} ${rolledBack.unblock}` };
@@ -397,7 +397,7 @@ function degraded({ facts, outcome, gates, archive, sites }: Snapshot, quorum: F
   if (mayHibernate(facts) && votersWithoutClaim(facts).length > 0) {
     return worst('MembersNotReady', `The volume claims of ${listOf(votersWithoutClaim(facts))} were deleted.`);
   }
-  if (mayHibernate(facts)) return { status: 'False', reason: 'AsExpected', message: 'The cluster is hibernated.' };
+  if (mayHibernate(facts)) return { status: 'False', reason: 'AsExpected', message: 'spec.hibernate is set.' };
   if (quorum.reason === 'NotCreated' || quorum.status === 'Unknown') {
     return { status: 'Unknown', reason: 'NotObserved', message: 'No leader has answered yet.' };
   }

@@ -89,7 +89,8 @@ class Scene extends GitOpsModel {
       clusterId: cluster.status.clusterId,
     };
     return {
-      ...{ task: 'archive', problem: this.problem, recoverable: { lastBackupTime: TIME } },
+      ...{ task: 'archive', problem: this.problem },
+      recoverable: { lastBackupTime: TIME, latestRecoverableTime: cluster.status.hibernation?.frozenTime },
       backups: [...this.finalBackups.keys()].map((uid) => ({ uid })),
       check: check ? { id: check.id, ...passed, ...this.check } : null,
     };
