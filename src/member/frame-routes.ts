@@ -16,6 +16,7 @@ import type { StandbyScripts } from './standby-scripts.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
+import { NO_SNAPSHOT } from './integrity/page-repair.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -49,7 +50,7 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       targets.receiver.onFrame(from, frame);
       return;
     case 'snapshot-request':
-      void targets.sender.send({ to: { ...from, role: 'learner' }, term: targets.replica.status.term, indexMin: frame.indexMin });
+      void sendForRepair(targets, from, frame.indexMin);
       return;
     case 'snapshot-receipt':
       targets.sender.onReceipt(from.id, frame);
@@ -100,4 +101,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       targets.membership.onAnswer(frame);
       return;
   }
+}
+
+async function sendForRepair({ sender, replica }: FrameTargets, to: PeerAddress, indexMin: number): Promise<void> {
+  await sender.send({ to: { ...to, role: 'learner' }, term: replica.status.term, indexMin });
+  if (!sender.isSendingTo(to.id)) replica.network.send(to, 'control', NO_SNAPSHOT);
 }

@@ -47,6 +47,7 @@ export type LogEvent =
   | 'pages-not-written'
   | 'pages-not-repaired'
   | 'pages-repaired'
+  | 'pages-repairing'
   | 'snapshot-reloading'
   | 'pages-not-trimmed'
   | 'snapshot-not-received'

@@ -70,6 +70,7 @@ import { Checkpointer } from './snapshots/checkpointer.ts';
 import { Exports } from './snapshots/exports.ts';
 import { restoreState } from './snapshots/state.ts';
 import type { StoredSnapshot } from '../disk/snapshot-files.ts';
+import { REPAIR_RETRY_MS } from './integrity/page-repair.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -311,6 +312,7 @@ export class RunningMember implements PeerHandler {
       unwrittenBytes: () => this.#taker.unwrittenBytes,
       pages: pages.store,
     });
+    pages.store.roomBytes = () => this.diskWatch.pageRoomBytes;
     this.replica.lacksPageRoom = () => pages.store.cache.isStuck || this.#needsCheckpointFirst;
   }
 
@@ -487,13 +489,14 @@ export class RunningMember implements PeerHandler {
 
   /** Further changes would need more pages than the disk has, and then no checkpoint could free the old ones (rule S17). */
   get #needsCheckpointFirst(): boolean {
-    return this.#pages.checkpointPin !== null && this.replica.state.pages.counts.held > 0 && this.diskWatch.isExhausted;
+    return this.#pages.checkpointPin !== null && this.replica.state.pages.counts.held > 0 && this.diskWatch.pageRoomBytes < 0;
   }
 
-  /** If a start hasn't helped, the member continues with its intact pages. */
+  /** If a start hasn't helped, the member continues with its intact pages, and tries again later. */
   #onDamagedPage(error: PageDamagedError): void {
     this.scrubber.onDamagedPage(error);
-    if (this.#stopped || this.#parts.isUnrepaired) return;
+    const mayRetry = this.#ticks * TICK_MS >= REPAIR_RETRY_MS && this.replica.status.configuration.members.length > 1;
+    if (this.#stopped || (this.#parts.isUnrepaired && !mayRetry)) return;
     this.replica.stop();
     this.#parts.events.pagesDamaged(error);
   }

@@ -3,9 +3,12 @@ import { Allocator } from './allocator.ts';
 import { Background } from './background.ts';
 import { Cache } from './cache.ts';
 import type { CacheOptions } from './cache.ts';
-import { PAGE_BYTES } from './layout.ts';
+import { NO_PAGE, PAGE_BYTES } from './layout.ts';
 import { Leases } from './leases.ts';
 import type { PageFile } from './page-file.ts';
+
+/** The reserve of a disk covers these. */
+const UNCHECKED_PAGES = 256;
 
 export interface PageStoreOptions extends CacheOptions {
   /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
@@ -21,6 +24,10 @@ export class PageStore {
   readonly leases = new Leases();
   /** All stamps so far are at most this odd number. */
   lastStamp = 1;
+  /** How much more the pages in use may take on the disk. */
+  roomBytes: () => number = () => Infinity;
+  /** One that its owner has found damaged, until it is free. */
+  damagedPage = NO_PAGE;
   readonly #skippedStamps: number;
 
   constructor(file: PageFile, options: PageStoreOptions) {
@@ -40,6 +47,11 @@ export class PageStore {
     return this.cache.fileEnd * PAGE_BYTES;
   }
 
+  /** Whether the disk has room for copies of this many pages. The old ones are only free after the next checkpoint. */
+  canCopy(count: number): boolean {
+    return count <= UNCHECKED_PAGES || Math.min(count * PAGE_BYTES, this.usedBytes) <= this.roomBytes();
+  }
+
   /** For the pages of a checkpoint, whose stamps go up to this one. */
   continueAfter(stamp: number): void {
     this.lastStamp = Math.max(this.lastStamp, stamp + 2 * this.#skippedStamps);
@@ -53,6 +65,7 @@ export class PageStore {
   readonly free = (number: number): void => {
     this.allocator.free(number);
     this.cache.drop(number);
+    if (number === this.damagedPage) this.damagedPage = NO_PAGE;
   };
 
   /** Gives the free end of the file back to the volume, if it has this size. @throws if the disk fails */

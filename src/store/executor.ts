@@ -281,7 +281,7 @@ export class LeaderExecutor extends Executor {
     this.budget.dataBytesMax = keyspace.eviction.limit(dataBytesMax);
     this.beginOperation(false);
     this.expire(timeMs, hasTick);
-    for (const key of hasTick ? keyspace.waiters.takePostponed(keyspace.nowMs) : [])
+    for (const key of keyspace.waiters.takePostponed(keyspace.nowMs))
       keyspace.waiters.keyChanged(key, keyspace.find(key)?.type ?? null);
     if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
   }
@@ -423,6 +423,8 @@ export class LeaderExecutor extends Executor {
   }
 
   protected hasRoomFor(command: Command, grows: boolean): boolean {
+    // Each argument may change another page.
+    if (command.action.type === 'write' && !this.keyspace.pages.store.canCopy(command.arguments.length)) return false;
     if (!grows) return true;
     const bytes = sentBytesMax(command);
     // The member has reserved the memory for any other argument.

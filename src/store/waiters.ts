@@ -27,6 +27,9 @@ let lastRank = 0;
 /** A command doesn't run if an earlier one of its group has found nothing. It then has its next turn after this time. */
 const SKIPPED_RETRY_MS = 1000;
 
+/** A command whose element has arrived in time gets this much longer for its turn. */
+const POSTPONED_GRACE_MS = 30_000;
+
 export class Waiters {
   #isUnsorted = false;
   /** In the order in which they began to wait. */
@@ -35,7 +38,7 @@ export class Waiters {
   /** Keys with waiters that changed since the last call of `serveChanged`, in order. */
   #changed = new Map<string, { readonly key: Key; readonly type: ValueType | null }>();
 
-  /** Only on the leader: keys whose waiters get their turn at a later tick, and its time. */
+  /** Only on the leader: keys whose waiters get their turn in a later entry, and its time. */
   #postponed: { readonly keys: Map<string, Key>; readonly atMs: number } | null = null;
 
   get size(): number {
@@ -91,7 +94,11 @@ export class Waiters {
   /** Waiters that have timed out, the earliest deadline first. */
   dueAt(timeMs: number): readonly Waiter[] {
     if (this.#all.size === 0) return [];
-    const due = [...this.#all.values()].filter(({ deadlineMs }) => deadlineMs !== null && deadlineMs <= timeMs);
+    const graceMs = ({ command }: Waiter): number =>
+      command.keys.some((key) => this.#postponed?.keys.has(keyId(key))) ? POSTPONED_GRACE_MS : 0;
+    const isDue = (waiter: Waiter, atMs = waiter.deadlineMs ?? Infinity): boolean =>
+      atMs <= timeMs && atMs + graceMs(waiter) <= timeMs;
+    const due = [...this.#all.values()].filter((waiter) => isDue(waiter));
     return due.sort((left, right) => (left.deadlineMs ?? 0) - (right.deadlineMs ?? 0));
   }
 
@@ -112,7 +119,7 @@ export class Waiters {
     }
   }
 
-  /** The next tick runs the waiters of this key, unless others are postponed until later. */
+  /** The first entry from this time on runs the waiters of this key, unless others are postponed until later. */
   postpone(key: Key, atMs: number): void {
     (this.#postponed ??= { keys: new Map(), atMs }).keys.set(keyId(key), key);
   }
@@ -150,7 +157,10 @@ export class Waiters {
     while (this.#changed.size > 0) {
       const changed = this.#changed;
       this.#changed = new Map();
+      /** A key that has used up the allowance goes behind those that had no turn. */
+      let last: { readonly key: Key; readonly untilMs: number } | null = null;
       for (const [place, { key, type }] of changed) {
+        let hasRun = false;
         // Once a waiter finds nothing, the key is empty for its group, so skip the others.
         const emptyFor = new Set<string | undefined>();
         for (const waiter of this.#byKey.get(place) ?? []) {
@@ -158,12 +168,15 @@ export class Waiters {
           if (emptyFor.has(group) || (waitsFor !== 'stream' && waitsFor !== type)) continue;
           const untilMs = blockedUntilMs?.() ?? null;
           if (untilMs !== null) {
-            this.postpone(key, untilMs);
+            if (hasRun) last = { key, untilMs };
+            else this.postpone(key, untilMs);
             break;
           }
+          hasRun = true;
           if (!run(waiter, key)) emptyFor.add(group);
         }
       }
+      if (last) this.postpone(last.key, last.untilMs);
     }
   }
 

@@ -43,11 +43,10 @@ export class DiskWatch {
     return this.#full;
   }
 
-  /** Whether the pages that are in use now would barely fit. This doesn't wait for the next check. */
-  get isExhausted(): boolean {
+  /** How much more the pages in use may take; negative if they barely fit. This doesn't wait for the next check. */
+  get pageRoomBytes(): number {
     const { pages, segmentBytes } = this.#parts;
-    const addedBytes = pages.usedBytes - this.#fileBytes;
-    return addedBytes + SPARE_SHARE * segmentBytes > (this.#freeBytes ?? Infinity);
+    return (this.#freeBytes ?? Infinity) + this.#fileBytes - pages.usedBytes - SPARE_SHARE * segmentBytes;
   }
 
   /** The free space and the free pages, beyond the part of the reserve that doesn't grow with the data. Null if it is unknown. */

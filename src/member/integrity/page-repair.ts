@@ -13,8 +13,15 @@ import type { Identity, Membership } from '../../disk/types.ts';
 import type { Log } from '../log.ts';
 import type { NodePorts, PeerHandler, PeerNetwork } from '../ports.ts';
 import { SnapshotReceiver } from '../snapshots/receiver.ts';
+import type { MemberId } from '../../base/ids.ts';
 
 const FILE = 'pages-damaged';
+
+/** How long a member runs with damaged pages before they make it exit for another attempt. */
+export const REPAIR_RETRY_MS = 600_000;
+
+/** The answer to a request that no offer follows. No transfer has this number. */
+export const NO_SNAPSHOT = { type: 'snapshot-receipt', transfer: 0, receivedBytes: 0, state: 'refused' } as const;
 
 const POLL_MS = 100;
 /** A member that can't be reached within this time is skipped. */
@@ -58,6 +65,7 @@ class SnapshotFetch {
   readonly #receiver: SnapshotReceiver;
   #network: PeerNetwork | null = null;
   #isDone = false;
+  readonly #refusers = new Set<MemberId>();
 
   constructor(parts: PageRepairParts, saved: SavedStates, checkpoint: StoredSnapshot) {
     this.#parts = parts;
@@ -92,12 +100,14 @@ class SnapshotFetch {
 
   async #ask(network: PeerNetwork, peer: Member, offerMs: number): Promise<void> {
     const { clock } = this.#parts.ports;
+    this.#parts.log.warn({ event: 'pages-repairing', from: peer.name }, 'asking for a snapshot, because pages are damaged');
     const request = { type: 'snapshot-request', indexMin: this.#checkpoint.header.base.index } as const;
     let [isAsked, deadlineMs] = [false, clock.monotonicMs() + CONNECT_MS_MAX];
     while (!this.#isDone && !this.#parts.isStopping() && (clock.monotonicMs() < deadlineMs || this.#receiver.isNeeded)) {
       if (!isAsked && network.supportedLevels(peer.id) && network.send(peer, 'control', request))
         [isAsked, deadlineMs] = [true, clock.monotonicMs() + offerMs];
-      if (isAsked && network.isConnected?.(peer.id) === false && !this.#receiver.isNeeded) return;
+      const isGone = isAsked && network.isConnected?.(peer.id) === false;
+      if ((isGone || this.#refusers.has(peer.id)) && !this.#receiver.isNeeded) return;
       await new Promise<void>((resolve) => clock.schedule(POLL_MS, resolve));
       this.#receiver.expire(clock.monotonicMs());
     }
@@ -114,6 +124,8 @@ class SnapshotFetch {
       remembered: () => null,
       onFrame: (from, frame) => {
         if (frame.type === 'snapshot-offer' || frame.type === 'snapshot-chunk') this.#receiver.onFrame(from, frame);
+        else if (frame.type === 'snapshot-receipt') this.#refusers.add(from.id);
+        else if (frame.type === 'snapshot-request') this.#network?.send(from, 'control', NO_SNAPSHOT);
       },
       onShardLink: (link) => {
         this.#parts.ports.clock.schedule(0, () => link.destroy());

@@ -16,6 +16,7 @@ import type { Log } from '../log.ts';
 import type { PageStore } from '../../pages/page-store.ts';
 import type { PageDamagedError } from '../../pages/page-file.ts';
 import { scrubPages } from '../../pages/scrub.ts';
+import { NO_PAGE } from '../../pages/layout.ts';
 
 /** Delay of the first pass after the start. */
 export const SCRUB_FIRST_MS = 60_000;
@@ -47,7 +48,7 @@ export class Scrubber {
   #passes = 0;
   #damagesFound = 0;
   #damaged: string | null = null;
-  #damagedPage: PageDamagedError | null = null;
+  #pageDamage = '';
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
@@ -66,13 +67,14 @@ export class Scrubber {
 
   /** Damage that is not repaired yet; null if the last pass found none. */
   get damaged(): string | null {
-    return this.#damaged ?? this.#damagedPage?.message ?? null;
+    return this.#damaged ?? (this.#parts.pages.damagedPage === NO_PAGE ? null : this.#pageDamage);
   }
 
   /** Wherever it was found. It is reported until the member starts again, or the page is no longer in use. */
   onDamagedPage(error: PageDamagedError): void {
-    if (this.#damagedPage) return;
-    this.#damagedPage = error;
+    if (this.#parts.pages.damagedPage !== NO_PAGE) return;
+    this.#parts.pages.damagedPage = error.page;
+    this.#pageDamage = error.message;
     this.#damagesFound += 1;
     this.#parts.report.error({ event: 'disk-damaged', found: error.message }, 'found a damaged page');
   }
@@ -155,7 +157,6 @@ export class Scrubber {
       if (!this.#stopped) await this.#rate.take(bytes);
       return !this.#stopped;
     });
-    if (this.#damagedPage && !pages.allocator.has(this.#damagedPage.page)) this.#damagedPage = null;
     if (damage && !this.#stopped) pageDamaged(damage);
   }
 

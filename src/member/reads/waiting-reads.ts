@@ -13,7 +13,7 @@ import type { Clock } from '../../base/clock.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
-import { DELAY_MS_MAX } from '../limits.ts';
+import { DELAY_MS_MAX, TICK_MS } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
@@ -147,7 +147,15 @@ export class WaitingReads implements ReplicaComponent {
     read.command = repeated;
     this.#byKey.add(read);
     if (timeoutMs === 0) return;
-    read.cancelTimeout = this.#clock.schedule(Math.min(timeoutMs, DELAY_MS_MAX), () => this.#reply(read, NULL_ARRAY));
+    this.#timeOutAfter(read, Math.min(timeoutMs, DELAY_MS_MAX));
+  }
+
+  /** One whose stream has changed in time waits for its turn. With `$`, its client would miss the entry. */
+  #timeOutAfter(read: WaitingRead, delayMs: number): void {
+    read.cancelTimeout = this.#clock.schedule(delayMs, () => {
+      if (this.#due.has(read)) this.#timeOutAfter(read, TICK_MS);
+      else this.#reply(read, NULL_ARRAY);
+    });
   }
 
   #repeat(reads: Iterable<WaitingRead>): void {

@@ -60,10 +60,14 @@ export class SnapshotSender {
     return this.#transfers.size;
   }
 
+  isSendingTo(id: MemberId): boolean {
+    return [...this.#transfers.values()].some((transfer) => transfer.to.id === id);
+  }
+
   /** If the snapshot cannot be read, the transfer fails and the core requests a new one. */
   async send(wanted: SnapshotToSend): Promise<void> {
     const { id } = wanted.to;
-    if ([...this.#transfers.values()].some((transfer) => transfer.to.id === id)) return;
+    if (this.isSendingTo(id)) return;
     try {
       await this.#begin(wanted);
     } catch (error) {

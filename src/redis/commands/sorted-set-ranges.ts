@@ -15,6 +15,7 @@ import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
 import { scoredReply, scoreReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { NO_DISK_FOR_DELETE } from '../../store/errors.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */
 function parseZcount(kind: RangeKind): CommandDefinition['parse'] {
@@ -153,6 +154,7 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
       const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
       const { start, end } = find(set);
       if (!writer.budget.spendElements(end - start)) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.isFormat2 && !set.canDelete(end - start)) return NO_DISK_FOR_DELETE;
       if (end > start) {
         set.deleteRange(start, end, () => writer.budget.isFormat2 || writer.budget.spendElements(1));
         writer.notify('z', event, key);

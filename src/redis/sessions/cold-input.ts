@@ -30,7 +30,7 @@ export class ColdInput {
   load(receivedBytes: number): Promise<void> | null {
     const ahead = this.#environment.readAhead?.();
     this.readyBytes = Infinity;
-    if (!ahead?.isWorthwhile) return null;
+    if (!ahead?.isWorthwhile || !this.#client.authenticated) return null;
     const position = receivedBytes - this.#parser.heldBytes;
     this.readyBytes = this.#searchedThrough - position;
     if (this.readyBytes > 0 || this.#parser.peek(words) < 0) return null;

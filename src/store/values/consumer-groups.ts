@@ -135,7 +135,12 @@ export class ConsumerGroups {
     const order = OWNED + consumer.number;
     if (this.#countIn(order) >= this.pendingCount(group))
       this.#records.deleteFrom(this.#records.rankOf(PENDING + group.number), this.pendingCount(group));
-    else for (const { key } of [...this.#within(order)]) this.#records.delete(PENDING + group.number, key);
+    while (this.#countIn(order) > 0 && this.pendingCount(group) > 0) {
+      const batch: Buffer[] = [];
+      for (const { key } of this.#within(order)) if (batch.push(key) === DELETED_BATCH) break;
+      for (const key of batch) this.#records.delete(PENDING + group.number, key);
+      this.#records.deleteFrom(this.#records.rankOf(order), batch.length);
+    }
     this.#records.deleteFrom(this.#records.rankOf(order), this.#countIn(order));
     this.#records.delete(NAMES + consumer.number);
     this.#records.delete(CONSUMERS + group.number, consumer.name);
@@ -263,3 +268,6 @@ export function* recreateGroup(
     if (consumer === NO_CONSUMER)
       yield ['XNACK', key, name, 'FAIL', 'IDS', '1', idText(id), 'RETRYCOUNT', String(deliveries), 'FORCE'];
 }
+
+/** The records must not change while they are read. */
+const DELETED_BATCH = 1024;

@@ -11,6 +11,7 @@ import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
+import { PAGE_BYTES } from '../../pages/layout.ts';
 
 export interface Scored {
   readonly member: Buffer;
@@ -115,6 +116,12 @@ export class SortedSetValue extends Collection {
       this.#scores.deleteRange(start, end - start);
       for (const { member, score } of this.from()) this.#members.set(hashOf(member), member, encodeScore(score));
     }
+  }
+
+  /** Whether the disk has room for the pages that removing this many members copies. They are spread over all pages of one tree. */
+  canDelete(count: number): boolean {
+    const pageCount = this.packed ? 0 : (2 * this.#members.bytes) / PAGE_BYTES;
+    return this.pages.store.canCopy(Math.min(count, this.size - count, pageCount));
   }
 
   /** Returns the member's score; undefined if there was no such member. */

@@ -38,3 +38,16 @@ test('the next leader serves the groups whose turn had not come', async () => {
   expect(countServed()).toBeLessThan(READERS / 2);
   await group.until('all have it', () => countServed() === READERS, 5000);
 });
+
+test.each(Object.entries(READS))('no reader in %s times out while it waits for its turn', async (_, read) => {
+  const { group, countServed } = await withReaders(1, (reader) => read(reader).replace('BLOCK 0', `BLOCK ${750 - 20 * reader}`));
+  await group.until('all have it', () => countServed() === READERS, 1000);
+});
+
+test('a stream that keeps its readers busy does not starve those of another key', async () => {
+  const { group, leader } = await withReaders(1, READS.XREADGROUP);
+  const worker = await new MemberClient(group, leader).send('BLPOP jobs 0');
+  await group.run(leader, 'RPUSH', 'jobs', 'job');
+  await group.time.advance(90);
+  expect(worker.take()).toEqual(['jobs', 'job']);
+});

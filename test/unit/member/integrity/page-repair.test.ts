@@ -102,6 +102,20 @@ describe('S32: with other members', () => {
     expect(await valuesAt(group, victim)).toEqual(ALL);
   });
 
+  test('a member that is damaged too is not waited for', async () => {
+    const group = await withCheckpoints(3);
+    const [first, , victim] = group.members as [GroupMember, GroupMember, GroupMember];
+    for (const member of [first, victim]) flipBit(member);
+    await group.until('both exit', () => first.fatal.length + victim.fatal.length === 2, 2 * SCRUB_FIRST_MS);
+    for (const member of [first, victim]) await group.kill(member);
+    const startedMs = group.time.monotonicMs();
+    await settled(group, Promise.all([group.start(first), group.start(victim)]));
+    expect(group.time.monotonicMs() - startedMs).toBeLessThan(6000);
+    await group.until('there is a leader', () => group.leader() !== null);
+    await group.time.advance(1000);
+    for (const member of group.members) expect(await valuesAt(group, member)).toEqual(ALL);
+  });
+
   test('the next member is asked if the first one is down', async () => {
     const group = await withCheckpoints(3);
     const [down, , victim] = group.members as [GroupMember, GroupMember, GroupMember];
