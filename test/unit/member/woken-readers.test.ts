@@ -45,9 +45,9 @@ test.each(Object.entries(READS))('no reader in %s times out while it waits for i
 });
 
 test('a stream that keeps its readers busy does not starve those of another key', async () => {
-  const { group, leader } = await withReaders(1, READS.XREADGROUP);
+  const { group, leader, countServed } = await withReaders(1, READS.XREADGROUP);
   const worker = await new MemberClient(group, leader).send('BLPOP jobs 0');
   await group.run(leader, 'RPUSH', 'jobs', 'job');
-  await group.time.advance(90);
-  expect(worker.take()).toEqual(['jobs', 'job']);
+  await group.until('the worker has the job', () => worker.take().includes('job'));
+  expect(countServed()).toBeLessThan(READERS);
 });

@@ -120,6 +120,9 @@ test('S17: a member whose disk has no room for two copies of its pages starts fr
   await fill('a');
   await group.stop(laggard);
   await fill('b');
+  await group.run(leader, 'SET', 'last', '1');
+  void group.servingOf(leader).takeSnapshot();
+  await group.time.advance(1000);
   capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + 5_000_000;
   await group.start(laggard);
   await group.until('it has reopened', () => laggard.logged.includes('snapshot-reloading'));
