@@ -25,7 +25,8 @@ const FLOATS = 4;
 const STAMP = 2;
 const USED_AT = 3;
 
-/** An arena has 1 MiB, or 64 KiB in a cache that is smaller than this. */
+/** An arena has 4 MiB, from which size on the C library returns it to the kernel. In smaller caches, it has 1 MiB or 64 KiB. */
+const LARGE_CACHE_FRAMES = 16_384;
 const SMALL_CACHE_FRAMES = 2048;
 
 interface Arena {
@@ -95,7 +96,7 @@ export class Frames {
   #firstFree = NO_FRAME;
 
   constructor(framesMax: number) {
-    this.#arenaBits = framesMax < SMALL_CACHE_FRAMES ? 4 : 8;
+    this.#arenaBits = framesMax < SMALL_CACHE_FRAMES ? 4 : framesMax < LARGE_CACHE_FRAMES ? 8 : 10;
   }
 
   get arenaFrames(): number {

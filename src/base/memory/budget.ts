@@ -23,6 +23,9 @@ export interface MemoryShares {
 
 export type MemoryReport = MemoryShares & Readonly<Record<MemoryPart | 'data' | 'copies' | 'free', number>>;
 
+/** Of the data's share. */
+const LEAST_CACHE_SHARE = 1 / 4;
+
 /** A request is also copied into the data and into the log. */
 export const COPIES_PER_REQUEST = 2;
 
@@ -98,10 +101,11 @@ export class MemoryBudget implements MemoryShares {
     return Math.max(this.poolBytes / 2, this.poolBytes + this.dataBytesMax - this.dataBytes);
   }
 
-  /** The size that the cache may have now. */
+  /** The size that the cache may have now. It gives up the data's share only if the process needs more than was planned. */
   get cacheBytesMax(): number {
     const leftBytes = this.dataBytesMax + (1 - LAST_SHARE) * this.poolBytes - this.#heldBytes;
-    return Math.max(this.dataBytes, Math.min(leftBytes, this.cacheBytes + this.untouchedBytes));
+    const bytes = Math.min(Math.max(this.dataBytes, leftBytes), this.cacheBytes + this.untouchedBytes);
+    return Math.max(LEAST_CACHE_SHARE * this.dataBytesMax, bytes);
   }
 
   /** The same as `untouchedBytes`, once the cache has shrunk as far as it would. */

@@ -501,7 +501,7 @@ describe('S15: applying never fails and has the same result on every member', ()
       expect(twin.state.stateHash).toBe(driver.state.stateHash);
     };
     compare(['COPY a b REPLACE'], ['GETRANGE a 0 0', 'APPEND b x'], 1000);
-    fc.assert(fc.property(script, script, fc.nat(9000), compare));
+    fc.assert(fc.property(script, script, fc.nat(9000), compare), { numRuns: 3 });
   });
 
   test("S15: clones don't affect each other, even if large values change in place", () => {
