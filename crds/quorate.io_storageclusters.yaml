@@ -1438,10 +1438,10 @@ spec:
                   properties:
                     dataBytesMax:
                       description: >-
-                        Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that need more memory
-                        fail with OOM, unless spec.eviction makes room; deletes still work. It can be set to at most 40% of the
-                        memory limit. By default, members of version 0.4.0 or later use more of a limit above 512Mi, if the volume
-                        has room.
+                        Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
+                        OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third
+                        of the volume, whatever the memory; before, at most 40% of the memory limit. The default is what fits into
+                        memory: 40% of 512Mi, and more of a higher limit if the volume has room.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2706,14 +2706,14 @@ spec:
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
                     (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
-                    isQuantity(self.limits.maxDataBytes))) || (has(self.limits.dataBytesMax) ?
-                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) ?
-                    quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    isQuantity(self.limits.maxDataBytes))) || !has(self.version) || !self.version.matches('^0[.][1-4][.]') ||
+                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
+                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4
                   message: >-
-                    limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same
-                    data and would run out of memory at the same time
+                    limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory before version 0.5.0,
+                    because those members keep all data in memory
                   fieldPath: .limits.dataBytesMax
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
@@ -2724,7 +2724,7 @@ spec:
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) * 3.0 + 268435456.0
                   message: >-
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
-                    the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve
+                    the memory limit) plus 256Mi, to hold the data, a snapshot and the log
                   fieldPath: .storage.size
                 - rule: >-
                     !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
@@ -3455,6 +3455,10 @@ spec:
                       format: date-time
                     frozenTerms:
                       description: Identifies the leaders at that time.
+                      type: string
+                      maxLength: 64
+                    archive:
+                      description: Identifies the archive that has all writes.
                       type: string
                       maxLength: 64
                   required:

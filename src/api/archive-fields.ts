@@ -196,6 +196,7 @@ export const hibernationStatusSchema = z.object({
   message: field(z.string().max(1024).optional(), 'What the hibernation is waiting for, or which writes the archive may lack.'),
   frozenTime: timeField('No write was accepted after this time.'),
   frozenTerms: field(z.string().max(64).optional(), 'Identifies the leaders at that time.'),
+  archive: field(z.string().max(64).optional(), 'Identifies the archive that has all writes.'),
 });
 export type HibernationStatus = DeepReadonly<z.output<typeof hibernationStatusSchema>>;
 

@@ -5,7 +5,7 @@ import { runPlan } from './run-seeds.ts';
 /** Seven consecutive seeds cover all protocols. */
 const SEEDS = Number(process.env['CACHE_SEEDS'] ?? 7);
 
-test('S17: all rules hold while members evict keys, run out of memory, and reload received snapshots', async () => {
+test('S17: all rules hold while members evict keys and run out of memory', async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { failure, counters } = await runPlan({ ...drawPlan(seed), isCache: true });

@@ -279,8 +279,11 @@ export class Faults {
     this.world.watcher.noteDamage(machine);
   }
 
+  /** A start doesn't read the pages, so their damage stays although the member serves. */
+  readonly withDamagedPages = new Set<MemberId | null>();
+
   undamage(machine: Machine): void {
-    this.#damaged.delete(machine);
+    if (!this.withDamagedPages.has(machine.shownId)) this.#damaged.delete(machine);
   }
 
   /** A damaged member counts until its removal is committed, whatever happens to its machine. */

@@ -418,6 +418,7 @@ export class World implements MachineWorld {
   logged(machine: Machine, { event, ...fields }: LogFields, message: string): void {
     this.counters.logged(event);
     if (event === 'role-changed') this.faults.roleChanged(machine);
+    if (event === 'pages-repaired' && this.faults.withDamagedPages.delete(machine.shownId)) this.faults.undamage(machine);
     if (event === 'snapshot-taken') {
       this.watcher.snapshotTaken(machine).catch((error: unknown) => this.failed(machine, error));
     }

@@ -155,9 +155,9 @@ export class Archiver {
     await this.#checkKept();
   }
 
-  /** Like a check, but never while the operator waits for one, or for a final backup. */
+  /** Like a check, but never while the operator waits for one, for a final backup, or for the last writes. */
   async #checkKept(): Promise<void> {
-    if (this.#parts.shard || this.#checker.needsFiles || this.#finalBackup) return;
+    if (this.#parts.shard || this.#checker.needsFiles || this.#finalBackup || this.#shipper.isAwaited) return;
     const due = this.#keptScrubber.dueIn([this.#parts.archive, ...this.#replaced.archives.values()]);
     if (!due) return;
     this.#verifier.dropState();

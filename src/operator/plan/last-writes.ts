@@ -39,9 +39,23 @@ export function nextHibernationState(seen: ClusterObservation, nowMs: number): H
   const before = cluster.status?.hibernation;
   if (cluster.spec.paused || cluster.metadata.deletionTimestamp !== undefined) return before;
   if (!hibernatesWithArchive(cluster)) return undefined;
+  // Members that can't stop yet take writes again, so the wait has to start over.
+  if (shards.some((shard) => (shard.statefulSet?.replicas ?? 0) > 0 && !mayHibernate(factsOf(shard)))) return undefined;
+  if (before?.state === 'Archived' && before.archive !== archiveOf(cluster))
+    return {
+      state: 'Incomplete',
+      since: timestampOf(nowMs),
+      message: `${missingWritesText(undefined)}: spec.backup.storage has changed`,
+    };
   if (before !== undefined) return before.state === 'Archiving' ? followArchive(seen, before, nowMs) : before;
-  const begins = shards.some(awaitsLastWrites) && shards.every((shard) => mayHibernate(factsOf(shard)));
-  return begins ? followArchive(seen, { state: 'Archiving', since: timestampOf(nowMs) }, nowMs) : undefined;
+  return shards.some(awaitsLastWrites)
+    ? followArchive(seen, { state: 'Archiving', since: timestampOf(nowMs) }, nowMs)
+    : undefined;
+}
+
+function archiveOf({ spec }: StorageCluster): string {
+  const { s3, volume, prefix } = spec.backup?.storage ?? {};
+  return hashOf([s3?.endpoint ?? null, s3?.bucket ?? null, volume?.claimName ?? null, prefix ?? null]);
 }
 
 function followArchive(seen: ClusterObservation, before: HibernationStatus, nowMs: number): HibernationStatus {
@@ -50,7 +64,8 @@ function followArchive(seen: ClusterObservation, before: HibernationStatus, nowM
   const report = combinedReport(seen.shards) ?? refuse('the archiver has not started yet');
   const latest = (report.ok ? report.value.recoverable : undefined)?.latestRecoverableTime;
   const ended = { since: timestampOf(nowMs), frozenTime: frozen.frozenTime };
-  if (Date.parse(latest ?? '') >= Date.parse(frozen.frozenTime ?? '')) return { state: 'Archived', ...ended };
+  if (Date.parse(latest ?? '') >= Date.parse(frozen.frozenTime ?? ''))
+    return { state: 'Archived', ...ended, archive: archiveOf(seen.cluster) };
   const waitMs = LAST_WRITES_WAIT_MS + LOG_INTERVALS_AWAITED * 1000 * (spec.backup?.logIntervalSeconds ?? 0);
   const isOverdue = nowMs - Date.parse(before.since ?? '') >= waitMs;
   const silence = report.ok ? '' : ` (${report.reason})`;

@@ -49,6 +49,26 @@ test('a cluster that cannot hibernate yet keeps taking writes', () => {
   expect(next({ ...losingVolume, archiver })).toBeUndefined();
 });
 
+function withState(observation: Observation, hibernation: ReturnType<typeof next>): Observation {
+  const { cluster } = observation.shard;
+  const status = cluster.status && { ...cluster.status, hibernation };
+  return { ...observation, shard: { ...observation.shard, cluster: { ...cluster, status } } };
+}
+
+const FROZEN = { isFrozen: true, logTimeMs: NOW_MS - 1 };
+
+test('members that have to keep running after all are no longer archived', () => {
+  const archived = next(reporting(hibernating, FROZEN));
+  const losingVolume = healthy(3, hibernating, (ordinal) => ({ claim: claimOf(ordinal, { terminating: ordinal === 2 }) }));
+  expect(next(withState(reporting(hibernating, FROZEN), archived))).toEqual(archived);
+  expect(next(withState({ ...losingVolume, archiver }, archived))).toBeUndefined();
+});
+
+test('another archive does not have the writes of a hibernated cluster', () => {
+  const moved = reporting({ ...hibernating, backup: { storage: { volume: { claimName: 'other' } } } }, FROZEN);
+  expect(next(withState(moved, next(reporting(hibernating, FROZEN))))?.state).toBe('Incomplete');
+});
+
 test('a cluster is not ready while its members are still frozen', () => {
   const observation = reporting({}, { isFrozen: true });
   expect(deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS).phase).toBe('Updating');
