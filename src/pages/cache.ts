@@ -9,6 +9,7 @@ import type { Page } from './frames.ts';
 import { damageOf, NO_PAGE, PAGE_BYTES, seal } from './layout.ts';
 import { PageDamagedError, PagesClosedError, PagesUnwritableError } from './page-file.ts';
 import type { PageFile } from './page-file.ts';
+import { SequentialReads } from './sequential-reads.ts';
 
 export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
@@ -64,12 +65,14 @@ export class Cache {
   isClosed = false;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
+  readonly #sequential: SequentialReads;
   /** Oldest first, from `#passingStart` on. */
   #passing: number[] = [];
   #passingStart = 0;
 
   constructor(file: PageFile, { bytesMax, poisonsFrames = false }: CacheOptions) {
     this.file = file;
+    this.#sequential = new SequentialReads(file);
     this.#framesMax = framesOf(bytesMax);
     this.frames = new Frames(this.#framesMax);
     this.#poisonsFrames = poisonsFrames;
@@ -222,11 +225,13 @@ export class Cache {
     if (this.isClosed) throw new PagesClosedError();
     this.counts.misses += 1;
     this.readAtStep = this.step;
-    let damage: string | null;
+    let damage: string | null = null;
     this.events.blocking(true);
     try {
-      this.file.read(number, target);
-      damage = damageOf(target, number, stamp);
+      if (!this.#sequential.read(number, stamp, target)) {
+        this.file.read(number, target);
+        damage = damageOf(target, number, stamp);
+      }
     } catch (error) {
       damage = errorMessage(error);
     }

@@ -206,7 +206,7 @@ export class ElementTree implements Temporary {
     this.records.removeRange(rank, count);
   }
 
-  /** Whether `deleteBetween` can be logged, or needn't be. */
+  /** If not, `deleteBetween` records each element, as for a Redis replica. */
   get logsRanges(): boolean {
     return this.#format !== 'single-elements';
   }
@@ -216,7 +216,7 @@ export class ElementTree implements Temporary {
    * however many go. All values must be short.
    */
   deleteBetween(first: Omit<Element, 'order'>, last: Omit<Element, 'order'>, onPage: () => void = NO_WORK): void {
-    this.#edit(EDIT.deleteBetween, 0)?.bytes(first.value).bytes(first.key).bytes(last.value).bytes(last.key);
+    if (this.logsRanges) this.#edit(EDIT.deleteBetween, 0)?.bytes(first.value).bytes(first.key).bytes(last.value).bytes(last.key);
     const { records } = this;
     const cursor = new Cursor(records, 0);
     const compare = ({ value, key }: Omit<Element, 'order'>): number => {
@@ -232,7 +232,11 @@ export class ElementTree implements Temporary {
       const [end, doomed] = [cursor.leafEnd, new Array<number>()];
       for (; rank < end && cursor.moveTo(rank); rank += 1) if (compare(first) >= 0 && compare(last) <= 0) doomed.push(rank);
       rank -= doomed.length;
-      for (const each of doomed.reverse()) if (records.locateRank(each)) records.remove();
+      for (const each of doomed.reverse()) {
+        const element = this.logsRanges ? undefined : this.at(each);
+        if (element) this.delete(element.order, element.key);
+        else if (records.locateRank(each)) records.remove();
+      }
     }
   }
 

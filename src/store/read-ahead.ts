@@ -15,6 +15,7 @@ import { Entry, HAS_DEADLINE, HAS_TREES, IS_LARGE } from './entry.ts';
 import { hashOf } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
 import { LargeValue } from './value.ts';
+import type { Command } from './command.ts';
 
 /** A round reads one level of each tree: that of the keys, and those of a value. */
 const ROUNDS_MAX = 8;
@@ -80,6 +81,13 @@ export class ReadAhead {
     if (value instanceof LargeValue && (!isWrite || entry.type !== 'string'))
       missingInBlob(records.pages, value.blob, 0, value.length, this.#missing, this.#missing.length + VALUE_PAGES_MAX);
     return value instanceof Collection ? value : null;
+  }
+
+  command({ keys, action, arguments: words }: Command): void {
+    for (const { database, bytes, position } of keys) {
+      const collection = this.isFull ? null : this.key(database, position, bytes, 0, bytes.length, action.type === 'write');
+      if (collection) this.elements(collection, words[2], words.length > 2 ? words.at(-1) : undefined);
+    }
   }
 
   /** What most commands need of a collection, given their first and last argument after the key. */

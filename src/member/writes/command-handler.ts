@@ -21,7 +21,7 @@ import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
-import { addsData, operationBytes } from './operations.ts';
+import { addsData, commandsOf, operationBytes } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
@@ -151,6 +151,7 @@ export class CommandHandler implements ReplicaComponent {
     const { term, requests } = receiveForwardRequests(bytes, this.#replica.state.catalog);
     const status = this.#replica.status;
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
+    const pages = this.#readAhead(requests);
     for (const { request, operation } of requests) {
       const answer = (outcome: Outcome): void => this.#answer(from, request, outcome);
       if (status.role !== 'leader' || status.term !== term) {
@@ -169,9 +170,22 @@ export class CommandHandler implements ReplicaComponent {
         this.#countForwarded(from.id, -bytes);
         answer(outcome);
       };
-      this.#writes.push({ operation, done, deadlineMs, origin: { member: from.id, request } });
+      this.#writes.push({ operation, done, deadlineMs, pages, origin: { member: from.id, request } });
     }
     this.#replica.wake();
+  }
+
+  #readAhead(requests: readonly Pick<WaitingOperation, 'operation'>[]): { readonly areLoading: boolean } {
+    const { readAhead } = this.#replica.state;
+    const search = (): void =>
+      requests.forEach(({ operation }) => commandsOf(operation).forEach((each) => readAhead.command(each)));
+    const loading = readAhead.isWorthwhile ? readAhead.load(search) : null;
+    const pages = { areLoading: loading !== null };
+    void loading?.then(() => {
+      pages.areLoading = false;
+      this.#replica.wake();
+    });
+    return pages;
   }
 
   #countForwarded(from: MemberId, bytes: number): void {
@@ -261,12 +275,20 @@ export class CommandHandler implements ReplicaComponent {
     this.#arrived = [];
     const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
     let position = -1;
+    const cold: WaitingOperation[] = [];
+    const coldMembers = new Set<string | undefined>();
     for (const write of writes) {
       position += 1;
       const { operation, done } = write;
+      // To all others, that is the same as a delay in the network.
+      if (write.pages?.areLoading) coldMembers.add(write.origin?.member);
+      if (coldMembers.size > 0 && coldMembers.has(write.origin?.member)) {
+        cold.push(write);
+        continue;
+      }
       const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
       if (isLate || !this.#leader.isReady) {
-        this.#writes = [...writes.slice(position), ...this.#writes];
+        this.#writes = [...cold, ...writes.slice(position), ...this.#writes];
         if (isLate) this.#replica.wake();
         return false;
       }
@@ -277,6 +299,7 @@ export class CommandHandler implements ReplicaComponent {
         done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
       else leader.execute(write);
     }
+    if (cold.length > 0) this.#writes = [...cold, ...this.#writes];
     return true;
   }
 

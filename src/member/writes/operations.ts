@@ -3,11 +3,14 @@ import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { Command } from '../../store/command.ts';
 
 /** Everything that the leader executes in order of arrival. */
 export type OrderedOperation = Operation | ReadAfterWrite;
 
 export interface WaitingOperation {
+  /** Only for a forwarded one. While its pages are read ahead, it waits, and so do the later ones of its member. */
+  readonly pages?: { readonly areLoading: boolean };
   readonly operation: OrderedOperation;
   readonly done: OutcomeCallback;
   /** The operation is rejected if it has not run by then. */
@@ -76,4 +79,11 @@ export function partsBytes(parts: readonly Uint8Array[]): number {
 
 export function keysBytes(keys: readonly Key[]): number {
   return partsBytes(keys.map(({ bytes }) => bytes));
+}
+
+/** The commands whose keys it uses. */
+export function commandsOf(operation: WaitingOperation['operation']): readonly Command[] {
+  if (operation.type === 'command') return [operation];
+  if (operation.type === 'transaction') return operation.commands;
+  return operation.type === 'blocking' || operation.type === 'read-after-write' ? [operation.command] : [];
 }

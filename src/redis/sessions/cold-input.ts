@@ -52,19 +52,12 @@ export class ColdInput {
     if (direct) {
       const [start, end] = [words.startOf(1), words.endOf(1)];
       const collection = ahead.key(database, positionIn(words.bytes, start, end), words.bytes, start, end, direct.isWrite);
-      if (collection) ahead.elements(collection, ...argumentsAfterKey());
+      if (collection && words.count > 2) ahead.elements(collection, words.viewOf(2), words.viewOf(words.count - 1));
+      else if (collection) ahead.elements(collection, undefined, undefined);
       return;
     }
     const featureLevel = this.#environment.service.commandFacts()?.featureLevel ?? 1;
     const command = words.count > 1 ? prepareCommand(words.views(), featureLevel, database) : null;
-    if (command?.type !== 'command') return;
-    for (const { bytes, position } of command.keys) {
-      const collection = ahead.key(database, position, bytes, 0, bytes.length, command.action.type === 'write');
-      if (collection) ahead.elements(collection, ...argumentsAfterKey());
-    }
+    if (command?.type === 'command') ahead.command(command);
   }
-}
-
-function argumentsAfterKey(): [first: Buffer | undefined, last: Buffer | undefined] {
-  return words.count > 2 ? [words.viewOf(2), words.viewOf(words.count - 1)] : [undefined, undefined];
 }

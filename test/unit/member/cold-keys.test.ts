@@ -49,6 +49,18 @@ test('a follower loads the pages of entries before it applies them', async () =>
   expect(await group.run(follower, 'GET', 'k97')).toBe(VALUE.toUpperCase());
 });
 
+test('the leader loads the pages of forwarded writes before it runs them, and keeps their order', async () => {
+  const { group, leader, countsOf } = await withColdData(3, (key) => `SET k${key} ${VALUE}`);
+  const client = new MemberClient(group, present(group.followers()[0], 'of three'));
+  await group.run(leader, 'MGET', 'k1', 'k2', 'k3');
+  const [before, replies] = [countsOf(leader), new Array<string>()];
+  for (const command of some(60, (key) => `SETRANGE k${key} 0 x`)) await client.send(command, 'INCR order');
+  await group.until('all are answered', () => replies.push(...client.take()) === 120);
+  expect(replies).toEqual(Array.from({ length: 60 }, (_, at) => [':1800', `:${at + 1}`]).flat());
+  expect(countsOf(leader).readAhead - before.readAhead).toBeGreaterThan(20);
+  expect(countsOf(leader).misses - before.misses).toBeLessThan(5);
+});
+
 test('a connection whose keys are cached is served while another one waits for the disk', async () => {
   const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${VALUE}`);
   await run([...some(20, (key) => `GET k${key}`), 'SET hot 1']);
