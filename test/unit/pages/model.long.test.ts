@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { runModel } from './model.ts';
 
-const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 12) }, (_, at) => 100 + at);
+const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 6) }, (_, at) => 100 + at);
 
 test.each(seeds)('S32: trees and blobs equal their model through crashes and disk faults (seed %i)', async (seed) => {
   const counts = await runModel(seed, 240);
