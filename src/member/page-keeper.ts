@@ -74,7 +74,7 @@ export class PageKeeper {
   }
 
   #cleanSoon(): void {
-    if (this.#willClean) return;
+    if (this.#willClean || !this.#parts.store.background.isCleaningDue) return;
     this.#willClean = true;
     this.#parts.clock.schedule(0, () => {
       void this.#parts.store.background.clean().then(() => (this.#willClean = false));

@@ -23,6 +23,7 @@ export class Background {
   readonly #reads = new Map<number, Promise<void>>();
   readonly #writes = new Set<Promise<void>>();
   #isCleaning = false;
+  #cleanedAtHand = 0;
 
   constructor(cache: Cache, isInUse: (number: number) => boolean) {
     this.#cache = cache;
@@ -65,6 +66,17 @@ export class Background {
     return read;
   }
 
+  get #cleanedFrames(): number {
+    return Math.min(CLEANED_FRAMES_MAX, Math.ceil(this.#cache.frames.count * CLEANED_SHARE));
+  }
+
+  /** Whether eviction has used up a part of the frames that were cleaned for it, or a write has to be repeated. */
+  get isCleaningDue(): boolean {
+    const { dirtyFrames, writeError, hand, frames } = this.#cache;
+    const passed = (hand - this.#cleanedAtHand + frames.count) % frames.count;
+    return dirtyFrames > 0 && (writeError !== null || 4 * passed >= this.#cleanedFrames);
+  }
+
   /** Writes the changed pages that eviction reaches next. It stops at the first failure, and never rejects. Call it between operations. */
   async clean(): Promise<void> {
     const cache = this.#cache;
@@ -72,12 +84,16 @@ export class Background {
     this.#isCleaning = true;
     const { frames } = cache;
     const isOld = (frame: number): boolean => frames.usedAt(frame) < cache.step - RECENT_STEPS || cache.writeError !== null;
-    for (let isWanted = true; isWanted && !cache.isClosed;) {
-      const count = cache.writeError ? frames.count : Math.min(CLEANED_FRAMES_MAX, Math.ceil(frames.count * CLEANED_SHARE));
-      const ahead = Array.from({ length: count }, (_, at) => (cache.hand + 1 + at) % frames.count);
-      const { written } = cache.counts;
+    while (this.isCleaningDue && !cache.isClosed) {
+      const count = cache.writeError ? frames.count : this.#cleanedFrames;
+      const ahead: number[] = [];
+      for (let at = 1; at <= count; at += 1) {
+        const frame = (cache.hand + at) % frames.count;
+        if ((frames.flagsOf(frame) & DIRTY) !== 0) ahead.push(frame);
+      }
+      this.#cleanedAtHand = cache.hand;
       await this.#writeAll(ahead, isOld);
-      isWanted = cache.isFull && cache.counts.written > written && cache.writeError === null;
+      if (cache.writeError) break;
     }
     this.#isCleaning = false;
   }
