@@ -53,7 +53,7 @@ build: install ## bundle dist/quorate.cjs and dist/quorate-dev.cjs
 	node scripts/build.mjs
 
 test: node types ## check the types and run the quick tests of every area
-	$(JEST) --selectProjects unit integration -w 2 --workerIdleMemoryLimit 600MiB --testPathIgnorePatterns $(LONG) $(call report,test)
+	WORKER_HEAP_MAX=600MiB $(JEST) --selectProjects unit integration -w 2 --testPathIgnorePatterns $(LONG) $(call report,test)
 
 only: install node ## run some tests, including long ones: FILES=test/unit/disk TEST='words of a title'
 	$(JEST) --selectProjects unit integration scenarios pages -w 1 --testPathPatterns '$(or $(FILES),$(error FILES= is missing))' \

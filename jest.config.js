@@ -21,6 +21,8 @@ export default {
   testTimeout: 600_000,
   // On a busy machine, a worker that has left nothing open needs more than the default of 500 ms to exit.
   workerGracefulExitTimeout: 30_000,
+  // The modules of each file stay in its worker's memory, so a worker that has grown is replaced.
+  ...(process.env.WORKER_HEAP_MAX && { workerIdleMemoryLimit: process.env.WORKER_HEAP_MAX }),
   collectCoverageFrom: ['src/**/*.ts'],
   projects: [
     {

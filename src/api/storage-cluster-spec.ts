@@ -156,13 +156,13 @@ const specRules: readonly ValidationRule[] = [
   {
     rule: `!(${areQuantities}) || !has(self.version) || !self.version.matches('^0[.][1-4][.]') || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
     message:
-      'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory before version 0.5.0, because those members keep all data in memory',
+      'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same data and would run out of memory at the same time',
     fieldPath: '.limits.dataBytesMax',
   },
   {
     rule: `!(${areQuantities}) || quantity(self.storage.size).asApproximateFloat() >= ${volumeMin}`,
     message:
-      'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the data, a snapshot and the log',
+      'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve',
     fieldPath: '.storage.size',
   },
   ...interfaceRules,

@@ -2714,8 +2714,8 @@ spec:
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4
                   message: >-
-                    limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory before version 0.5.0,
-                    because those members keep all data in memory
+                    limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same
+                    data and would run out of memory at the same time
                   fieldPath: .limits.dataBytesMax
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
@@ -2726,7 +2726,7 @@ spec:
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) * 3.0 + 268435456.0
                   message: >-
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
-                    the memory limit) plus 256Mi, to hold the data, a snapshot and the log
+                    the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve
                   fieldPath: .storage.size
                 - rule: >-
                     !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
