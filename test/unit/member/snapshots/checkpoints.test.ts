@@ -1,0 +1,18 @@
+import { expect, test } from '@jest/globals';
+import { present } from '../../../../src/base/assert.ts';
+import { NodeGroup } from '../../../support/node-group.ts';
+
+test('S31: the pages of the newest checkpoint stay as they are while later writes reach the disk', async () => {
+  const group = await NodeGroup.create(1, { segmentBytes: 1024 * 1024 });
+  const member = present(group.members[0], 'of one');
+  const keys = Array.from({ length: 150 }, (_, at) => `k${at}`);
+  for (const key of keys) await group.run(member, 'SET', key, 'a'.repeat(1900));
+  void group.servingOf(member).takeSnapshot();
+  await group.until('it has a checkpoint', () => member.logged.includes('snapshot-taken'));
+  for (const key of keys) await group.run(member, 'APPEND', key, 'b');
+  expect(member.logged.filter((event) => event === 'snapshot-taken')).toHaveLength(1);
+  await group.kill(member);
+  await group.start(member);
+  await group.until('it leads', () => group.leader() !== null);
+  for (const key of keys) expect(await group.run(member, 'GETRANGE', key, '-2', '-1')).toBe('ab');
+});
