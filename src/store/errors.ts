@@ -40,6 +40,9 @@ export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memor
 export const NO_ROOM_FOR_ARGUMENT = errorReply(
   'OOM a key, field or member of this size needs up to eight times as much below the limit for data; nothing was changed',
 );
+export const TOO_MANY_TO_DELETE = errorReply(
+  'ERR a member has no memory to delete this many elements at once; nothing was changed; delete smaller parts',
+);
 export const NO_MEMORY_FOR_COMMAND = errorReply(
   'ERR a member has no memory for a command of this size; nothing was changed; send less at a time, or raise the memory limit',
 );

@@ -35,6 +35,7 @@ import {
 import { parseTimeout } from './timeout.ts';
 import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../../store/format-2/limits.ts';
 import { directAddition } from './direct-collections.ts';
+import { TOO_MANY_TO_DELETE } from '../../store/errors.ts';
 
 /** LPUSH, RPUSH, LPUSHX and RPUSHX. */
 function parsePush(end: End, needsKey = false): CommandDefinition['parse'] {
@@ -169,17 +170,22 @@ function search(view: KeyspaceView, list: ListValue, element: Buffer, options: L
   return found.length > foundMax ? null : found;
 }
 
+/** Its index, twice, and its part of the log entry. */
+const LREM_BYTES_PER_MATCH = 24;
+
 function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   const count = indexAt(command, 2);
   if (typeof count !== 'number') return invalid(count);
   return write((writer) => {
     const { value: list, deadlineMs } = editable(writer, key, ListValue);
+    const matchesMax = Math.floor((writer.budget.workingBytes ?? Infinity) / LREM_BYTES_PER_MATCH);
     const found = search(writer, list, argumentAt(command, 3), {
       end: count < 0 ? 'right' : 'left',
-      count: Math.abs(count) || Infinity,
+      count: Math.min(Math.abs(count) || Infinity, matchesMax + 1),
     });
     if (!found || !writer.budget.spendElements(found.length)) return ELEMENTS_EXCEEDED;
+    if (found.length > matchesMax) return TOO_MANY_TO_DELETE;
     // From the highest index down, so that the others stay valid.
     for (const index of count < 0 ? found : found.toReversed()) list.delete(index);
     if (found.length > 0) {

@@ -27,6 +27,7 @@ import { endAt, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
 import { subcommandOf } from './subcommands.ts';
 import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
 import type { CommandRow } from '../command-row.ts';
+import { TOO_MANY_TO_DELETE } from '../../store/errors.ts';
 
 const NO_STREAM = errorReply(
   'ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.',
@@ -59,6 +60,9 @@ function parseXgroup(command: CommandArguments, keys: readonly Key[]): Action {
       if (!consumer) return integerReply(0);
       reply = integerReply(groups.pendingCountOf(consumer));
       if (!writer.budget.spendElements(groups.pendingCountOf(consumer))) return ELEMENTS_EXCEEDED;
+      // Unless it has all pending entries of its group, the log names each one.
+      const loggedCount = groups.pendingCountOf(consumer) < groups.pendingCount(group) ? groups.pendingCountOf(consumer) : 0;
+      if (loggedCount * LOGGED_PENDING_BYTES > (writer.budget.workingBytes ?? Infinity)) return TOO_MANY_TO_DELETE;
       groups.deleteConsumer(group, consumer);
     }
     if (subcommand === 'DESTROY') writer.put(key, stream, deadlineMs);
@@ -223,3 +227,6 @@ export const streamGroupCommands = dataCommands('stream', [
     summary: 'Describes the entries that were delivered but not confirmed',
     opcode: 219, arity: -3, flags: READ, keys: ONE_KEY, valueType: 'stream', parse: parseXpending },
 ]);
+
+/** As a change, and again in the entry. */
+const LOGGED_PENDING_BYTES = 50;
