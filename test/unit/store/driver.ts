@@ -55,8 +55,8 @@ export function keyOf(text: string): Key {
 }
 
 /** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
-export function stateAt(featureLevel: number): StateMachine {
-  const keyspace = new Keyspace(CATALOG, memoryPages());
+export function stateAt(featureLevel: number, pages = memoryPages()): StateMachine {
+  const keyspace = new Keyspace(CATALOG, pages);
   keyspace.featureLevel = featureLevel;
   return new StateMachine(keyspace);
 }
@@ -132,8 +132,8 @@ export function snapshotOf(state: StateMachine): Buffer {
 }
 
 /** @param pieceBytes size of the pieces in which the snapshot arrives */
-export function restore(bytes: Uint8Array, pieceBytes = 1000): StateMachine {
-  const restorer = new StateMachineRestorer(CATALOG, memoryPages());
+export function restore(bytes: Uint8Array, pieceBytes = 1000, pages = memoryPages()): StateMachine {
+  const restorer = new StateMachineRestorer(CATALOG, pages);
   for (let start = 0; start < bytes.length; start += pieceBytes) restorer.push(bytes.subarray(start, start + pieceBytes));
   return restorer.finish();
 }

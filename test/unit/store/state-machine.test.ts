@@ -21,6 +21,9 @@ import { GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX, WALK_STEPS_PER_ENTRY_MA
 import { CATALOG } from '../../../src/catalog.ts';
 import { Pace } from '../../../src/store/pace.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
+import { Pages } from '../../../src/pages/pages.ts';
+import { PageStore } from '../../../src/pages/page-store.ts';
+import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
 
 describe('S13: only log time decides which keys have expired', () => {
   test("S13: a key exists until an entry's time reaches its deadline, whatever the time of a read", () => {
@@ -485,23 +488,26 @@ describe('S15: applying never fails and has the same result on every member', ()
   test('S15: a member that restored a snapshot rejects the same writes because they copy too much', () => {
     // The fillers use up most of the entry's limit, so that the bytes copied by the last commands decide which of them are rejected.
     const fillerBytes = 128 * 1024;
+    // With a small cache, each copy would also be written and read again.
+    const store = new PageStore(new MemoryPageFile(), { bytesMax: 256 * 1024 * 1024 });
     const fillers = new Array<string>(GENERATED_BYTES_PER_ENTRY_MAX / fillerBytes - 1).fill('COPY filler f REPLACE');
     const lines = ['GETRANGE a 0 0', 'GETRANGE b 0 0', 'GETEX a', 'APPEND a x', 'APPEND b x', 'SETRANGE c 1500 x'];
     const more = ['COPY a b REPLACE', 'COPY b c REPLACE', 'RENAME a b', 'RENAME c a', 'PEXPIRE b 9', 'SETRANGE a 1500 x'];
     const script = fc.array(fc.constantFrom(...lines, ...more), { maxLength: 12 });
     const compare = (before: readonly string[], after: readonly string[], leftBytes: number): void => {
-      const driver = new Driver();
+      const driver = new Driver(stateAt(2, new Pages(store)));
       for (const key of ['a', 'b']) driver.run('SET', key, 'v'.repeat(2000));
       driver.run('SET', 'filler', Buffer.alloc(fillerBytes));
       driver.run('SET', 'last', Buffer.alloc(fillerBytes - leftBytes));
       for (const line of before) driver.line(line);
-      const twin = new Driver(restore(snapshotOf(driver.state), fillerBytes), driver.timeMs, driver.index);
+      const twin = new Driver(restore(snapshotOf(driver.state), fillerBytes, new Pages(store)), driver.timeMs, driver.index);
       const entry = [...fillers, 'COPY last f REPLACE', ...after];
       expect(twin.exec({}, ...entry)).toEqual(driver.exec({}, ...entry));
       expect(twin.state.stateHash).toBe(driver.state.stateHash);
+      for (const { state } of [driver, twin]) state.end();
     };
     compare(['COPY a b REPLACE'], ['GETRANGE a 0 0', 'APPEND b x'], 1000);
-    fc.assert(fc.property(script, script, fc.nat(9000), compare), { numRuns: 3 });
+    fc.assert(fc.property(script, script, fc.nat(9000), compare));
   });
 
   test("S15: clones don't affect each other, even if large values change in place", () => {
