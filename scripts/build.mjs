@@ -1,12 +1,14 @@
-// Bundles the product (src/main.ts) as dist/quorate.cjs, and the development cluster (src/devcluster/main.ts) as
+// Bundles the product (src/main.ts and src/cli/member-main.ts) as dist/quorate.cjs, and the development cluster as
 // dist/quorate-dev.cjs. Both run without node_modules. The environment variables VERSION and FEATURE_LEVEL set the values in
 // src/base/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { bundledPackages, noticesText, spdxDocument } from './bundled-packages.mjs';
 import { consoleFiles } from './console-files.mjs';
+import { launcherOf } from './launcher.mjs';
+import { plainProperties } from './plain-properties.mjs';
 
 const manifest = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8'));
 const version = process.env.VERSION || manifest.version;
@@ -24,8 +26,6 @@ const AWS_PACKAGES = [
 ];
 
 const BANNER = [
-  // Both files are executable, and may be linked under another name.
-  '#!/usr/bin/env node',
   // It only counts as the first statement.
   "'use strict';",
   "const __importMetaUrl = require('node:url').pathToFileURL(__filename).href;",
@@ -52,49 +52,64 @@ const { outputFiles } = await build({
   write: false,
   logLevel: 'warning',
 });
-const { outputs } = (
-  await build({
-    absWorkingDir: root,
-    entryPoints: { quorate: 'src/main.ts', 'quorate-dev': 'src/devcluster/main.ts' },
-    outdir,
-    outExtension: { '.js': '.cjs' },
-    bundle: true,
-    platform: 'node',
-    target: 'node20',
-    // CommonJS, because some dependencies call require() at run time, which does not work in an ESM bundle.
-    format: 'cjs',
-    sourcemap: 'external',
-    sourcesContent: false,
-    legalComments: 'none',
-    metafile: true,
-    logLevel: 'warning',
-    define: {
-      __QUORATE_VERSION__: JSON.stringify(version),
-      __QUORATE_CHART_SCRIPT__: JSON.stringify(outputFiles[0].text),
-      __QUORATE_CONSOLE_FILES__: JSON.stringify(JSON.stringify(await consoleFiles(root))),
-      ...(featureLevel === '' ? {} : { __QUORATE_FEATURE_LEVEL__: featureLevel }),
-      // CommonJS has no import.meta.url, which some packages use.
-      'import.meta.url': '__importMetaUrl',
-    },
-    // The ES modules of the AWS SDK let esbuild drop what is unused. We bring our own call to STS (s3-credentials.ts).
-    alias: Object.fromEntries(AWS_PACKAGES.map((name) => [name, `${name}/dist-es/index.js`])),
-    external: ['@aws-sdk/nested-clients/sts'],
-    // No `keepNames`: it defines a property on each closure that is created, and every command creates several.
-    banner: { js: BANNER },
-  })
-).metafile;
-const bundles = Object.entries(outputs).filter(([file]) => file.endsWith('.cjs'));
-for (const [file] of bundles) {
-  const path = resolve(root, file);
-  writeFileSync(path, asciiOf(readFileSync(path, 'utf8')));
-  chmodSync(path, 0o755);
+const options = {
+  absWorkingDir: root,
+  write: false,
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  // CommonJS, because some dependencies call require() at run time, which does not work in an ESM bundle.
+  format: 'cjs',
+  // Code that the launcher compiles has no `import()`.
+  supported: { 'dynamic-import': false },
+  legalComments: 'none',
+  metafile: true,
+  logLevel: 'warning',
+  define: {
+    __QUORATE_VERSION__: JSON.stringify(version),
+    __QUORATE_CHART_SCRIPT__: JSON.stringify(outputFiles[0].text),
+    __QUORATE_CONSOLE_FILES__: JSON.stringify(JSON.stringify(await consoleFiles(root))),
+    ...(featureLevel === '' ? {} : { __QUORATE_FEATURE_LEVEL__: featureLevel }),
+    // CommonJS has no import.meta.url, which some packages use.
+    'import.meta.url': '__importMetaUrl',
+  },
+  // The ES modules of the AWS SDK let esbuild drop what is unused. We bring our own call to STS (s3-credentials.ts).
+  alias: Object.fromEntries(AWS_PACKAGES.map((name) => [name, `${name}/dist-es/index.js`])),
+  external: ['@aws-sdk/nested-clients/sts'],
+  // No `keepNames`: it defines a property on each closure that is created, and every command creates several.
+  banner: { js: BANNER },
+};
+const bundles = await Promise.all([
+  build({ ...options, entryPoints: ['src/cli/member-restart.ts'], format: 'iife', banner: {}, tsconfigRaw: {} }),
+  // Names stay, for stack traces and profiles.
+  build({
+    ...options,
+    entryPoints: ['src/cli/member-main.ts'],
+    plugins: [plainProperties],
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 200,
+  }),
+  build({ ...options, entryPoints: ['src/main.ts'] }),
+  build({ ...options, entryPoints: ['src/devcluster/main.ts'] }),
+]);
+const [restart, member, others, development] = bundles.map((bundle) => asciiOf(bundle.outputFiles[0].text));
+const programs = Object.entries({
+  'quorate.cjs': launcherOf(restart, member, others),
+  'quorate-dev.cjs': `#!/usr/bin/env node\n${development}`,
+});
+mkdirSync(resolve(root, outdir), { recursive: true });
+for (const [file, text] of programs) {
+  writeFileSync(resolve(root, outdir, file), text);
+  chmodSync(resolve(root, outdir, file), 0o755);
 }
+const outputs = bundles.flatMap(({ metafile }) => Object.values(metafile.outputs));
 // The web console is bundled on its own, with Preact.
-const packages = bundledPackages(root, [...bundles.flatMap(([, { inputs }]) => Object.keys(inputs)), 'node_modules/preact']);
+const packages = bundledPackages(root, [...outputs.flatMap(({ inputs }) => Object.keys(inputs)), 'node_modules/preact']);
 writeFileSync(resolve(root, outdir, 'THIRD-PARTY-NOTICES'), noticesText(packages));
 writeFileSync(
   resolve(root, outdir, 'quorate.spdx.json'),
   JSON.stringify(spdxDocument({ ...manifest, version }, packages), null, 2),
 );
-const sizes = bundles.map(([file, { bytes }]) => `${file} ${Math.round(bytes / 1024)} KiB`).join(', ');
+const sizes = programs.map(([file, { length }]) => `${outdir}/${file} ${Math.round(length / 1024)} KiB`).join(', ');
 console.log(`${version}: ${sizes} in ${Math.round(performance.now() - started)} ms`);

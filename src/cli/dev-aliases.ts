@@ -1,5 +1,6 @@
 /** `quorate dev` and `quorate kubectl` are the names that `quorate-dev` and `quorate-dev kubectl` had in release 0.1.0. */
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 
@@ -33,6 +34,6 @@ async function runDevProgram(words: readonly string[]): Promise<never> {
   const file = fileURLToPath(url);
   if (!existsSync(file)) throw new Error(`this command needs the program quorate-dev, but ${file} does not exist`);
   process.argv = [process.execPath, file, ...words];
-  await import(url.href);
+  createRequire(url)(file);
   return new Promise<never>(() => undefined);
 }

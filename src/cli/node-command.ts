@@ -1,6 +1,7 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { nodeConfigFromEnvironment } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
+import { runNode } from '../server/run-node.ts';
 import { systemClock } from '../system/clock.ts';
 import { addressesFrom } from './address-book-file.ts';
 import { EXIT_DONE, EXIT_FAILED, UsageError } from '../system/command.ts';
@@ -27,7 +28,6 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
       // `quorate serve` closes this channel to stop its members.
       if (process.send && !process.connected) requestStop();
       process.once('disconnect', () => requestStop());
-      const { runNode } = await import('../server/run-node.ts');
       const running = await runNode({
         config,
         log,

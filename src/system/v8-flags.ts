@@ -9,6 +9,8 @@ const HEAP_FLAGS = [
   '--no-allocation-site-pretenuring',
   // V8 otherwise collects the whole heap about once a second while much data moves, and each time can pause the member.
   '--heap-growing-percent=100',
+  // It would keep the source of the whole file with all commands (scripts/launcher.mjs).
+  '--no-compilation-cache',
 ];
 
 /**

@@ -23,8 +23,8 @@ test('files are named in kebab-case', () => {
   expect(shipped.map(({ path }) => path).filter((path) => !/^([a-z0-9-]+\/)+[a-z0-9-]+\.tsx?$/.test(path))).toEqual([]);
 });
 
-test('only src/main.ts reads the environment', () => {
-  const others = shipped.filter(({ path }) => path !== 'src/main.ts');
+test('only the entry points read the environment', () => {
+  const others = shipped.filter(({ path }) => !['src/cli/start.ts', 'src/cli/member-restart.ts'].includes(path));
   expect(linesWith(others, /\bprocess\s*\.\s*env\b|\bimport\s*\{[^}]*\benv\b[^}]*\}\s*from\s*'(node:)?process'/)).toEqual([]);
 });
 
