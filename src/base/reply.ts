@@ -54,6 +54,8 @@ export interface LazyReply {
 
 /** Keeps the data of a lazy reply readable. It ends by itself after a while, unless it is claimed (rule S30). */
 export interface ReplyHold {
+  /** Repeat this before each piece until it is true, so that the items needn't block the thread. It rejects if the pages fail. */
+  prepare?(): Promise<boolean>;
   /** The caller will release it. */
   claim(): void;
   /** May be called more than once. */

@@ -85,6 +85,7 @@ export class PageKeeper {
     const { store, memory, cacheBytesMax, replica } = this.#parts;
     store.cache.resize(Math.min(cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
+    replica.state.readAhead.runsWrites = replica.status.role === 'leader';
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
   }
 

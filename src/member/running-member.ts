@@ -596,7 +596,7 @@ export class RunningMember implements PeerHandler {
     const { config, membership } = this.#parts;
     state.superviseBy(this.watchdog, config.limits.dataBytesMax, config.databases);
     state.belongTo(membership.clusterId);
-    state.pages.garbage.isCollectedInBackground = true;
+    state.workInBackground();
   }
 
   /** Whether the pages of a snapshot only fit on the disk instead of the current ones (rule S17). */

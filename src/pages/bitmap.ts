@@ -119,3 +119,10 @@ export class PageSet {
     this.#bitmap?.forEach(visit);
   }
 }
+
+/** For a few pages of a large file, whose bitmap would take longer to create than they do. */
+export class FewPages extends Set<number> {
+  get count(): number {
+    return this.size;
+  }
+}

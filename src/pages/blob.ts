@@ -18,6 +18,8 @@ export const INDEX_WIDTH = Math.floor((PAGE_BYTES - INDEX_START) / REFERENCE_BYT
 /** The pages of a longer blob pass through the cache without displacing others. */
 const STAYING_PAGES_MAX = 64;
 
+const EXPECTED_PAGES_MAX = 1024;
+
 export interface Blob {
   readonly root: Reference;
   readonly length: number;
@@ -43,6 +45,7 @@ const path: Page[] = [];
 /** Copies a part of the blob. @throws PageDamagedError */
 export function readBlob(pages: Pages, blob: Blob, start: number, end: number, target: Buffer, to: number): void {
   const isPassing = end - start > STAYING_PAGES_MAX * BLOB_PAGE_BYTES;
+  expectBlob(pages, blob, start, end);
   for (let at = start; at < end;) {
     const offset = at % BLOB_PAGE_BYTES;
     const count = Math.min(end - at, BLOB_PAGE_BYTES - offset);
@@ -51,6 +54,21 @@ export function readBlob(pages: Pages, blob: Blob, start: number, end: number, t
       copyBytes(view.bytes, view.base + SEAL_BYTES + offset, target, to + at - start, count);
     else target.fill(0, to + at - start, to + at - start + count);
     at += count;
+  }
+}
+
+/** Tells the running attempt, if there is one, that it will probably need this part. */
+export function expectBlob(pages: Pages, blob: Blob, start = 0, end = blob.length): void {
+  const { wanted } = pages.cache;
+  if (wanted) missingInBlob(pages, blob, start, end, wanted, EXPECTED_PAGES_MAX);
+}
+
+/** Uses the pages of a part, without copying it. */
+export function touchBlob(pages: Pages, blob: Blob, start: number, end: number): void {
+  expectBlob(pages, blob, start, end);
+  for (let at = start - (start % BLOB_PAGE_BYTES); at < Math.min(end, blob.length); at += BLOB_PAGE_BYTES) {
+    pages.begin();
+    showData(pages, blob, at, true);
   }
 }
 

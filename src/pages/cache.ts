@@ -7,6 +7,7 @@ import { errorMessage } from '../base/error-message.ts';
 import { DIRTY, Frames, NO_FRAME, PASSING, RETIRED, SEALED } from './frames.ts';
 import type { Page } from './frames.ts';
 import { damageOf, NO_PAGE, PAGE_BYTES, seal } from './layout.ts';
+import type { Reference } from './layout.ts';
 import { PageDamagedError, PagesClosedError, PagesUnwritableError } from './page-file.ts';
 import type { PageFile } from './page-file.ts';
 import { SequentialReads } from './sequential-reads.ts';
@@ -43,6 +44,9 @@ export interface CacheEvents {
 
 export const NO_EVENTS: CacheEvents = { damaged: () => undefined, blocking: () => undefined, crowded: () => undefined };
 
+/** Ends an attempt (attempts.ts). There is only one, because a stack trace takes longer than most attempts. */
+export const ABANDONED = new Error('a page is not cached');
+
 export class Cache {
   readonly frames: Frames;
   readonly file: PageFile;
@@ -63,6 +67,8 @@ export class Cache {
   /** Where the search for a victim continues. */
   hand = 0;
   isClosed = false;
+  /** Set during an attempt: the pages to load if it is abandoned. */
+  wanted: Reference[] | null = null;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
   readonly #sequential: SequentialReads;
@@ -132,6 +138,7 @@ export class Cache {
     const frame = this.frames.find(number);
     if (frame !== NO_FRAME && this.frames.stampOf(frame) === stamp) this.frames.show(frame, page);
     else {
+      this.#abandonAttempt(number, stamp);
       this.#readFile(number, stamp, spare.whole);
       page.moveTo(spare);
     }
@@ -211,6 +218,7 @@ export class Cache {
       assert(this.frames.stampOf(outdated) < stamp, 'nothing refers to a page that was replaced (rule S30)');
       this.release(outdated);
     }
+    this.#abandonAttempt(number, stamp);
     const frame = this.#assign(number, stamp, SEALED, isPassing);
     try {
       this.#readFile(number, stamp, this.frames.bytesOf(frame));
@@ -219,6 +227,17 @@ export class Cache {
       throw error;
     }
     return frame;
+  }
+
+  #abandonAttempt(number: number, stamp: number): void {
+    if (!this.wanted) return;
+    this.wanted.push({ number, stamp });
+    throw ABANDONED;
+  }
+
+  /** Tells the running attempt, if there is one, that it will probably need this page. */
+  expect(number: number, stamp: number): void {
+    if (this.wanted && number !== NO_PAGE && !this.has(number, stamp)) this.wanted.push({ number, stamp });
   }
 
   #readFile(number: number, stamp: number, target: Buffer): void {

@@ -1,5 +1,5 @@
 /** Walks through a tree. It keeps no more than a rank between two steps, so other pages may be used meanwhile. */
-import { childSizeAt, childStampAt } from './branch.ts';
+import { childNumberAt, childSizeAt, childStampAt } from './branch.ts';
 import { Page } from './frames.ts';
 import { path } from './path.ts';
 import { Place } from './place.ts';
@@ -8,6 +8,7 @@ import type { Tree } from './tree.ts';
 
 /** A walk through more leaves than this is a scan, whose pages don't displace others. */
 const STAYING_LEAVES_MAX = 16;
+const EXPECTED_LEAVES_MAX = 1024;
 
 export class Cursor extends Place {
   /** That of the current record. */
@@ -51,6 +52,7 @@ export class Cursor extends Place {
     tree.pages.begin();
     const isInLeaf = rank >= this.#first && rank < this.#first + this.#count && this.#changes === tree.changes;
     if (!isInLeaf || !tree.pages.cache.keep(this.#leaf)) {
+      if (tree.pages.cache.wanted && this.#leaves > 1) this.#expectLeaves();
       path.seekRank(tree, rank, (this.#leaves += 1) > STAYING_LEAVES_MAX);
       path.tree = null;
       this.#leaf.moveTo(path.at(path.depth));
@@ -60,6 +62,22 @@ export class Cursor extends Place {
     }
     this.show(this.#leaf, rank - this.#first);
     return true;
+  }
+
+  /** If the next leaf is missing, the walk is expected to continue for twice as long as it has lasted. */
+  #expectLeaves(): void {
+    const tree = this.#tree;
+    const { cache } = tree.pages;
+    const count = Math.min(2 * this.#leaves, EXPECTED_LEAVES_MAX);
+    for (let [rank, seen] = [this.rank, 0]; seen < count && rank >= 0 && rank < tree.size; seen += 1) {
+      path.seekRank(tree, rank, false, 1);
+      const [branch, at] = [path.at(path.depth), path.stepAt(path.depth)];
+      if (heightOf(branch) === 0) return;
+      const [number, stamp] = [childNumberAt(branch, at), childStampAt(branch, at)];
+      if (seen === 0 && cache.has(number, stamp)) return;
+      cache.expect(number, stamp);
+      rank += (this.#step > 0 ? childSizeAt(branch, at) : -1) - path.rankBelow;
+    }
   }
 }
 

@@ -3,10 +3,15 @@
  * has taken it over (rule S30).
  */
 import type { ReplyHold } from '../base/reply.ts';
+import { LAZY_PIECE_BYTES } from '../base/reply-size.ts';
+import { readPatiently } from './attempts.ts';
 import type { Pages } from './pages.ts';
 
 /** Longer than any reply waits for its commit, or for the replies before it. */
 export const UNCLAIMED_SECONDS_MAX = 60;
+
+/** A piece may leave out a part of each element, such as its score. */
+const PREPARED_BYTES = 2 * LAZY_PIECE_BYTES;
 
 export class Leases {
   /** With the second in which each began. */
@@ -16,7 +21,13 @@ export class Leases {
   /** @param fork it belongs to the result from now on */
   add(fork: Pages): ReplyHold {
     this.#unclaimed.set(fork, this.#second);
+    let readNext: ((bytes: number) => void) | null = null;
+    fork.onWalk = (next) => (readNext = next);
     return {
+      prepare: async () => {
+        if (!fork.isCached) await readPatiently(fork.store, () => readNext?.(PREPARED_BYTES), true);
+        return true;
+      },
       claim: () => void this.#unclaimed.delete(fork),
       release: () => this.#end(fork),
     };

@@ -3,7 +3,7 @@
  * blobs do all their reading and writing through it.
  */
 import { assert } from '../base/assert.ts';
-import { Bitmap } from './bitmap.ts';
+import { Bitmap, FewPages } from './bitmap.ts';
 import type { Cache } from './cache.ts';
 import { Page, SEALED } from './frames.ts';
 import { Garbage } from './garbage.ts';
@@ -44,11 +44,13 @@ export class Pages {
   readonly garbage = new Garbage(this);
   /** Set while changes may have to be undone. */
   journal: Journal | null = null;
+  /** Only for the fork of a long reply (leases.ts). A walk calls it with a function that reads the next bytes, without advancing. */
+  onWalk: ((readNext: (bytes: number) => void) => void) | null = null;
   /** Pages up to this stamp belong to the version that this one is a fork of. */
   readonly baseStamp: number;
   readonly #base: Pin | null;
   /** Its own pages that aren't replaced yet. */
-  #own = new Bitmap();
+  #own: Bitmap | FewPages = new Bitmap();
   readonly #pins: Pins;
   #savepointStamp = 0;
   #temporaries: Temporary[] = [];
@@ -81,7 +83,8 @@ export class Pages {
 
   /** Whether reads are unlikely to wait for the disk, because the cache has as many pages as this version. */
   get isCached(): boolean {
-    return this.cache.frames.used >= this.#own.count;
+    // A fork may need any page in use.
+    return this.cache.frames.used >= (this.#base ? this.store.allocator.count : this.#own.count);
   }
 
   get isOpen(): boolean {
@@ -222,6 +225,13 @@ export class Pages {
     return new Pages(this.store, this.pin());
   }
 
+  /** A fork that will change only a few pages. */
+  briefFork(): Pages {
+    const fork = this.fork();
+    fork.#own = new FewPages();
+    return fork;
+  }
+
   /** A fork that ends with the current command. */
   temporaryFork(): Pages {
     const fork = this.fork();
@@ -232,6 +242,7 @@ export class Pages {
   /** The state that these uncommitted journals lead to. Take a pin at the same time. */
   image(journals: readonly Journal[]): PagesImage {
     assert(this.#base === null && this.#temporaries.length === 0, 'a checkpoint is taken of the data itself, between commands');
+    assert(this.#own instanceof Bitmap, 'only a fork lists its pages');
     const [used, garbage] = [this.#own.clone(), this.garbage.list()];
     for (const journal of journals) {
       journal.forEach(0, (kind, number, stamp) => {

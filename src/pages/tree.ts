@@ -118,6 +118,13 @@ export class Tree implements Shape, TreeRoot {
     return path.seekCached(this);
   }
 
+  /** Call this for many keys before searching them, so that an attempt misses their pages together. */
+  expect(order: number, key: Buffer): void {
+    const { wanted } = this.pages.cache;
+    const page = wanted && this.missingFor(order, key);
+    if (page) wanted.push(page);
+  }
+
   /** Begins a change at the located place. */
   #resume(): void {
     assert(path.tree === this, 'a change follows the search for its place');

@@ -64,7 +64,7 @@ export abstract class Collection implements StoredCollection {
     return bytes;
   }
 
-  /** The earliest deadline of an element. Only the fields of hashes can have one. */
+  /** The earliest deadline of an element. Only the fields of hashes can have one; see also `SWEEP_LISTED_MS`. */
   get firstDeadlineMs(): number | null {
     return null;
   }

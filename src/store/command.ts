@@ -17,7 +17,6 @@ import type { Budget } from './budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD, LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import type { ReplySink, Words } from '../base/words.ts';
 import type { KeyCursor } from './key-cursor.ts';
-import type { ReplyHold } from '../base/reply.ts';
 import type { Pages } from '../pages/pages.ts';
 
 /** The command's name, then its arguments. */
@@ -40,6 +39,8 @@ export interface KeyspaceView {
   readonly pages: Pages;
   /** The reply may be lazy: it goes straight to a client's connection, or belongs to a transaction. */
   readonly mayStream?: boolean;
+  /** The data is cold, and REPLY_TOO_LONG makes the caller try again with room for any reply. Only a streamed one can wait for pages. */
+  readonly prefersRetry?: boolean;
   find(key: Key): Entry | undefined;
   /** The value's bytes. Later changes of the value don't affect them. */
   bytesOf(value: StringValue): Buffer;
@@ -64,8 +65,8 @@ export interface WholeKeyspaceView extends KeyspaceView {
   readonly liveKeys: number;
   /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
-  /** Like `entriesFrom(0, prefix)`, each time for the keys as they are now. Later changes don't affect it. */
-  frozenEntries(prefix?: Buffer): { readonly entries: () => Iterable<Entry>; readonly hold: ReplyHold };
+  /** A lazy reply with the keys as they are now. Only if `mayStream`. */
+  streamedKeys(matches: (key: Buffer) => boolean): Reply;
   /** The position of a random key. */
   randomPosition(): number;
 }

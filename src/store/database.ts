@@ -8,7 +8,7 @@ import type { Pages } from '../pages/pages.ts';
 import { INTEGER_BYTES, writeInteger } from '../pages/record.ts';
 import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
 import type { TreeRoot } from '../pages/tree.ts';
-import { Deadlines, UNDONE_BY_RECORD } from './deadlines.ts';
+import { Deadlines, SWEEP_LISTED_MS, UNDONE_BY_RECORD } from './deadlines.ts';
 import { Entry, entryBytes, HAS_DEADLINE } from './entry.ts';
 import type { KeyRecord } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
@@ -39,6 +39,8 @@ export interface DatabaseRoots {
   readonly matching: { readonly filter: KeyFilter; readonly bytes: number } | null;
 }
 
+const NO_SLOTS = new Float64Array(0);
+
 const EMPTY: DatabaseRoots = {
   ...{ records: EMPTY_ROOT, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
   ...{ dataBytes: 0, slotBytes: null, matching: null },
@@ -48,11 +50,17 @@ export function referencesOf({ records, deadlines, fieldDeadlines, tombstones }:
   return [records, deadlines, fieldDeadlines, tombstones.young, tombstones.old];
 }
 
+/** Its place in `fieldDeadlines`. */
+function listedMsOf(record: KeyRecord | undefined): number | null {
+  const deadlineMs = record?.fieldDeadlineMs ?? null;
+  return deadlineMs !== null && record?.type === 'hash' ? Math.min(deadlineMs, SWEEP_LISTED_MS - 1) : deadlineMs;
+}
+
 export class Database {
   readonly number: number;
   readonly records: Tree;
   readonly deadlines: Deadlines;
-  /** The hashes whose fields have deadlines, by the earliest one. */
+  /** The hashes whose fields have deadlines, by the earliest one; then the sorted sets that need a sweep. */
   readonly fieldDeadlines: Deadlines;
   tombstones: Tombstones;
   /** The savepoint for which the undo log has the roots of the tombstones. */
@@ -77,10 +85,19 @@ export class Database {
 
   get roots(): DatabaseRoots {
     this.#sharesSlotBytes = true;
+    return { ...this.treeRoots, slotBytes: this.#slotBytes, matching: this.#matching && { ...this.#matching } };
+  }
+
+  /** For a copy that doesn't count the bytes of its slots, so that neither has to copy those counts. */
+  get treeRoots(): DatabaseRoots {
     return {
-      ...{ records: this.records.root, deadlines: this.deadlines.tree.root, fieldDeadlines: this.fieldDeadlines.tree.root },
-      ...{ tombstones: this.tombstones.roots, dataBytes: this.dataBytes, slotBytes: this.#slotBytes },
-      matching: this.#matching && { ...this.#matching },
+      records: this.records.root,
+      deadlines: this.deadlines.tree.root,
+      fieldDeadlines: this.fieldDeadlines.tree.root,
+      tombstones: this.tombstones.roots,
+      dataBytes: this.dataBytes,
+      slotBytes: NO_SLOTS,
+      matching: null,
     };
   }
 
@@ -102,7 +119,7 @@ export class Database {
     this.deadlines.move(beforeMs, afterMs, key.bytes);
     if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);
     if (after) this.#account(key, entryBytes(key.bytes.length, after.length, afterMs !== null), afterMs !== null);
-    this.#listHash(key, before?.fieldDeadlineMs ?? null, after?.fieldDeadlineMs ?? null);
+    this.#listHash(key, listedMsOf(before), listedMsOf(after));
     return this.dataBytes - dataBytes;
   }
 
@@ -141,6 +158,7 @@ export class Database {
 
   #add(key: Pick<Key, 'position'>, bytes: number): void {
     this.dataBytes += bytes;
+    if (this.#slotBytes === NO_SLOTS) return;
     const slot = slotAt(key.position);
     if (this.#sharesSlotBytes || !this.#slotBytes) this.#slotBytes = this.#slotBytes?.slice() ?? new Float64Array(SLOTS);
     this.#sharesSlotBytes = false;

@@ -11,6 +11,9 @@ import { slotOf } from './key.ts';
 /** The undo log restores the records of keys, and with them their deadlines. */
 export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
 
+/** A sorted set that needs a sweep is listed after the hashes whose fields expire, at a time that never comes. */
+export const SWEEP_LISTED_MS = SORT_KEYS - 1;
+
 /** Deadlines after the year 10889 compare as equal, which doesn't matter in practice. */
 export function orderOf(deadlineMs: number): number {
   return Math.min(deadlineMs, SORT_KEYS - 1);

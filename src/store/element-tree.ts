@@ -5,6 +5,8 @@
 import { present } from '../base/assert.ts';
 import { copyBytes } from '../base/bytes.ts';
 import type { ReplySink } from '../base/words.ts';
+import { expectBlob, touchBlob } from '../pages/blob.ts';
+import type { Blob } from '../pages/blob.ts';
 import { Cursor } from '../pages/cursor.ts';
 import type { Pages, Temporary } from '../pages/pages.ts';
 import type { Place } from '../pages/place.ts';
@@ -206,38 +208,9 @@ export class ElementTree implements Temporary {
     this.records.removeRange(rank, count);
   }
 
-  /** If not, `deleteBetween` records each element, as for a Redis replica. */
+  /** Whether its edits are recorded for a log that has ranges. */
   get logsRanges(): boolean {
-    return this.#format !== 'single-elements';
-  }
-
-  /**
-   * Deletes the elements from one to another, as sorted by value and then by key. It reads the whole tree in order, and its edit is short
-   * however many go. All values must be short.
-   */
-  deleteBetween(first: Omit<Element, 'order'>, last: Omit<Element, 'order'>, onPage: () => void = NO_WORK): void {
-    if (this.logsRanges) this.#edit(EDIT.deleteBetween, 0)?.bytes(first.value).bytes(first.key).bytes(last.value).bytes(last.key);
-    const { records } = this;
-    const cursor = new Cursor(records, 0);
-    const compare = ({ value, key }: Omit<Element, 'order'>): number => {
-      const byValue = compareBytes(cursor.bytes, cursor.payloadStart, cursor.end, value);
-      if (byValue !== 0) return byValue;
-      const byKey = cursor.key(records.pages).compare(key);
-      cursor.moveTo(cursor.rank);
-      return byKey;
-    };
-    let rank = 0;
-    while (cursor.moveTo(rank)) {
-      onPage();
-      const [end, doomed] = [cursor.leafEnd, new Array<number>()];
-      for (; rank < end && cursor.moveTo(rank); rank += 1) if (compare(first) >= 0 && compare(last) <= 0) doomed.push(rank);
-      rank -= doomed.length;
-      for (const each of doomed.reverse()) {
-        const element = this.logsRanges ? undefined : this.at(each);
-        if (element) this.delete(element.order, element.key);
-        else if (records.locateRank(each)) records.remove();
-      }
-    }
+    return this.#format === 'with-ranges';
   }
 
   /** The number of elements before (order, key), whether or not it exists. */
@@ -254,8 +227,41 @@ export class ElementTree implements Temporary {
   /** Elements from a rank on, forwards or backwards. Don't change the tree during the iteration. */
   *from(rank = 0, isBackwards = false, valueBytesMax?: number): Generator<Element, void, undefined> {
     const { records } = this;
-    for (const cursor = new Cursor(records, rank, isBackwards); cursor.next();)
-      yield elementAt(records.pages, cursor, valueBytesMax);
+    const cursor = new Cursor(records, rank, isBackwards);
+    records.pages.onWalk?.((bytes) => this.#touch(cursor.rank + (isBackwards ? -1 : 1), isBackwards, bytes));
+    for (let [count, expectedThrough] = [0, 2]; cursor.next(); count += 1) {
+      const isLong = cursor.tag === OUTSIDE;
+      const element = elementAt(records.pages, cursor, valueBytesMax);
+      if (isLong && count >= expectedThrough && records.pages.cache.wanted) {
+        this.#expectValues(cursor.rank, isBackwards, count, valueBytesMax);
+        expectedThrough = 2 * count;
+      }
+      yield element;
+    }
+  }
+
+  /** Otherwise a walk would need an attempt for each long value. */
+  #expectValues(rank: number, isBackwards: boolean, count: number, bytesMax = Infinity): void {
+    const { pages } = this.records;
+    const cursor = new Cursor(this.records, rank, isBackwards);
+    for (let left = count; left > 0 && cursor.next(); left -= 1) {
+      const blob = cursor.tag === OUTSIDE ? longValueAt(pages, cursor).blob : null;
+      if (blob) expectBlob(pages, blob, 0, Math.min(blob.length, bytesMax));
+    }
+  }
+
+  /** Uses the pages of about this many bytes of elements. */
+  #touch(rank: number, isBackwards: boolean, bytes: number): void {
+    const { pages } = this.records;
+    const cursor = new Cursor(this.records, rank, isBackwards);
+    const blobs: Blob[] = [];
+    for (let left = bytes; left > 0 && cursor.next(); left -= cursor.end - cursor.start) {
+      const blob = cursor.tag === OUTSIDE ? longValueAt(pages, cursor).blob : null;
+      if (blob) blobs.push(blob);
+      left -= blob?.length ?? 0;
+    }
+    for (const blob of blobs) expectBlob(pages, blob);
+    for (const blob of blobs) touchBlob(pages, blob, 0, Math.min(blob.length, bytes));
   }
 
   /** The ranks of this value among the first `lengthMax` elements from one end. Unlike `from`, it copies no element. */
@@ -268,13 +274,6 @@ export class ElementTree implements Temporary {
 
 export function longValueAt(pages: Pages, { bytes, payloadStart, end }: Place): LargeValue {
   return LargeValue.decode(pages, copyOfRange(bytes, payloadStart, end), 0, end - payloadStart);
-}
-
-/** For short parts, a loop is faster than `Buffer.compare`. */
-function compareBytes(bytes: Buffer, start: number, end: number, other: Buffer): number {
-  for (let at = 0; at < other.length && start + at < end; at += 1)
-    if (bytes[start + at] !== other[at]) return (bytes[start + at] ?? 0) - (other[at] ?? 0);
-  return end - start - other.length;
 }
 
 function storedAt(pages: Pages, place: Place, bytesMax = Infinity): StringValue {

@@ -23,7 +23,6 @@ import { Evictor } from './eviction/evictor.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
-import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_TICK_MAX } from './limits.ts';
 import { NotifiedEvents } from './notifications.ts';
 import type { Operation, PrimarySiteOperation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
 import { ReadView } from './read-view.ts';
@@ -39,6 +38,7 @@ import { WorkerReserve } from './worker-reserve.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import { WakeAllowance } from '../base/wake-allowance.ts';
 import { replyBytes } from '../base/reply-size.ts';
+import { sweepNext } from './sweeps.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -76,13 +76,19 @@ export abstract class Executor {
   /** Begins an entry: time advances, and keys and blocked commands reach their deadlines (rule S13). */
   protected expire(timeMs: number, hasTick: boolean): void {
     const { keyspace } = this;
+    this.attach();
+    keyspace.advanceTime(timeMs);
+    keyspace.expiry.removeForEntry(hasTick);
+    for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
+    if (hasTick) keyspace.waiters.retryAt(keyspace.nowMs);
+  }
+
+  /** From now on, commands use this executor's budget, and scripts call it. */
+  protected attach(): void {
+    const { keyspace } = this;
     keyspace.budget = this.budget;
     keyspace.callFromScript = this.#runForScript;
     keyspace.directFromScript = this.#directForScript;
-    keyspace.advanceTime(timeMs);
-    keyspace.expiry.removeExpired(hasTick ? EXPIRIES_PER_TICK_MAX : EXPIRIES_PER_ENTRY_MAX);
-    for (const waiter of keyspace.waiters.dueAt(keyspace.nowMs)) this.#serve(waiter, NULL_ARRAY);
-    if (hasTick) keyspace.waiters.retryAt(keyspace.nowMs);
   }
 
   readonly #runForScript = (words: CommandArguments, database: number, isReadOnly: boolean): Reply =>
@@ -283,7 +289,14 @@ export class LeaderExecutor extends Executor {
     this.expire(timeMs, hasTick);
     for (const key of keyspace.waiters.takePostponed(keyspace.nowMs))
       keyspace.waiters.keyChanged(key, keyspace.find(key)?.type ?? null);
+    if (hasTick) sweepNext(keyspace);
     if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
+  }
+
+  /** Like `beginEntry`, without advancing the time or limiting the data. */
+  beginRehearsal(): void {
+    this.#memberBytesMax = Number.MAX_SAFE_INTEGER;
+    this.attach();
   }
 
   override run(operation: Operation): Reply {

@@ -2,12 +2,19 @@
 import { hashIn, removeExpiredFields, removeExpiredFieldsIn } from './field-expiry.ts';
 import { Key, slotAt } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
-import { EXPIRIES_PER_ENTRY_MAX } from './limits.ts';
+import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_SLICE, EXPIRIES_PER_TICK_MAX } from './limits.ts';
 import type { ScanBudget } from './walk.ts';
+
+/** A tick waits for the pages of this many keys, so that it makes progress with any cache. */
+const COLD_KEYS_PER_TICK = 8;
 
 export class Expiry {
   /** False if no key has expired and wasn't removed yet. */
   mayBeBehind = false;
+  /** Whether a member sends further ticks while keys are due, and reads their pages ahead. */
+  isSliced = false;
+  /** Since the last tick. */
+  #newDeadlines = 0;
   readonly #keyspace: Keyspace;
   /** Null until it is needed. */
   #nextDeadlineMs: number | null = null;
@@ -28,6 +35,7 @@ export class Expiry {
 
   /** Call this when a key gets a deadline. */
   expect(deadlineMs: number): void {
+    this.#newDeadlines += 1;
     if (deadlineMs <= this.#keyspace.nowMs) this.mayBeBehind = true;
     else if (this.#nextDeadlineMs !== null && deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = deadlineMs;
   }
@@ -84,17 +92,45 @@ export class Expiry {
     return keys - emptied.length - database.deadlines.countUntil(nowMs, () => walk.step(0), slots);
   }
 
-  /** Removes up to `countMax` expired keys from each database, the earliest deadline first, and as many fields. */
-  removeExpired(countMax: number): void {
+  /** How many keys of each database the next tick removes at most. That keeps up with any rate of writes. */
+  get sliceCount(): number {
+    return Math.min(EXPIRIES_PER_TICK_MAX, EXPIRIES_PER_SLICE + this.#newDeadlines);
+  }
+
+  /** Removes the share of one entry. If every member runs the entry, that must not depend on its cache. */
+  removeForEntry(hasTick: boolean): void {
+    const isSliced = this.isSliced && !this.#keyspace.budget.isFormat2;
+    if (!hasTick) this.removeExpired(EXPIRIES_PER_ENTRY_MAX, isSliced ? 0 : Infinity);
+    else if (isSliced) this.removeExpired(this.sliceCount, COLD_KEYS_PER_TICK);
+    else this.removeExpired(EXPIRIES_PER_TICK_MAX);
+    if (hasTick) this.#newDeadlines = 0;
+  }
+
+  /**
+   * Removes up to `countMax` expired keys from each database, the earliest deadline first, and as many fields.
+   *
+   * @param coldMax after this many keys, it stops at one that isn't cached
+   */
+  removeExpired(countMax: number, coldMax = Infinity): void {
     const keyspace = this.#keyspace;
     this.mayBeBehind = false;
     for (const { number, deadlines, fieldDeadlines } of keyspace.allDatabases) {
       if (deadlines.size + fieldDeadlines.size === 0) continue;
       const due = deadlines.expiredAt(keyspace.nowMs, countMax);
-      for (const key of due) keyspace.expire(new Key(key, number));
+      const hasRemovedAll = this.#removeAll(number, due, keyspace.pages.isCached ? Infinity : coldMax);
       const hasMoreFields = fieldDeadlines.size > 0 && removeExpiredFieldsIn(keyspace, number, countMax);
-      this.mayBeBehind ||= due.length === countMax || hasMoreFields;
+      this.mayBeBehind ||= due.length === countMax || !hasRemovedAll || hasMoreFields;
     }
+  }
+
+  #removeAll(database: number, names: readonly Buffer[], coldMax: number): boolean {
+    const { records } = this.#keyspace.databaseAt(database);
+    for (const [at, name] of names.entries()) {
+      const key = new Key(name, database);
+      if (at >= coldMax && records.missingFor(key.position, name)) return false;
+      this.#keyspace.expire(key);
+    }
+    return true;
   }
 
   /** Removes the expired keys among a command's arguments, so that they count as changed before the command runs (rule S14). */

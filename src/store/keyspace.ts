@@ -202,6 +202,17 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return copy;
   }
 
+  /** A fork for a rehearsal. It has the data, but no blocked commands, statistics, slots or settings. */
+  briefFork(needsScripts: boolean): Keyspace {
+    const copy = new Keyspace(this.catalog, this.pages.briefFork());
+    for (const { number, treeRoots } of this.databases) copy.openDatabase(number, treeRoots);
+    if (needsScripts) copy.#scripts = this.#scripts.clone();
+    copy.spaces = this.spaces.openIn(copy.pages);
+    copy.configuredDatabases = this.configuredDatabases;
+    [copy.nowMs, copy.revision, copy.featureLevel] = [this.nowMs, this.revision, this.featureLevel];
+    return copy;
+  }
+
   /** Frees its pages, once no fork needs them any more. */
   end(): void {
     this.pages.end();
@@ -521,6 +532,17 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
       this.onStored(key, deadlineMs !== null);
     }
     return before !== undefined;
+  }
+
+  /** For a collection with the same elements in other pages. The key keeps its revision, and the caller records the change. */
+  storeUnchanged(key: Key, before: Entry, collection: Collection): void {
+    this.#undo?.addRecord(key, before);
+    this.#replace(key, before, buildRecord(this.#values.store(collection, before), before.deadlineMs, before.revision));
+  }
+
+  recordSweep(key: Key, count: number): void {
+    this.changes?.keys(CHANGE.sweep, key);
+    this.changes?.out.number(count);
   }
 
   #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): void {

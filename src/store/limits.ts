@@ -33,6 +33,12 @@ export const EXPIRIES_PER_ENTRY_MAX = 200;
 /** The same for an entry that contains a tick. Only the writes in the same entry are delayed by this. */
 export const EXPIRIES_PER_TICK_MAX = 10_000;
 
+/** On a member, ticks follow each other while keys are due. Each removes this many, and one more for each new deadline. */
+export const EXPIRIES_PER_SLICE = 1000;
+
+/** The records of a sorted set that a tick checks for leftovers. */
+export const SWEPT_PER_TICK = 2048;
+
 /** After the limit for data was lowered, a tick evicts this many keys at most. */
 export const EVICTIONS_PER_TICK_MAX = 5_000;
 

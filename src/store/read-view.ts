@@ -12,7 +12,8 @@ import type { Scripts } from './scripts.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { StringValue } from './value.ts';
 import { ScanBudget } from './walk.ts';
-import type { ReplyHold } from '../base/reply.ts';
+import type { Reply } from '../base/reply.ts';
+import { KeyListing } from './key-listing.ts';
 import type { Pages } from '../pages/pages.ts';
 
 export class ReadView implements WholeKeyspaceView {
@@ -22,6 +23,7 @@ export class ReadView implements WholeKeyspaceView {
   database = 0;
   nowMs = 0;
   mayStream = false;
+  prefersRetry = false;
   /** Keys that were looked up by name and exist, and those that don't. */
   found = 0;
   missed = 0;
@@ -91,13 +93,10 @@ export class ReadView implements WholeKeyspaceView {
     return value instanceof LargeValue ? value.copyPart(start, end) : value.subarray(start, end);
   }
 
-  frozenEntries(prefix?: Buffer): { readonly entries: () => Iterable<Entry>; readonly hold: ReplyHold } {
-    const [copy, { database }] = [this.#keyspace.fork(), this];
+  streamedKeys(matches: (key: Buffer) => boolean): Reply {
+    const copy = this.#keyspace.fork();
     copy.pace.supervisor = this.#keyspace.pace.supervisor;
-    return {
-      entries: () => copy.entriesFrom(database, 0, new ScanBudget(), prefix),
-      hold: copy.pages.store.leases.add(copy.pages),
-    };
+    return new KeyListing(copy, this.database, matches);
   }
 
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {

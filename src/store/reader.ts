@@ -62,6 +62,7 @@ export class Reader {
     if (refusal) return refusal;
     this.budget.reset(Math.min(replyBytesMax, REPLY_BYTES_MAX));
     this.view.mayStream = replyBytesMax === STREAMED && !command.definition.isScript;
+    this.view.prefersRetry = replyBytesMax < REPLY_BYTES_MAX && !command.definition.isScript && !this.#keyspace.pages.isCached;
     this.view.begin(command.database, Math.max(nowMs, this.#keyspace.nowMs));
     if (!this.#keyspace.isStandby) return this.#run(command);
     return this.#keyspace.primarySite?.isCopying ? COPYING : this.#keyspace.readAt(this.view.nowMs, () => this.#run(command));

@@ -42,6 +42,7 @@ import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
 import type { Pages } from '../pages/pages.ts';
 import { Checkpoint } from './checkpoint.ts';
+import { nextToSweep } from './sweeps.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -92,6 +93,16 @@ export class StateMachine {
     this.#keyspace.configuredDatabases = databases;
     this.#keyspace.pace.supervisor = supervisor;
     this.#reader.budget.dataBytesMax = dataBytesMax;
+  }
+
+  /** Call this if the owner collects the garbage, and sends ticks while the state `hasBacklog`. */
+  workInBackground(): void {
+    this.pages.garbage.isCollectedInBackground = this.#keyspace.expiry.isSliced = true;
+  }
+
+  /** Whether the last tick has left expired keys, or the leftovers of a sorted set. */
+  get hasBacklog(): boolean {
+    return (this.#keyspace.expiry.deadlineAfter(-1) ?? Infinity) <= this.#keyspace.nowMs || nextToSweep(this.#keyspace) !== null;
   }
 
   /** Tells the state whose it is, which decides whether it is a standby's. */

@@ -5,7 +5,7 @@
 import { asBuffer, copyBytes } from '../base/bytes.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { ReplySink } from '../base/words.ts';
-import { BLOB_PAGE_BYTES, blobByteAt, EMPTY_BLOB, readBlob, writeBlob } from '../pages/blob.ts';
+import { BLOB_PAGE_BYTES, blobByteAt, EMPTY_BLOB, readBlob, touchBlob, writeBlob } from '../pages/blob.ts';
 import type { Blob } from '../pages/blob.ts';
 import { NO_REFERENCE, numberAt, REFERENCE_BYTES, referenceAt, writeNumber, writeReference } from '../pages/layout.ts';
 import type { Pages } from '../pages/pages.ts';
@@ -13,6 +13,7 @@ import { copyAll } from '../pages/references.ts';
 import type { Collection } from './collection.ts';
 import type { Entry } from './entry.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
+import { SHARED_BYTES_MIN } from '../base/bytes.ts';
 
 export type StringValue = Buffer | LargeValue;
 
@@ -160,7 +161,9 @@ export class LargeValue {
 
   /** Copies, each of at most 60 KiB. */
   *pieces(start = 0, end = this.length): Generator<Buffer, void, undefined> {
-    for (let at = start; at < end;) {
+    let at = start;
+    this.pages.onWalk?.((bytes) => touchBlob(this.pages, this.blob, at, Math.min(end, at + SHARED_BYTES_MIN + bytes)));
+    while (at < end) {
       const next = Math.min(end, at - (at % PIECE_BYTES) + PIECE_BYTES);
       yield this.copyPart(at, next);
       at = next;

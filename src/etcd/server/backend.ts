@@ -83,16 +83,25 @@ export class Backend {
 
   /**
    * @param isSerializable if true, the store may lack recent writes, but none that this member has acknowledged
+   * @param mayRepeat whether `read` is fit for `SpaceService.patiently`
    * @throws EtcdError
    */
-  async read<Value>(caller: Caller, isSerializable: boolean, read: (store: StoreView) => Value): Promise<Value> {
+  async read<Value>(
+    caller: Caller,
+    isSerializable: boolean,
+    read: (store: StoreView) => Value,
+    mayRepeat = false,
+  ): Promise<Value> {
     const isRecent = isSerializable && this.node.serving === this.#caughtUp && (this.store?.revision ?? -1) >= this.#written;
     const serving = isRecent ? this.node.serving : await this.#catchUp(caller);
     while (this.#slice && this.node.ports.clock.monotonicMs() >= this.#slice.endsAtMs) await this.#slice.next;
     this.#beginSlice();
-    const { store } = this;
-    if (!store || serving !== this.node.serving || caller.isClosed) throw NO_LEADER;
-    return read(store);
+    const readNow = (): Value => {
+      const { store } = this;
+      if (!store || serving !== this.node.serving || caller.isClosed) throw NO_LEADER;
+      return read(store);
+    };
+    return mayRepeat ? this.spaces.patiently(readNow) : readNow();
   }
 
   async #catchUp(caller: Caller): Promise<RunningMember | null> {

@@ -33,12 +33,13 @@ async function read<Response extends object>(
   isSerializable: boolean,
   responseOf: (store: StoreView, budget: Budget) => Draft<Response>,
 ): Promise<void> {
-  await backend.read(call, isSerializable, (store) => {
+  const respond = (store: StoreView): void => {
     const budget = new Budget(KEYS_PER_READ_MAX);
     const response = responseOf(store, budget);
     if (!call.hasRoomFor(budget.bytes)) throw TOO_MANY_REQUESTS;
     call.send(Object.assign({}, response, { header: backend.header(store.revision) }));
-  });
+  };
+  await backend.read(call, isSerializable, respond, true);
 }
 
 function mayReturnKeys({ requestRange, requestPut, requestDeleteRange }: api.RequestOp): boolean {

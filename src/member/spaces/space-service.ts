@@ -8,6 +8,7 @@ import { NodeService } from '../calls/node-service.ts';
 import type { StorageNode } from '../storage-node.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
+import { readPatiently } from '../../pages/attempts.ts';
 
 /** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. `READONLY`: the cluster takes no writes now. */
 export interface SpaceRefusal {
@@ -47,7 +48,11 @@ export class SpaceService {
    */
   async write(space: SpaceName, payload: Buffer): Promise<SpaceWriteOutcome> {
     if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
-    const outcome = await new Promise<Outcome>((resolve) => this.#connect().write({ type: 'space', space, payload }, resolve));
+    const operation = { type: 'space', space, payload } as const;
+    const ahead = this.node.serving?.replica.state.readAhead;
+    const loading = ahead?.isWorthwhile ? ahead.load(() => ahead.rehearse(operation)) : null;
+    if (loading) await loading;
+    const outcome = await new Promise<Outcome>((resolve) => this.#connect().write(operation, resolve));
     if (outcome.type === 'unknown') return outcome;
     if (outcome.type === 'refused') return refusal(outcome.message, outcome.code === 'OOM' ? 'OOM' : 'LOADING');
     const { reply } = outcome;
@@ -56,16 +61,25 @@ export class SpaceService {
     return refusal(message, message.startsWith('READONLY ') ? 'READONLY' : 'LOADING');
   }
 
-  /** Runs `read` on tables that contain every write that was acknowledged before this call. Don't keep the view. */
+  /** Runs `read` on tables that contain every write that was acknowledged before this call. Don't keep the view. See also `patiently`. */
   async read<Value>(space: SpaceName, read: (view: SpaceView) => Value): Promise<SpaceReadOutcome<Value>> {
     if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
     const { serving } = this.node;
     const outcome = await new Promise<Outcome>((resolve) => this.#connect().catchUp(resolve));
     if (outcome.type !== 'replied') return refusal(outcome.message);
-    const view = this.local(space);
-    // A member that reopens its data starts from its last snapshot.
-    if (!view || (serving && serving !== this.node.serving)) return refusal('this member is loading its data');
-    return { type: 'replied', value: read(view) };
+    const confirmed = serving ?? this.node.serving;
+    return this.patiently((): SpaceReadOutcome<Value> => {
+      const view = this.local(space);
+      // A member that reopens its data starts from its last snapshot.
+      if (!view || confirmed !== this.node.serving) return refusal('this member is loading its data');
+      return { type: 'replied', value: read(view) };
+    });
+  }
+
+  /** Starts `read` again whenever it meets a page that has to be loaded. So it must have no effect before its last use of a table. */
+  async patiently<Value>(read: () => Value): Promise<Value> {
+    const pages = this.node.serving?.replica.state.pages;
+    return pages && !pages.isCached ? readPatiently(pages.store, read) : read();
   }
 
   /** What this member has applied, which may be outdated; null while it has no open data. Don't keep it across an `await`. */

@@ -178,7 +178,11 @@ export class CommandHandler implements ReplicaComponent {
   #readAhead(requests: readonly Pick<WaitingOperation, 'operation'>[]): { readonly areLoading: boolean } {
     const { readAhead } = this.#replica.state;
     const search = (): void =>
-      requests.forEach(({ operation }) => commandsOf(operation).forEach((each) => readAhead.command(each)));
+      requests.forEach(({ operation }) =>
+        operation.type === 'space'
+          ? readAhead.rehearse(operation)
+          : commandsOf(operation).forEach((each) => readAhead.command(each)),
+      );
     const loading = readAhead.isWorthwhile ? readAhead.load(search) : null;
     const pages = { areLoading: loading !== null };
     void loading?.then(() => {
@@ -391,14 +395,21 @@ export class CommandHandler implements ReplicaComponent {
     const { status, state } = this.#replica;
     if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped || state.isStandby) return;
     const deadlineMs = state.nextDeadlineMs();
-    const hasLeftovers = (state.hasParts && state.drafts.isEmpty) || this.#leader.mustEvict;
+    const hasLeftovers = (state.hasParts && state.drafts.isEmpty) || this.#leader.mustEvict || state.hasBacklog;
     if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;
     this.#tickInFlight = true;
-    const done = (): void => {
+    const done = ({ type }: Outcome): void => {
       this.#tickInFlight = false;
+      if (type === 'replied' && state === this.#replica.state && state.featureLevel > 1 && state.hasBacklog)
+        this.#clock.schedule(0, () => this.#expireKeys());
     };
-    this.#writes.push({ operation: { type: 'tick' }, done });
-    this.#replica.wake();
+    const propose = (): void => {
+      if (this.#replica.status.role === 'leader') this.proposeOperation({ type: 'tick' }, done);
+      else this.#tickInFlight = false;
+    };
+    const loading = state.readAhead.loadForTick(this.#replica.timeMs());
+    if (loading) void loading.then(propose);
+    else propose();
   }
 
   /** For operations of the leader itself, such as a step of a shard or raising the feature level. They are never forwarded. */

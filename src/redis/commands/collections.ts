@@ -64,9 +64,10 @@ export function streamedReply<Value extends Collection>(
   length: number,
   itemsOf: (frozen: Value) => Iterator<Reply>,
 ): Reply | null {
-  if (!view.mayStream || collection.packed || length <= 0) return null;
+  if (!(view.mayStream || view.prefersRetry) || collection.packed || length <= 0) return null;
   const encodedBytes = Math.ceil((collection.length / collection.size) * length);
   if (length <= UNSTREAMED_ELEMENTS_MAX && encodedBytes <= UNSTREAMED_BYTES_MAX) return null;
+  if (!view.mayStream) return REPLY_TOO_LONG;
   if (view.budget.spendLazyBytes?.(encodedBytes) === false) return null;
   const fork = collection.pages.fork();
   const frozen = collection.openIn(fork);

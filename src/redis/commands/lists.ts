@@ -186,8 +186,7 @@ function parseLrem(command: CommandArguments, keys: readonly Key[]): Action {
     });
     if (!found || !writer.budget.spendElements(found.length)) return ELEMENTS_EXCEEDED;
     if (found.length > matchesMax) return TOO_MANY_TO_DELETE;
-    // From the highest index down, so that the others stay valid.
-    for (const index of count < 0 ? found : found.toReversed()) list.delete(index);
+    list.deleteAll(count < 0 ? found : found.toReversed());
     if (found.length > 0) {
       writer.notify('l', 'lrem', key);
       writer.putOrRemove(key, list, deadlineMs);

@@ -6,11 +6,9 @@ import { invalid, readAll } from '../../store/command.ts';
 import { FAST_READ, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import type { Action, CommandArguments, WholeKeyspaceView } from '../../store/command.ts';
-import type { Entry } from '../../store/entry.ts';
 import { INVALID_CURSOR, PATTERN_TOO_LONG, REPLY_TOO_LONG } from '../../store/errors.ts';
 import { literalPrefixOf } from '../../base/glob.ts';
 import { PATTERN_BYTES_MAX, UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../../store/limits.ts';
-import { bulkReplies } from './collections.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import type { ScanOptions } from './scan-options.ts';
 
@@ -31,23 +29,20 @@ function parseKeys(command: CommandArguments): Action {
   if (pattern.length > PATTERN_BYTES_MAX) return invalid(PATTERN_TOO_LONG);
   return readAll((view) => {
     const glob = globOf(pattern);
-    const prefix = literalPrefixOf(pattern);
-    function* matching(entries: Iterable<Entry>): Generator<Buffer, void, undefined> {
-      for (const { key } of entries) if (!glob || glob.matches(key)) yield key;
-    }
+    const matches = (key: Buffer): boolean => !glob || glob.matches(key);
+    if (view.prefersRetry) return REPLY_TOO_LONG;
+    if (view.mayStream && !view.pages.isCached) return view.streamedKeys(matches);
     const found: Reply[] = [];
-    let [length, bytes] = [0, 0];
-    for (const key of matching(view.entriesFrom(0, prefix))) {
-      length += 1;
+    let bytes = 0;
+    for (const { key } of view.entriesFrom(0, literalPrefixOf(pattern))) {
+      if (!matches(key)) continue;
       bytes += key.length;
-      // The length of a streamed reply is sent first, so its keys are only counted here.
-      if (view.mayStream && (length > UNSTREAMED_ELEMENTS_MAX || bytes > UNSTREAMED_BYTES_MAX)) continue;
+      if (view.mayStream && (found.length >= UNSTREAMED_ELEMENTS_MAX || bytes > UNSTREAMED_BYTES_MAX))
+        return view.streamedKeys(matches);
       if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
       found.push(bulkReply(key));
     }
-    if (length === found.length) return arrayReply(found);
-    const { entries, hold } = view.frozenEntries(prefix);
-    return { type: 'lazy', shape: 'array', length, iterate: () => bulkReplies(matching(entries())), hold };
+    return arrayReply(found);
   });
 }
 

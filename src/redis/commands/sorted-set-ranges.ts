@@ -153,10 +153,11 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
     return write((writer) => {
       const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
       const { start, end } = find(set);
-      if (!writer.budget.spendElements(end - start)) return ELEMENTS_EXCEEDED;
+      if (!writer.budget.spendElements(writer.budget.isFormat2 ? end - start : set.searchesToDelete(end - start)))
+        return ELEMENTS_EXCEEDED;
       if (!writer.budget.isFormat2 && !set.canDelete(end - start)) return NO_DISK_FOR_DELETE;
       if (end > start) {
-        set.deleteRange(start, end, () => writer.budget.isFormat2 || writer.budget.spendElements(1));
+        set.deleteRange(start, end);
         writer.notify('z', event, key);
         writer.putOrRemove(key, set, deadlineMs);
       }

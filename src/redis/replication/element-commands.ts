@@ -5,6 +5,7 @@ import type { ElementTree } from '../../store/element-tree.ts';
 import type { HashValue } from '../../store/values/hash.ts';
 import type { ListValue } from '../../store/values/list.ts';
 import type { SetValue } from '../../store/values/set.ts';
+import { memberIn } from '../../store/values/sorted-set.ts';
 import type { SortedSetValue } from '../../store/values/sorted-set.ts';
 import { scoreText } from '../rdb/restore.ts';
 import type { Words } from '../rdb/restore.ts';
@@ -33,10 +34,16 @@ export function* editsOf(tree: ElementTree | undefined): Generator<Edit, void, u
  *
  * @param add returns no commands if the element is gone
  */
-function* byName(tree: ElementTree | undefined, add: (name: Buffer) => readonly Words[], remove: Words): Iterable<Words> {
+function* byName(
+  tree: ElementTree | undefined,
+  add: (name: Buffer) => readonly Words[],
+  remove: Words,
+  nameIn = (key: Buffer): Buffer => key,
+): Iterable<Words> {
   const removed: Buffer[] = [];
   let previous: Buffer | null = null;
-  for (const { key: name } of editsOf(tree)) {
+  for (const { key } of editsOf(tree)) {
+    const name = nameIn(key);
     // A field with a deadline has several records.
     if (previous?.equals(name)) continue;
     previous = name;
@@ -72,8 +79,8 @@ export function sortedSetCommands(key: Buffer, set: SortedSetValue): Iterable<Wo
     const score = set.score(member);
     return score === undefined ? [] : [['ZADD', key, scoreText(score), member]];
   };
-  // The second tree has the members by name.
-  return byName(set.trees[1], add, ['ZREM', key]);
+  // Only the tree of scores loses the members of a long range at once.
+  return byName(set.trees[0], add, ['ZREM', key], memberIn);
 }
 
 /**

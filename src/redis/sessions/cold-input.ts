@@ -1,5 +1,6 @@
-/** Lets a connection wait until the keys of the commands that it has sent are cached. Other connections continue meanwhile. */
+/** Lets a connection wait until the pages of the commands that it has sent are cached. Other connections continue meanwhile. */
 import { Words } from '../../base/words.ts';
+import type { Command } from '../../store/command.ts';
 import { positionIn } from '../../store/key.ts';
 import type { ReadAhead } from '../../store/read-ahead.ts';
 import { directDefinitionOf, prepareCommand } from '../command-table.ts';
@@ -30,15 +31,23 @@ export class ColdInput {
   load(receivedBytes: number): Promise<void> | null {
     const ahead = this.#environment.readAhead?.();
     this.readyBytes = Infinity;
-    if (!ahead?.isWorthwhile || !this.#client.authenticated) return null;
+    if (!ahead?.hasColdPages || !this.#client.authenticated) return null;
     const position = receivedBytes - this.#parser.heldBytes;
     this.readyBytes = this.#searchedThrough - position;
     if (this.readyBytes > 0 || this.#parser.peek(words) < 0) return null;
+    if (!ahead.isWorthwhile && !this.#isLongRead()) {
+      this.readyBytes = Infinity;
+      return null;
+    }
     const [{ bytes }, start] = [words, this.#parser.offset];
     let end = bytes.length;
     return ahead.load(() => {
       let at = start;
-      for (let next = 0; at < end && !ahead.isFull && (next = wholeCommandAt(bytes, at, words)) >= 0; at = next)
+      for (
+        let next = 0;
+        at < end && !ahead.isFull && !ahead.hasManyRehearsals && (next = wholeCommandAt(bytes, at, words)) >= 0;
+        at = next
+      )
         this.#search(ahead);
       end = at;
       this.readyBytes = end - start;
@@ -56,8 +65,22 @@ export class ColdInput {
       else if (collection) ahead.elements(collection, undefined, undefined);
       return;
     }
+    const command = this.#command();
+    if (command) ahead.command(command);
+  }
+
+  /** Whether the command in `words` could meet many cold pages. */
+  #isLongRead(): boolean {
+    const command = directDefinitionOf(words) ? null : this.#command();
+    return command !== null && !command.definition.isFast && !command.definition.isScript && command.action.type === 'read';
+  }
+
+  /** The one in `words`; null unless it is about data, and its user may run it. */
+  #command(): Command | null {
+    const { database, user } = this.#client;
     const featureLevel = this.#environment.service.commandFacts()?.featureLevel ?? 1;
-    const command = words.count > 1 ? prepareCommand(words.views(), featureLevel, database) : null;
-    if (command?.type === 'command') ahead.command(command);
+    const command = words.count > 0 ? prepareCommand(words.views(), featureLevel, database) : null;
+    if (command?.type !== 'command') return null;
+    return user?.permissions.denial(command.definition.name, command.definition, command.arguments) ? null : command;
   }
 }

@@ -163,16 +163,23 @@ export class SocketOutput implements OutputSink {
   }
 
   async #writeLazy(pieces: LazyOutput): Promise<boolean> {
+    if (pieces.hold && !(await this.#prepare(pieces))) return false;
     for (const piece of pieces) {
       this.#counters.bytesSent += piece.bytes.length;
       this.#waitingBytes += piece.bytes.length;
       if (!(await this.#writeInParts(piece))) return false;
       // If the client reads quickly, writes complete without a turn of the event loop.
       await nextTurn();
-      if (this.#socket.destroyed) return false;
+      if (!(await this.#prepare(pieces))) return false;
     }
     this.#waitingBytes -= LAZY_PIECE_BYTES;
     return true;
+  }
+
+  /** Waits for the data of the next piece. False if the connection is closed. */
+  async #prepare({ hold }: LazyOutput): Promise<boolean> {
+    while (!this.#socket.destroyed && (await hold?.prepare?.()) === false) await nextTurn();
+    return !this.#socket.destroyed;
   }
 
   /** False if the connection is closed. */

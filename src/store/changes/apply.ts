@@ -26,6 +26,7 @@ import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
 import { LIBRARY_ELEMENTS } from '../pace.ts';
 import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
+import { sweep } from '../sweeps.ts';
 
 /**
  * @param outcomes receives those of forwarded operations; null if nobody waits for them
@@ -121,18 +122,9 @@ function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace, isSeq
     else if (kind === EDIT.replaceAt) tree.replaceAt(place, reader.bytes());
     else if (kind === EDIT.deleteAt) tree.deleteAt(place);
     else if (kind === EDIT.deleteRange) deleteRange(tree, place, reader.number(), isSequence);
-    else if (kind === EDIT.deleteBetween)
-      tree.deleteBetween(readBound(reader), readBound(reader), () => pace.count(PAGE_ELEMENTS));
     else throw new MalformedBytesError(`unsupported edit ${kind}`);
   }
   return tree;
-}
-
-/** About how many a page has. */
-const PAGE_ELEMENTS = 64;
-
-function readBound(reader: ChangeReader): { readonly value: Buffer; readonly key: Buffer } {
-  return { value: reader.bytes(), key: reader.bytes() };
 }
 
 function deleteRange(tree: ElementTree, rank: number, count: number, isSequence: boolean): void {
@@ -239,6 +231,10 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
     case CHANGE.setTimeBack:
       setTimeBack(keyspace, reader.number(), reader.number());
       return;
+    case CHANGE.sweep:
+      if (!sweep(keyspace, readKey(reader), reader.number()))
+        throw new MalformedBytesError('a change sweeps a key that is not a large sorted set');
+      return;
     case CHANGE.announce:
       keyspace.announce(readAnnouncement(reader));
       return;
@@ -247,7 +243,7 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
   }
 }
 
-function readAnnouncement(reader: ChangeReader): Announcement {
+export function readAnnouncement(reader: ChangeReader): Announcement {
   const type = known(ANNOUNCEMENTS[reader.byte()]);
   switch (type) {
     case 'event':

@@ -71,6 +71,8 @@ export const CHANGE = {
   copyRow: 43,
   /** The new time, and when the clocks would have caught up (set-time-back.ts). From feature level 4 on. */
   setTimeBack: 44,
+  /** Key, number of records: removes the leftovers among them from a sorted set (sweeps.ts). From feature level 4 on. */
+  sweep: 45,
 } as const;
 
 /** The edits of one tree, which end with `end`. */
@@ -88,8 +90,6 @@ export const EDIT = {
   deleteAt: 5,
   /** Rank, number of elements. From feature level 4 on. */
   deleteRange: 6,
-  /** 0, and the value and key of the first and of the last element: all between them in that order go. From feature level 4 on. */
-  deleteBetween: 7,
 } as const;
 
 /** The order defines their codes. */

@@ -6,6 +6,8 @@ import type { ReadAhead } from '../read-ahead.ts';
 import type { ChangeReader } from './bytes.ts';
 import { changesOf } from './entry.ts';
 import { CHANGE, EDIT } from './kinds.ts';
+import { SPACE_NAMES } from '../../base/space.ts';
+import { readAnnouncement } from './apply.ts';
 
 export function searchEntry(ahead: ReadAhead, payload: Uint8Array): void {
   try {
@@ -22,10 +24,16 @@ function searchChange(ahead: ReadAhead, reader: ChangeReader): boolean {
   const kind = reader.byte();
   if (kind === CHANGE.nextRevision) return true;
   if (kind === CHANGE.outcome) return skip(reader, 'bnb');
-  if (kind > CHANGE.expire && kind !== CHANGE.evict) return false;
+  if (kind === CHANGE.putRow || kind === CHANGE.removeRow || kind === CHANGE.copyRow) return searchRows(ahead, kind, reader);
+  if (kind === CHANGE.announce) {
+    readAnnouncement(reader);
+    return true;
+  }
+  if (kind > CHANGE.expire && kind !== CHANGE.evict && kind !== CHANGE.sweep) return false;
   const [database, position, start] = [reader.number(), reader.number(), reader.skip()];
   if (database >= DATABASES_MAX) return false;
   const collection = ahead.key(database, position, reader.input, start, reader.offset, true);
+  if (kind === CHANGE.sweep) ahead.sweep(collection, reader.number());
   if (kind > CHANGE.patch) return true;
   if (reader.byte() !== 0) reader.number();
   switch (kind) {
@@ -46,14 +54,23 @@ function searchChange(ahead: ReadAhead, reader: ChangeReader): boolean {
   }
 }
 
+function searchRows(ahead: ReadAhead, kind: number, reader: ChangeReader): boolean {
+  const space = SPACE_NAMES[reader.number()];
+  if (!space) return false;
+  ahead.row(space, reader.text(), reader.bytes());
+  if (kind === CHANGE.copyRow) ahead.row(space, reader.text(), reader.bytes());
+  else if (kind === CHANGE.putRow) reader.skip();
+  return true;
+}
+
 function searchEdits(ahead: ReadAhead, tree: ElementTree, reader: ChangeReader): boolean {
   for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
     const place = reader.number();
-    if (ahead.isFull || kind === EDIT.deleteBetween) return false;
+    if (ahead.isFull) return false;
     if (kind === EDIT.set || kind === EDIT.delete) ahead.element(tree, place, reader.bytes());
-    else ahead.ends(tree);
+    else ahead.rank(tree, place);
     if (kind === EDIT.set || kind === EDIT.insertAt || kind === EDIT.replaceAt) reader.skip();
-    else if (kind === EDIT.deleteRange) reader.number();
+    else if (kind === EDIT.deleteRange) ahead.rank(tree, place + reader.number());
   }
   return true;
 }

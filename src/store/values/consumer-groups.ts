@@ -138,12 +138,24 @@ export class ConsumerGroups {
     while (this.#countIn(order) > 0 && this.pendingCount(group) > 0) {
       const batch: Buffer[] = [];
       for (const { key } of this.#within(order)) if (batch.push(key) === DELETED_BATCH) break;
-      for (const key of batch) this.#records.delete(PENDING + group.number, key);
+      this.#deletePending(group, batch);
       this.#records.deleteFrom(this.#records.rankOf(order), batch.length);
     }
     this.#records.deleteFrom(this.#records.rankOf(order), this.#countIn(order));
     this.#records.delete(NAMES + consumer.number);
     this.#records.delete(CONSUMERS + group.number, consumer.name);
+  }
+
+  /** A consumer reads entries in batches, and those go as ranges. @param keys in order */
+  #deletePending(group: Group, keys: readonly Buffer[]): void {
+    const order = PENDING + group.number;
+    if (keys.length < DELETED_RANGE_MIN) {
+      for (const key of keys) this.#records.delete(order, key);
+      return;
+    }
+    const [first, last] = [this.#records.rankOf(order, keys[0]), this.#records.rankOf(order, keys.at(-1))];
+    if (last - first === keys.length - 1) this.#records.deleteFrom(first, keys.length);
+    else for (const half of [keys.slice(0, keys.length >>> 1), keys.slice(keys.length >>> 1)]) this.#deletePending(group, half);
   }
 
   consumerName(number: number): Buffer {
@@ -271,3 +283,4 @@ export function* recreateGroup(
 
 /** The records must not change while they are read. */
 const DELETED_BATCH = 1024;
+const DELETED_RANGE_MIN = 16;

@@ -72,6 +72,18 @@ export class ListValue extends Collection {
     else this.#tree.deleteAt(index);
   }
 
+  /** Neighbours go together. @param indexes from the highest down, so that the others stay valid */
+  deleteAll(indexes: readonly number[]): void {
+    let count = 0;
+    for (const [at, index] of indexes.entries()) {
+      count += 1;
+      if (!this.packed && this.#tree.logsRanges && indexes[at + 1] === index - 1) continue;
+      if (count === 1) this.delete(index);
+      else this.#tree.deleteRange(index, count, true);
+      count = 0;
+    }
+  }
+
   /** Keeps the elements from `start` up to, but not including, `end`. */
   trim(start: number, end: number): void {
     if (this.packed) {

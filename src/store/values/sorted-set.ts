@@ -1,17 +1,22 @@
 /**
  * Sorted sets: members with scores, ordered by score and then by member. A small one is packed in this order. A large one has two
- * trees: one finds a member's score, the other has all members in order.
+ * trees: one finds a member's score, the other has all members in order. A long range is only deleted from the second one at once. Its
+ * members are spread over all pages of the first, where they stay as leftovers until a sweep (../sweeps.ts) reaches them.
  */
 import type { Pages } from '../../pages/pages.ts';
 import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
 import type { ElementTree } from '../element-tree.ts';
 import type { Element } from '../element-tree.ts';
+import { SWEEP_LISTED_MS } from '../deadlines.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
+import { Cursor } from '../../pages/cursor.ts';
+import { BYTES_PER_ELEMENT } from '../pace.ts';
+import { decodeLeftovers, encodeLeftovers, NO_LEFTOVERS, withRange } from './leftovers.ts';
 
 export interface Scored {
   readonly member: Buffer;
@@ -19,12 +24,13 @@ export interface Scored {
   readonly score: number;
 }
 
-const NO_MEMBER: Buffer = Buffer.alloc(0);
+const NO_BYTES: Buffer = Buffer.alloc(0);
 const SCORE_BYTES = 8;
 
-/** The log names each member that is searched. */
-const SEARCHES_MAX = 100_000;
-const SEARCHED_SHARE_MAX = 1 / 16;
+/** A range of up to this many members leaves no leftovers, nor does one that spares so few. */
+const SEARCHES_MAX = 512;
+/** A sweep reads all pages, so it waits until there is about one leftover in each. */
+const SWEPT_SHARE_MIN = 1 / 64;
 
 export class SortedSetValue extends Collection {
   readonly type = 'zset';
@@ -58,8 +64,9 @@ export class SortedSetValue extends Collection {
 
   score(member: Buffer): number | undefined {
     if (!this.packed) {
-      const score = this.#members.get(hashOf(member), member);
-      return score && decodeScore(score);
+      const encoded = this.#members.get(hashOf(member), member);
+      const score = encoded && decodeScore(encoded);
+      return score === undefined || this.#isLeftover(member, score) ? undefined : score;
     }
     const at = this.packed.indexOf(member, 2);
     return at < 0 ? undefined : decodeScore(this.packed.at(at + 1));
@@ -90,38 +97,93 @@ export class SortedSetValue extends Collection {
     this.#scores.delete(order, key);
   }
 
-  /**
-   * Removes the ranks from `start` to before `end`. Takes time for those members, or for the others if they are fewer. If both are many,
-   * one pass through all pages is faster than a search for each.
-   */
-  deleteRange(start: number, end: number, onPage?: () => void): void {
-    const fewer = Math.min(end - start, this.size - (end - start));
+  /** How many members `deleteRange` has to search for a range of this length. */
+  searchesToDelete(count: number): number {
+    const fewer = Math.min(count, this.size - count);
+    return this.packed || this.#leavesLeftovers(count) ? 0 : fewer;
+  }
+
+  /** Releases whose log has no ranges would take leftovers for members (rule S16). */
+  #leavesLeftovers(count: number): boolean {
+    return Math.min(count, this.size - count) > SEARCHES_MAX && this.#scores.logsRanges;
+  }
+
+  /** Removes the ranks from `start` to before `end`. */
+  deleteRange(start: number, end: number): void {
     if (this.packed) this.repack(this.packed.splice(2 * start, 2 * (end - start)));
-    else if (fewer > Math.min(SEARCHES_MAX, this.size * SEARCHED_SHARE_MAX) && this.#members.logsRanges) {
-      const boundOf = ({ member, score }: Scored): Omit<Element, 'order'> => ({
-        key: member,
-        value: Buffer.from(encodeScore(score)),
-      });
-      this.#members.deleteBetween(boundOf(this.at(start)), boundOf(this.at(end - 1)), onPage);
+    else if (this.#leavesLeftovers(end - start)) {
+      const earlier = this.#leftoverCount > 0 ? decodeLeftovers(this.header) : NO_LEFTOVERS;
+      this.header = encodeLeftovers(withRange(earlier, [this.at(start).score, this.at(end - 1).score]));
       this.#scores.deleteRange(start, end - start);
     } else if (end - start <= this.size / 2) {
-      let left = end - start;
-      for (const { member } of left > 0 ? this.from(start) : []) {
-        this.#members.delete(hashOf(member), member);
-        if ((left -= 1) === 0) break;
+      for (const members of portions(this.#between(start, end), ({ length }) => length)) {
+        if (this.pages.cache.wanted) for (const member of members) this.#members.records.expect(hashOf(member), member);
+        for (const member of members) this.#members.delete(hashOf(member), member);
       }
       this.#scores.deleteRange(start, end - start);
     } else {
+      this.header = NO_BYTES;
       this.#members.deleteRange(0, this.#members.size);
       this.#scores.deleteRange(start, end - start);
       for (const { member, score } of this.from()) this.#members.set(hashOf(member), member, encodeScore(score));
     }
   }
 
+  *#between(start: number, end: number): Generator<Buffer, void, undefined> {
+    let left = end - start;
+    for (const { member } of left > 0 ? this.from(start) : []) {
+      yield member;
+      if ((left -= 1) === 0) return;
+    }
+  }
+
+  get #leftoverCount(): number {
+    return (this.trees[1]?.size ?? 0) - (this.trees[0]?.size ?? 0);
+  }
+
+  /** For a record of the tree of members. */
+  #isLeftover(member: Buffer, score: number): boolean {
+    if (this.#leftoverCount === 0) return false;
+    const { order, key } = placeOf(score, member);
+    return !this.#scores.has(order, key);
+  }
+
+  override get firstDeadlineMs(): number | null {
+    const count = this.#leftoverCount;
+    const isDue = count > 0 && (count > this.size * SWEPT_SHARE_MIN || decodeLeftovers(this.header).position > 0);
+    return isDue ? SWEEP_LISTED_MS : null;
+  }
+
+  /** The leftovers that `sweep` would remove, and where it would continue. Neither depends on the pages, which differ between members. */
+  nextLeftovers(count: number): { readonly members: readonly Buffer[]; readonly position: number } {
+    const { position, ranges } = decodeLeftovers(this.header);
+    const cursor = new Cursor(this.#members.records, this.#members.rankOf(position));
+    const suspects: Scored[] = [];
+    for (let [left, last] = [count, -1]; cursor.next() && (left > 0 || cursor.order === last); last = cursor.order) {
+      left -= 1 + Math.floor(cursor.keyLength / BYTES_PER_ELEMENT);
+      const score = decodeScore(cursor.bytes, cursor.payloadStart);
+      if (ranges.some((range) => score >= range[0] && score <= range[1]))
+        suspects.push({ member: cursor.key(this.pages), score });
+    }
+    for (const { member, score } of this.pages.cache.wanted ? suspects : []) {
+      const { order, key } = placeOf(score, member);
+      this.#scores.records.expect(order, key);
+    }
+    const members = suspects.filter(({ member, score }) => this.#isLeftover(member, score)).map(({ member }) => member);
+    return { members, position: cursor.rank < this.#members.size ? cursor.order : 0 };
+  }
+
+  /** Removes the leftovers among the next `count` records. Long ones count several times. */
+  sweep(count: number): void {
+    const { members, position } = this.nextLeftovers(count);
+    for (const member of members) this.#members.records.delete(hashOf(member), member);
+    this.header = this.#leftoverCount > 0 ? encodeLeftovers({ ...decodeLeftovers(this.header), position }) : NO_BYTES;
+  }
+
   /** Whether the disk has room for the pages that removing this many members copies. They are spread over all pages of one tree. */
   canDelete(count: number): boolean {
     const pageCount = this.packed ? 0 : (2 * this.#members.bytes) / PAGE_BYTES;
-    return this.pages.store.canCopy(Math.min(count, this.size - count, pageCount));
+    return this.pages.store.canCopy(Math.min(this.searchesToDelete(count), pageCount));
   }
 
   /** Returns the member's score; undefined if there was no such member. */
@@ -147,7 +209,7 @@ export class SortedSetValue extends Collection {
   }
 
   /** The number of members that come before (score, member). Without a member, those with a lower score. */
-  rankAfter(score: number, member = NO_MEMBER): number {
+  rankAfter(score: number, member = NO_BYTES): number {
     if (this.packed) return this.packed.rankBySecond(member, encodeScore(score));
     const { order, key } = placeOf(score, member);
     return this.#scores.rankOf(order, key);
@@ -181,7 +243,10 @@ export class SortedSetValue extends Collection {
     if (this.packed) yield* scoredIn(this.packed, 0);
     else {
       const members = this.#members;
-      for (const { key, value } of members.from(members.rankOf(position))) yield { member: key, score: decodeScore(value) };
+      for (const { key, value } of members.from(members.rankOf(position))) {
+        const score = decodeScore(value);
+        if (!this.#isLeftover(key, score)) yield { member: key, score };
+      }
     }
   }
 }
@@ -207,8 +272,8 @@ function encodeScore(score: number): Buffer {
   return scratchScore;
 }
 
-function decodeScore(encoded: Buffer): number {
-  copyBytes(encoded, 0, scratchScore, 0, SCORE_BYTES);
+function decodeScore(encoded: Buffer, start = 0): number {
+  copyBytes(encoded, start, scratchScore, 0, SCORE_BYTES);
   invertBits(scratchView.getInt8(0) >= 0);
   return scratchView.getFloat64(0);
 }
@@ -230,10 +295,15 @@ function placeOf(score: number, member: Buffer): Pick<Element, 'order' | 'key'> 
   return { order: encoded.readUIntBE(0, ORDER_BYTES), key };
 }
 
+/** The member in a key of the tree of scores. */
+export function memberIn(key: Buffer): Buffer {
+  return key.subarray(PREFIX_BYTES);
+}
+
 function scoredOf({ order, key }: Element): Scored {
   scratchScore.writeUIntBE(order, 0, ORDER_BYTES);
   copyBytes(key, 0, scratchScore, ORDER_BYTES, PREFIX_BYTES);
-  return { member: key.subarray(PREFIX_BYTES), score: decodeScore(scratchScore) };
+  return { member: memberIn(key), score: decodeScore(scratchScore) };
 }
 
 function scoredIn(packed: Packed, rank: number, isBackwards = false): Generator<Scored, void, undefined> {

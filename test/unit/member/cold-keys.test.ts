@@ -5,6 +5,9 @@ import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
+import { Operation } from '../../../src/etcd/store/machine.ts';
+import { encode } from '../../../src/etcd/messages/protobuf.ts';
+import { SpaceService } from '../../../src/member/spaces/space-service.ts';
 
 const [KEYS, VALUE] = [1200, 'v'.repeat(1800)];
 const some = (count: number, command: (key: number) => string): string[] =>
@@ -72,4 +75,98 @@ test('a connection whose keys are cached is served while another one waits for t
   expect(waiting.take()).toEqual([]);
   await group.time.advance(20_000);
   expect(waiting.take()).toEqual(new Array(20).fill(':1800'));
+});
+
+/** Empties the cache as far as it can shrink. */
+function evictAll(group: NodeGroup, member: GroupMember): void {
+  const { cache } = group.servingOf(member).replica.state.pages;
+  const { bytesMax } = cache;
+  for (const bytes of [0, bytesMax]) cache.resize(bytes);
+}
+
+const strings = (key: number): string => `SET k${key} ${VALUE}`;
+const list = (): string => `RPUSH l ${VALUE}`;
+
+test.each([
+  ['SCAN', strings, 'SCAN 0 COUNT 20', 21],
+  ['LRANGE', list, 'LRANGE l 500 529', 30],
+  ['LRANGE of long values', () => `RPUSH l ${VALUE.repeat(3)}`, 'LRANGE l 500 509', 10],
+  ['LSET', list, 'LSET l 700 x', 1],
+  ['HMGET', (key: number) => `HSET h f${key} ${VALUE}`, 'HMGET h f1 f2 f3 f4 f5 f6', 6],
+  ['a script that reads undeclared keys', strings, "EVAL_RO for\ti=1,9\tdo\tredis.call('GET','k'..i)end 0", 1],
+  ['a script that writes them', strings, "EVAL for\ti=1,9\tdo\tredis.call('SETRANGE','k'..i,0,'x')end 0", 1],
+])('%s waits for the disk without holding up another connection', async (_, load, command, lines) => {
+  const { group, leader, run, countsOf } = await withColdData(1, load);
+  evictAll(group, leader);
+  await run(['LINDEX l 100', 'HGET h f100', 'GET k100', 'SET hot 1']);
+  const { pages } = group.servingOf(leader).replica.state;
+  const { file } = pages.cache;
+  const [readLater, before, { pins }] = [file.readLater.bind(file), countsOf(leader), pages.counts];
+  file.readLater = (...read) => new Promise((resolve) => group.time.schedule(500, () => resolve(readLater(...read))));
+  const waiting = await new MemberClient(group, leader).send(command);
+  expect([await run(['INCR hot']), waiting.take()]).toEqual([[':2'], []]);
+  await group.time.advance(15_000);
+  expect(waiting.take().filter((line) => !line.startsWith('-'))).toHaveLength(lines);
+  expect([countsOf(leader).misses, pages.counts.pins]).toEqual([before.misses, pins]);
+});
+
+test('a script takes effect once, however often it is rehearsed, even if its keys exceed the cache', async () => {
+  const { group, leader, run } = await withColdData(1, strings);
+  const script = "for\ti=0,999\tdo\tredis.call('INCR','n')redis.call('APPEND','k'..i,'x')end";
+  await run(['MGET k1 k2 k3']);
+  expect(await run([`EVAL ${script} 0`, 'GET n', 'STRLEN k0', 'STRLEN k999'])).toEqual(['$-1', '1000', ':1801', ':1801']);
+  const { counts, store } = group.servingOf(leader).replica.state.pages;
+  expect(store.allocator.count).toBe(counts.own + counts.held);
+});
+
+test('cold keys that expire together are removed without blocking reads of their pages', async () => {
+  const { group, leader, countsOf } = await withColdData(1, (key) => `SET k${key} ${VALUE} EX 30`);
+  const { state } = group.servingOf(leader).replica;
+  const before = countsOf(leader);
+  await group.time.advance(35_000);
+  expect(state.keys).toBe(0);
+  expect(countsOf(leader).readAhead - before.readAhead).toBeGreaterThan(200);
+  expect(countsOf(leader).misses - before.misses).toBeLessThan(30);
+});
+
+test('all members free the space of a long range of a cold sorted set in the background', async () => {
+  const members = (key: number): string => Array.from({ length: 30 }, (_, at) => `${key} m${key}-${at}`).join(' ');
+  const { group, leader, run, countsOf } = await withColdData(3, (key) => `ZADD z ${members(key)}`);
+  const all = [leader, ...group.followers()];
+  const [{ dataBytes }, before] = [group.servingOf(leader).replica.state, all.map(countsOf)];
+  expect(await run(['ZREMRANGEBYSCORE z 0 899'])).toEqual([':27000']);
+  await group.time.advance(2000);
+  for (const [at, member] of all.entries()) {
+    expect(group.servingOf(member).replica.state.dataBytes).toBeLessThan(0.3 * dataBytes);
+    expect(countsOf(member).misses - (before[at]?.misses ?? 0)).toBeLessThan(20);
+  }
+});
+
+test('reads and writes of a space load their pages in the background, on every member', async () => {
+  const { group, leader, countsOf } = await withColdData(3, strings);
+  const follower = present(group.followers()[0], 'of three');
+  const serviceOf = ({ node }: GroupMember): SpaceService => new SpaceService(present(node, 'it runs'));
+  const put = (member: GroupMember, key: number) => {
+    const requestPut = { key: Buffer.from(`k${key}`), value: Buffer.from(VALUE) };
+    return serviceOf(member).write('etcd', encode(Operation, { txn: { success: [{ requestPut }] } }));
+  };
+  const finish = async <Value>(promise: Promise<Value>): Promise<Value> => {
+    await group.time.advance(1000);
+    return promise;
+  };
+  await finish(Promise.all(Array.from({ length: 600 }, (_, key) => put(leader, key))));
+  const fork = group.servingOf(leader).replica.state.fork();
+  const { name } = fork.spaces.stored().reduce((one, other) => (one.tree.bytes > other.tree.bytes ? one : other));
+  fork.end();
+  for (const member of [leader, follower]) evictAll(group, member);
+  const before = [leader, follower].map(countsOf);
+  for (const member of [leader, follower]) {
+    const read = serviceOf(member).read('etcd', (view) => [50, 250, 450].map((rank) => view.table(name).at(rank) !== undefined));
+    expect(await finish(read)).toEqual({ type: 'replied', value: [true, true, true] });
+  }
+  for (let key = 0; key < 20; key += 1) expect((await finish(put(key % 2 ? leader : follower, key * 29))).type).toBe('replied');
+  for (const [at, member] of [leader, follower].entries()) {
+    expect(countsOf(member).readAhead - (before[at]?.readAhead ?? 0)).toBeGreaterThan(15);
+    expect(countsOf(member).misses - (before[at]?.misses ?? 0)).toBeLessThan(3);
+  }
 });

@@ -8,6 +8,11 @@ function withMembers(count: number, level = 2): Driver {
   return driver;
 }
 
+function contentOf(driver: Driver): unknown {
+  const names = Array.from({ length: 3000 }, (_, at) => `m${at}`).join(' ');
+  return ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 99999', `ZMSCORE z ${names}`].map((line) => driver.read(line));
+}
+
 test.each([
   [20, 3, 15],
   [3000, 500, 1900],
@@ -35,8 +40,59 @@ test.each([
   expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.line(`ZREMRANGEBYRANK z ${first} ${last}`));
   expect(Buffer.concat(driver.lastPayloads).length).toBeLessThan(200);
   for (const payload of driver.lastPayloads) follower.state.apply(driver.index, payload);
-  for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])
-    expect([driver.read(line), follower.read(line)]).toEqual([expected.read(line), expected.read(line)]);
+  const [revision, deleted] = [driver.touch('z'), new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index)];
+  expect([driver.state.hasBacklog, deleted.state.hasBacklog]).toEqual([true, true]);
+  while (driver.state.hasBacklog) {
+    for (const each of [driver, follower, deleted]) expect(contentOf(each)).toEqual(contentOf(expected));
+    driver.tick();
+    for (const payload of driver.lastPayloads) follower.state.apply(driver.index, payload);
+  }
+  for (const each of [driver, follower])
+    expect([contentOf(each), each.state.dataBytes, each.touch('z')]).toEqual([
+      contentOf(expected),
+      expected.state.dataBytes,
+      revision,
+    ]);
+});
+
+test('members that are added again during a sweep stay, with their old score or another one', () => {
+  const [driver, expected] = [withMembers(16_000, 4), withMembers(16_000)];
+  for (let round = 0; round < 20; round += 1) {
+    const first = (round * 977) % 3000;
+    const [one, score, other] = [driver.read(`ZRANGE z ${first} ${first + 1} WITHSCORES`)].flat().map(String);
+    for (const line of [
+      `ZREMRANGEBYRANK z ${first} ${first + 600}`,
+      `ZREM z ${one}`,
+      `ZADD z ${score} ${one}`,
+      `ZINCRBY z 3 ${other}`,
+    ])
+      expect(driver.line(line)).toBe(expected.line(line));
+    if (round % 2 === 0) driver.tick();
+  }
+  expect(contentOf(driver)).toEqual(contentOf(expected));
+  while (driver.state.hasBacklog) driver.tick();
+  expect([contentOf(driver), driver.state.dataBytes]).toEqual([contentOf(expected), expected.state.dataBytes]);
+});
+
+test('a sweep can be undone, and follows its set to another key', () => {
+  const driver = withMembers(3000, 4);
+  driver.line('ZREMRANGEBYRANK z 0 999');
+  const before = snapshotOf(driver.state);
+  driver.state.drafts.begin({ term: 1, index: driver.index + 1, timeMs: driver.timeMs, dataBytesMax: 2 ** 30, hasTick: true });
+  driver.state.drafts.undo();
+  expect(snapshotOf(driver.state).equals(before)).toBe(true);
+  driver.line('RENAME z other');
+  expect(driver.state.hasBacklog).toBe(true);
+  driver.line('DEL other');
+  expect([driver.state.hasBacklog, driver.state.dataBytes]).toEqual([false, 0]);
+});
+
+test('removing a long range uses only the pages at its ends', () => {
+  const driver = withMembers(30_000, 4);
+  const { counts } = driver.state.pages.cache;
+  const before = counts.hits + counts.misses;
+  expect(driver.line('ZREMRANGEBYRANK z 5000 19999')).toBe(':15000');
+  expect(counts.hits + counts.misses - before).toBeLessThan(1000);
 });
 
 test.each([1, 2])('a union with weight %i is independent of its large source, also after a restore', (weight) => {
@@ -56,6 +112,13 @@ test.each([1, 2])('a union with weight %i is independent of its large source, al
 test('S17: a range is only removed if the disk has room for the pages that this copies', () => {
   const driver = withMembers(30_000, 4);
   driver.state.pages.store.roomBytes = () => 0;
-  expect(driver.line('ZREMRANGEBYRANK z 0 1999')).toMatch(/^-OOM the disk has no room/);
+  expect(driver.line('ZREMRANGEBYRANK z 0 499')).toMatch(/^-OOM the disk has no room/);
   expect([driver.line('ZREMRANGEBYRANK z 0 99'), driver.line('ZREMRANGEBYRANK z 100 -1')]).toEqual([':100', ':29800']);
+});
+
+test('a hash whose field expires at the end of time is not taken for a set that needs a sweep', () => {
+  const driver = new Driver(stateAt(4));
+  driver.line('HSET h f v');
+  expect(driver.line(`HPEXPIREAT h ${2 ** 48 - 1} FIELDS 1 f`)).toEqual([':1']);
+  expect(driver.state.hasBacklog).toBe(false);
 });

@@ -1,0 +1,37 @@
+/** Removes the leftovers of sorted sets (values/sorted-set.ts), a slice with each tick. Clients notice nothing but the free space. */
+import { SWEEP_LISTED_MS } from './deadlines.ts';
+import { Key } from './key.ts';
+import type { Keyspace } from './keyspace.ts';
+import { SWEPT_PER_TICK } from './limits.ts';
+import { SortedSetValue } from './values/sorted-set.ts';
+
+/** A set from another shard can arrive before the level is raised here. */
+const SWEEPS_LEVEL = 4;
+
+/** The set that the next tick sweeps; null if none needs it. */
+export function nextToSweep({ allDatabases, pages, featureLevel }: Keyspace): Key | null {
+  for (const { number, fieldDeadlines } of featureLevel < SWEEPS_LEVEL ? [] : allDatabases) {
+    const last = fieldDeadlines.size > 0 ? fieldDeadlines.tree.locateRank(fieldDeadlines.size - 1) : null;
+    if (last?.order === SWEEP_LISTED_MS) return new Key(last.key(pages), number);
+  }
+  return null;
+}
+
+/** For the leader. */
+export function sweepNext(keyspace: Keyspace): void {
+  const key = nextToSweep(keyspace);
+  if (!key || !sweep(keyspace, key, SWEPT_PER_TICK)) return;
+  keyspace.recordSweep(key, SWEPT_PER_TICK);
+  keyspace.settle();
+}
+
+/** False unless the key has a sorted set with trees. */
+export function sweep(keyspace: Keyspace, key: Key, count: number): boolean {
+  const entry = keyspace.held(key);
+  const set = entry?.value;
+  if (!entry?.hasTrees || !(set instanceof SortedSetValue)) return false;
+  keyspace.pace.count(count);
+  set.sweep(count);
+  keyspace.storeUnchanged(key, entry, set);
+  return true;
+}
