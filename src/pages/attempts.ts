@@ -86,9 +86,11 @@ export class Attempts {
  * @param read must have no effect before its last use of the pages, and keep nothing from one call to the next
  */
 export async function readPatiently<Value>(store: PageStore, read: () => Value, isPassing = false): Promise<Value> {
-  for (const attempts = new Attempts(store); !attempts.areSpent; await attempts.load(isPassing)) {
+  const attempts = new Attempts(store);
+  while (!attempts.areSpent) {
     const result = attempts.run(read);
     if (result) return result.value;
+    await attempts.load(isPassing);
   }
   return read();
 }

@@ -10,6 +10,7 @@ import type { Backend } from './backend.ts';
 import { PROGRESS_INTERVAL_MS } from './limits.ts';
 import { method } from './method.ts';
 import type { Call, Method } from './method.ts';
+import type { HistoryRead } from '../store/watches.ts';
 
 /** etcd's Go client matches this exact text. */
 const DENIED = `rpc error: code = PermissionDenied desc = ${PERMISSION_DENIED.message}`;
@@ -21,6 +22,7 @@ export class WatchService {
   readonly method: Method;
   readonly watches = new Watches();
   readonly #backend: Backend;
+  readonly #readHistory: HistoryRead;
   readonly #access: Access;
   readonly #streams = new Map<Call<WatchResponse>, WatchStream>();
   /** The running member whose history the streams follow. */
@@ -34,6 +36,7 @@ export class WatchService {
 
   constructor(backend: Backend, access: Access) {
     this.#backend = backend;
+    this.#readHistory = backend.spaces.retriedReads(() => this.#schedule());
     this.#access = access;
     this.method = method({
       grpcPath: 'Watch/Watch',
@@ -119,7 +122,7 @@ export class WatchService {
     clock.schedule(Math.max(0, Math.floor(this.#pausedUntilMs - clock.monotonicMs())), () => {
       const [store, startMs] = [this.#currentStore(), clock.monotonicMs()];
       this.#isScheduled = false;
-      const hasMore = store !== null && this.watches.advance(store);
+      const hasMore = store !== null && this.watches.advance(store, this.#readHistory);
       this.#pausedUntilMs = 2 * clock.monotonicMs() - startMs;
       if (hasMore) this.#schedule();
     });

@@ -32,6 +32,9 @@ const SHARED_EVENTS_MAX = 50_000;
 /** Changes that one call of `advance` reads for the watches that are catching up. */
 const CATCH_UP_CHANGES = 4000;
 
+/** Null if the read has to wait for the disk. `advance` is called again afterwards. */
+export type HistoryRead = <Value extends object>(read: () => Value) => Value | null;
+
 /** The watch ID of a response that applies to the whole stream. */
 const NO_WATCH = -1n;
 
@@ -163,9 +166,9 @@ export class Watches {
   }
 
   /** Sends a limited number of events. Returns true if there is more to do right away. */
-  advance(store: StoreView): boolean {
+  advance(store: StoreView, readHistory: HistoryRead = (read) => read()): boolean {
     const hasNew = this.sendNew(store);
-    const hasMore = this.#catchUp(store) || hasNew;
+    const hasMore = this.#catchUp(store, readHistory) || hasNew;
     for (const stream of this.#awaitingProgress) {
       const watches = [...stream.watches.values()];
       if (this.#revision < store.revision && watches.length > 0) continue;
@@ -203,7 +206,7 @@ export class Watches {
   }
 
   /** Returns true if it stopped at its limit. */
-  #catchUp(store: StoreView): boolean {
+  #catchUp(store: StoreView, readHistory: HistoryRead): boolean {
     let changesLeft = CATCH_UP_CHANGES;
     // A watch that is added again gets another turn in this loop, after all others.
     for (const watch of this.#behind) {
@@ -214,7 +217,9 @@ export class Watches {
         this.cancel(store, watch.stream, watch.id, { compactRevision });
         continue;
       }
-      const { found, through, changes } = pass(store, watch.next, () => [[watch]]);
+      const passed = readHistory(() => pass(store, watch.next, () => [[watch]]));
+      if (!passed) return false;
+      const { found, through, changes } = passed;
       changesLeft -= changes + 1;
       if (through === null) {
         const cancelReason = `quorate: the events of one revision exceed ${RESPONSE_BYTES_MAX} bytes`;

@@ -8,7 +8,7 @@ import { NodeService } from '../calls/node-service.ts';
 import type { StorageNode } from '../storage-node.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import { readPatiently } from '../../pages/attempts.ts';
+import { Attempts, readPatiently } from '../../pages/attempts.ts';
 
 /** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. `READONLY`: the cluster takes no writes now. */
 export interface SpaceRefusal {
@@ -80,6 +80,27 @@ export class SpaceService {
   async patiently<Value>(read: () => Value): Promise<Value> {
     const pages = this.node.serving?.replica.state.pages;
     return pages && !pages.isCached ? readPatiently(pages.store, read) : read();
+  }
+
+  /** Like `patiently`, for a caller that repeats its reads itself. They return null while pages are missing, and `onLoaded` follows. */
+  retriedReads(onLoaded: () => void): <Value extends object>(read: () => Value) => Value | null {
+    let attempts: Attempts | null = null;
+    let isLoading = false;
+    return (read) => {
+      if (isLoading) return null;
+      const pages = this.node.serving?.replica.state.pages;
+      if (!pages || pages.isCached) return read();
+      const current = attempts ?? new Attempts(pages.store);
+      attempts = null;
+      const result = current.areSpent ? read() : current.run(read)?.value;
+      if (result) return result;
+      [attempts, isLoading] = [current, true];
+      void current.load().then(() => {
+        isLoading = false;
+        onLoaded();
+      });
+      return null;
+    };
   }
 
   /** What this member has applied, which may be outdated; null while it has no open data. Don't keep it across an `await`. */

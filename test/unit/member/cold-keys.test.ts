@@ -164,6 +164,12 @@ test('reads and writes of a space load their pages in the background, on every m
     const read = serviceOf(member).read('etcd', (view) => [50, 250, 450].map((rank) => view.table(name).at(rank) !== undefined));
     expect(await finish(read)).toEqual({ type: 'replied', value: [true, true, true] });
   }
+  const [service, found] = [serviceOf(follower), new Array<object | null>()];
+  const retry = (): void => void found.push(retried(() => present(service.local('etcd')?.table(name).at(350), 'it was put')));
+  const retried = service.retriedReads(retry);
+  retry();
+  await group.time.advance(100);
+  expect([found[0], found.at(-1)]).toEqual([null, expect.objectContaining({ order: 0 })]);
   for (let key = 0; key < 20; key += 1) expect((await finish(put(key % 2 ? leader : follower, key * 29))).type).toBe('replied');
   for (const [at, member] of [leader, follower].entries()) {
     expect(countsOf(member).readAhead - (before[at]?.readAhead ?? 0)).toBeGreaterThan(15);
