@@ -2,6 +2,7 @@
 import { etcdMachine } from './etcd/store/machine.ts';
 import { commandByOpcode, directDefinitionOf, prepareForScript } from './redis/command-table.ts';
 import { onlyReads } from './redis/reading-scripts.ts';
+import { RUN_SYNTAX } from './redis/run-syntax.ts';
 import { objectsMachine } from './s3/objects/machine.ts';
 import type { Catalog } from './store/catalog.ts';
 
@@ -10,5 +11,6 @@ export const CATALOG: Catalog = {
   prepareForScript,
   directDefinitionOf,
   onlyReads,
+  runs: RUN_SYNTAX,
   spaces: { etcd: etcdMachine, objects: objectsMachine },
 };

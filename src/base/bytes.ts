@@ -137,10 +137,10 @@ export class ByteWriter {
     return this;
   }
 
-  /** Like `raw`, for the first bytes of a short buffer that will be reused. */
-  copy(source: Buffer, length: number): this {
+  /** Like `raw`, for a short part of a buffer that may be reused. */
+  copy(source: Buffer, length: number, start = 0): this {
     const at = this.#reserve(length);
-    copyBytes(source, 0, this.#buffer, at, length);
+    copyBytes(source, start, this.#buffer, at, length);
     return this;
   }
 
@@ -245,9 +245,9 @@ export class PartsWriter extends ByteWriter {
     return this;
   }
 
-  override copy(source: Buffer, length: number): this {
+  override copy(source: Buffer, length: number, start = 0): this {
     if (this.length + length > PART_BYTES) this.#endPart();
-    return super.copy(source, length);
+    return super.copy(source, length, start);
   }
 
   finish(): BytePart[] {

@@ -32,6 +32,7 @@ const typeCodes = {
   'big-number': 18,
   decimal: 19,
   'by-protocol': 20,
+  encoded: 21,
 } as const;
 
 const LAZY_SHAPES = new Map<number, LazyReply['shape']>(
@@ -74,6 +75,12 @@ export function writeReply(writer: ByteWriter, reply: Reply): void {
         writeReply(writer, key);
         writeReply(writer, value);
       }
+      return;
+    case 'encoded':
+      writer
+        .uint8(typeCodes.encoded)
+        .uint32(reply.end - reply.start)
+        .copy(reply.bytes, reply.end - reply.start, reply.start);
       return;
     case 'by-protocol':
       writer.uint8(typeCodes[reply.type]);
@@ -132,6 +139,10 @@ function readNested(reader: ByteReader, depth: number): Reply {
       return { type: 'integer', value: readBigint(reader) };
     case typeCodes.bulk:
       return { type: 'bulk', bytes: reader.bytes() };
+    case typeCodes.encoded: {
+      const bytes = reader.bytes();
+      return { type: 'encoded', bytes, start: 0, end: bytes.length };
+    }
     case typeCodes.null:
       return NULL;
     case typeCodes['null-array']:

@@ -24,6 +24,8 @@ function bytesOf(reply: Reply, what: 'held' | 'encoded' | 'copied'): number {
   switch (reply.type) {
     case 'bulk':
       return what !== 'copied' || reply.bytes.length < SHARED_BYTES_MIN ? reply.bytes.length + 16 : 16;
+    case 'encoded':
+      return reply.end - reply.start;
     case 'by-protocol':
       return bytesOf(reply.resp3, what);
     case 'lazy':

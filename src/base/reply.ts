@@ -35,7 +35,16 @@ export type Reply =
   | { readonly type: 'verbatim'; readonly text: string }
   /** For the few commands whose replies have different shapes */
   | { readonly type: 'by-protocol'; readonly resp2: Reply; readonly resp3: Reply }
+  | EncodedReplies
   | LazyReply;
+
+/** The replies to a part of a run (store/run.ts), as its client gets them. None is an error. */
+export interface EncodedReplies {
+  readonly type: 'encoded';
+  readonly bytes: Buffer;
+  readonly start: number;
+  readonly end: number;
+}
 
 /** A long reply whose elements are created only while it is sent. */
 export interface LazyReply {

@@ -122,6 +122,8 @@ export function valueOfReply(reply: Reply, protocol: Protocol): Value {
         parts.set('format', 'txt');
         return parts;
       });
+    case 'encoded':
+      throw new Error('only a run has encoded replies');
     case 'by-protocol':
       return valueOfReply(protocol === 3 ? reply.resp3 : reply.resp2, protocol);
     case 'lazy':

@@ -117,6 +117,9 @@ export const INPUT_MS_BETWEEN_PAUSES = 5;
 /** How long one turn runs the operations that have waited for it. */
 export const RUN_MS_PER_TURN = 5;
 
+/** The work, in elements, after which a run or the reads of a turn pause. It takes a few milliseconds. */
+export const WORK_PER_TURN = 8 * 1024;
+
 /** The parts of a long entry are proposed in several turns, because each is copied for the disk and for every follower. */
 export const PROPOSED_BYTES_PER_TURN = 4 * MIB;
 

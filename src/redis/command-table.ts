@@ -59,7 +59,7 @@ import { absoluteDeadlineOf } from './commands/deadline.ts';
 import { errorReply } from '../base/reply.ts';
 import { wordCode } from '../base/words.ts';
 import type { Words } from '../base/words.ts';
-import type { DirectDefinition } from '../store/direct.ts';
+import type { DirectCommand, DirectDefinition } from '../store/direct.ts';
 import { assert } from '../base/assert.ts';
 
 /** Opcodes below 16 are operations that are not commands (see batch-codec.ts), and those above 4095 don't fit into the log. */
@@ -145,6 +145,10 @@ assert(!directDefinitions.has(0), 'the name of a direct command has a code');
 export function directDefinitionOf(words: Words): DirectDefinition | null {
   const definition = words.count < 2 ? undefined : directDefinitions.get(words.codeOf(0));
   return definition && fitsArity(definition.arity, words.count) ? definition : null;
+}
+
+export function directCommandOf(name: string): DirectCommand | null {
+  return directDefinitions.get(wordCode(name))?.direct ?? null;
 }
 
 export function commandByOpcode(opcode: number): CommandDefinition | undefined {

@@ -4,6 +4,7 @@ import type { Reply } from '../base/reply.ts';
 import type { SpaceName, SpaceMachine } from '../base/space.ts';
 import type { Words } from '../base/words.ts';
 import type { DirectDefinition } from './direct.ts';
+import type { RunSyntax } from './run.ts';
 
 export interface Catalog {
   /** Logs and other members name a command by its opcode. */
@@ -14,5 +15,6 @@ export interface Catalog {
   directDefinitionOf(words: Words): DirectDefinition | null;
   /** False unless the script certainly writes nothing. */
   onlyReads(script: Buffer): boolean;
+  readonly runs: RunSyntax;
   readonly spaces: Readonly<Record<SpaceName, SpaceMachine>>;
 }

@@ -100,6 +100,8 @@ export interface KeyspaceWriter extends KeyspaceView {
   bytesCopiedByChange(value: StringValue): number;
   subscribersOf(channel: Buffer, isSharded: boolean): number;
   announce(announcement: Announcement): void;
+  /** False if `notify` does nothing. */
+  readonly notifies: boolean;
   /** Announces a keyspace notification, with the class and the name that Redis uses. */
   notify(eventClass: EventClass, event: string, key: Key): void;
 }

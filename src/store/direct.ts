@@ -40,7 +40,7 @@ export interface DirectDefinition {
   readonly direct: DirectCommand;
 }
 
-/** A direct command with its arguments. One object serves all calls of a session or a script in turn. */
+/** A direct command with its arguments. One object serves all calls of runs or of a script in turn. */
 export class DirectCall {
   readonly words: Words;
   command = NO_COMMAND;
@@ -55,14 +55,14 @@ export class DirectCall {
     return slotAt(this.position);
   }
 
-  /** Call this when `words` holds a new command. False if it is too long. */
-  prepare({ direct }: DirectDefinition, database: number): boolean {
+  /** Call this when `words` holds a new command. False if it is too long. @param position that of its key, if it is known */
+  prepare(direct: DirectCommand, database: number, position?: number): boolean {
     const { words } = this;
     if (words.lengthOf(1) > CURSOR_KEY_BYTES_MAX || words.endOf(words.count - 1) - words.startOf(0) > DIRECT_BYTES_MAX)
       return false;
     this.command = direct;
     this.database = database;
-    this.position = positionIn(words.bytes, words.startOf(1), words.endOf(1));
+    this.position = position ?? positionIn(words.bytes, words.startOf(1), words.endOf(1));
     return true;
   }
 }
@@ -108,7 +108,9 @@ export function writeDirectly(keyspace: Keyspace, call: DirectCall, out: ReplySi
   const bytesMax = 2 * sentBytes + 4 * words.lengthOf(1) + words.count * ACCOUNTED_WORD_BYTES_MAX;
   if (!keyspace.takesDirectWrites || !budget.hasRoom(bytesMax)) return false;
   const key = cursorFor(keyspace, call, keyspace.nowMs);
+  const existed = key?.exists === true;
   const hasRun = key !== null && call.command.run(words, key, out, keyspace);
+  if (hasRun && existed) keyspace.usage?.use(call, keyspace.nowMs);
   keyspace.settle();
   return hasRun;
 }

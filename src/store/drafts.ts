@@ -88,6 +88,8 @@ export class Drafts {
   #open: { readonly undo: UndoLog; readonly term: number; readonly commands: CommandsDraft | null } | null = null;
   #committed: EntryFacts | null = null;
   #spareUndo: UndoLog | null = null;
+  /** The size of the changes of all entries before the open one. */
+  #earlierBytes = 0;
 
   constructor(keyspace: Keyspace, calls: ScriptCalls, format2: Format2Executor) {
     this.#keyspace = keyspace;
@@ -111,6 +113,11 @@ export class Drafts {
   get openBytes(): number {
     const open = this.#open;
     return open ? (open.commands?.bytes ?? this.#recorder.out.length) + (open.undo.bytes >>> 2) : 0;
+  }
+
+  /** It grows with each change, also across entries. */
+  get recordedBytes(): number {
+    return this.#earlierBytes + this.#recorder.out.length;
   }
 
   get committed(): EntryFacts {
@@ -138,8 +145,8 @@ export class Drafts {
   run(operation: Operation, origin?: Origin): Reply {
     const { commands } = present(this.#open, 'operations run in an open entry');
     if (commands) return commands.run(operation, origin);
-    const lengthBefore = this.#recorder.out.length;
-    return this.#logOutcome(this.#executor.run(operation), origin, lengthBefore);
+    const lengthBefore = this.recordedBytes;
+    return this.logOutcome(this.#executor.run(operation), origin, lengthBefore);
   }
 
   /** Like `run`, for a direct write (direct.ts). */
@@ -149,17 +156,21 @@ export class Drafts {
 
   /** Like `run`, for a script that takes long. Only at feature level 2 and above. */
   start(script: Command, origin?: Origin): PausedScript {
-    const lengthBefore = this.#recorder.out.length;
+    const lengthBefore = this.recordedBytes;
     const resume = this.#executor.start(script);
     return () => {
       const reply = resume();
-      return reply && this.#logOutcome(reply, origin, lengthBefore);
+      return reply && this.logOutcome(reply, origin, lengthBefore);
     };
   }
 
-  /** Without its outcome in the log, an operation is sent again after a failover. That does no harm if it has changed nothing. */
-  #logOutcome(reply: Reply, origin: Origin | undefined, lengthBefore: number): Reply {
-    const hasChanged = this.#recorder.out.length > lengthBefore;
+  /**
+   * Without its outcome in the log, an operation is sent again after a failover. That does no harm if it has changed nothing.
+   *
+   * @param lengthBefore `recordedBytes` before it ran
+   */
+  logOutcome(reply: Reply, origin: Origin | undefined, lengthBefore: number): Reply {
+    const hasChanged = this.recordedBytes > lengthBefore;
     if (!origin || (!hasChanged && reply.type === 'error')) return reply;
     const encoded = encodedReply(reply);
     if (hasChanged || encoded.length < UNLOGGED_REPLY_BYTES_MIN) this.#recorder.outcome(origin, encoded);
@@ -173,6 +184,7 @@ export class Drafts {
     if (keyspace.primarySite) this.#beginBranch(keyspace.primarySite, term);
     keyspace.endRecording();
     const payloads = commands ? [commands.seal()] : sealEntry(keyspace, term, this.#recorder.out, payloadBytesMax);
+    this.#earlierBytes = this.recordedBytes;
     this.#recorder.out.clear();
     this.#open = null;
     const facts = factsOf(keyspace);
@@ -217,6 +229,7 @@ export class Drafts {
   undo(sealedCount = this.#sealed.length): void {
     const keyspace = this.#keyspace;
     keyspace.endRecording(true);
+    this.#earlierBytes = this.recordedBytes;
     this.#recorder.out.clear();
     const undone: Pick<Draft, 'undo' | 'onEnded'>[] = this.#sealed.splice(Math.max(0, this.#sealed.length - sealedCount));
     if (this.#open) undone.push(this.#open);

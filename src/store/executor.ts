@@ -314,7 +314,12 @@ export class LeaderExecutor extends Executor {
   runDirect(call: DirectCall, out: ReplySink): boolean {
     this.budget.dataBytesMax = this.keyspace.eviction.limit(this.#memberBytesMax);
     this.beginOperation(false);
+    const evicts = this.keyspace.eviction.isEnabled;
+    if (evicts) this.#evictor.begin();
     if (!writeDirectly(this.keyspace, call, out, this.budget)) return false;
+    this.serveWaiters();
+    if (!evicts) return true;
+    this.#evictor.repay();
     this.serveWaiters();
     return true;
   }

@@ -26,8 +26,8 @@ import type { KeyRecord } from './entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
 import { Expiry } from './expiry.ts';
 import { hasNoFieldLeft } from './field-expiry.ts';
-import { drawFrom, hashOf, slotAt } from './key.ts';
-import type { Key } from './key.ts';
+import { drawFrom, hashOf, slotAt, Key } from './key.ts';
+
 import { CURSOR_KEY_BYTES_MAX, KeyCursor } from './key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import type { EventClass } from './notifications.ts';
@@ -486,24 +486,38 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return { value, isNew };
   }
 
-  /** Whether `storeShort` may be used, because nothing needs a changed key as an object. */
+  /** Whether `storeShort` may be used. */
   get storesInPlace(): boolean {
-    return !this.hashesChanges && this.changedKeys === null && !this.eviction.isEnabled;
+    return !this.hashesChanges;
   }
 
-  /** Whether, in addition, changes are recorded and cause no notifications. */
+  /** Whether, in addition, changes are recorded. */
   get takesDirectWrites(): boolean {
-    const { onKeyChannels, onEventChannels } = this.notifiedEvents;
-    return this.changes !== null && this.storesInPlace && !onKeyChannels && !onEventChannels;
+    return this.changes !== null && this.storesInPlace;
+  }
+
+  get notifies(): boolean {
+    return this.notifiedEvents.onKeyChannels || this.notifiedEvents.onEventChannels;
   }
 
   storeShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
+    const { exists } = key;
     this.#recorder()?.putShort(key, value, start, end, deadlineMs);
     this.#undo?.addShort(key);
     this.#databases.dataBytes += this.databaseAt(key.database).storeShort(key, value, start, end, deadlineMs, this.revision);
     if (deadlineMs !== null) this.expiry.expect(deadlineMs);
     if (this.shard) this.slotWrites.add(slotAt(key.position));
     this.hasChanged = true;
+    if (this.changedKeys === null && !this.eviction.isEnabled) return;
+    const stored = new Key(key.keyBytes.subarray(key.keyStart, key.keyEnd), key.database, key.position);
+    this.changedKeys?.add(stored.bytes);
+    this.#noteForEviction(stored, exists, deadlineMs);
+  }
+
+  #noteForEviction(key: Key, existed: boolean, deadlineMs: number | null): void {
+    if (!this.eviction.isEnabled) return;
+    if (!existed) this.usage?.created(key, this.nowMs);
+    this.onStored(key, deadlineMs !== null);
   }
 
   /** Stores a value without telling any client. True if it replaces another. */
@@ -527,10 +541,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     const stored = this.#values.store(value, before);
     this.#replace(key, before, buildRecord(stored, deadlineMs, this.revision));
     this.#changed(before ? REPLACED : ADDED, key, stored.content, deadlineMs);
-    if (this.eviction.isEnabled) {
-      if (!before) this.usage?.created(key, this.nowMs);
-      this.onStored(key, deadlineMs !== null);
-    }
+    this.#noteForEviction(key, before !== undefined, deadlineMs);
     return before !== undefined;
   }
 

@@ -47,7 +47,7 @@ export class ScriptCalls {
     const definition = featureLevel === 1 || isWatched ? null : catalog.directDefinitionOf(words);
     if (!definition || (definition.direct.isWrite && script.isReadOnly)) return null;
     const call = this.#direct?.words === words ? this.#direct : (this.#direct = new DirectCall(words));
-    if (!call.prepare(definition, script.database) || !script.allowsKey(definition.name, words)) return null;
+    if (!call.prepare(definition.direct, script.database) || !script.allowsKey(definition.name, words)) return null;
     this.#slot ??= slotOfOperation(this.#operation);
     return shard?.isSharded && call.slot !== this.#slot ? null : call;
   }

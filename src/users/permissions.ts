@@ -25,6 +25,7 @@ export class Permissions {
   readonly source: Buffer;
   readonly #selectors: readonly CompiledSelector[];
   readonly #keysByCommand = new Map<string, readonly Glob[]>();
+  readonly #fullKeysByCommand = new Map<string, readonly Glob[]>();
 
   constructor({ text, selectors }: Rules) {
     this.source = Buffer.from(text);
@@ -54,8 +55,17 @@ export class Permissions {
    * is false, `denial` decides.
    */
   allowsKey(command: string, words: Words): boolean {
-    let globs = this.#keysByCommand.get(command);
-    if (!globs) this.#keysByCommand.set(command, (globs = this.#selectors.flatMap((selector) => selector.keysFor(command))));
+    return this.#allowsKey(this.#keysByCommand, command, words, 0);
+  }
+
+  /** The same for any command whose only key is its first argument, whatever its options need. */
+  allowsAnyOptions(command: string, words: Words): boolean {
+    return this.#allowsKey(this.#fullKeysByCommand, command, words, FULL_ACCESS);
+  }
+
+  #allowsKey(known: Map<string, readonly Glob[]>, command: string, words: Words, accessMin: number): boolean {
+    let globs = known.get(command);
+    if (!globs) known.set(command, (globs = this.#selectors.flatMap((selector) => selector.keysFor(command, accessMin))));
     for (const glob of globs) if (glob.matches(words.bytes, words.startOf(1), words.endOf(1))) return true;
     return false;
   }
@@ -99,10 +109,10 @@ class CompiledSelector {
   }
 
   /** The patterns of the keys on which a command with one key may run. */
-  keysFor(name: string): readonly Glob[] {
+  keysFor(name: string, accessMin: number): readonly Glob[] {
     const command = aclCommands.get(name);
     if (!command || !this.#commands.has(name) || command.revealsData) return [];
-    const needed = command.keyAccess[0] ?? FULL_ACCESS;
+    const needed = (command.keyAccess[0] ?? FULL_ACCESS) | accessMin;
     return this.#keys.flatMap(({ glob, access }) => ((access & needed) === needed ? [glob] : []));
   }
 

@@ -469,8 +469,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M103',
     'src/member/reads/read-handler.ts',
-    'if (this.#replica.state.drafts.isEmpty) {\n      done(outcome);',
-    'if (outcome) {\n      done(outcome);',
+    'if (this.#replica.state.drafts.isEmpty) {\n      done(outcome, part);',
+    'if (outcome) {\n      done(outcome, part);',
   ),
   one('M104', rounds, 'if (state.hasHash(round.entry.hash)) return null;', 'if (state.hasHash(round.entry.hash)) return LOST;'),
   one('M105', rounds, 'if (state.hasHash(round.entry.hash)) return null;', 'if (state) return null;'),

@@ -14,10 +14,11 @@ import { answerCall } from '../../src/member/channels/channel-call.ts';
 import type { ChannelCall } from '../../src/member/channels/channel-call.ts';
 import type { ChannelCallback } from '../../src/member/channels/channel-part.ts';
 import { Subscriptions } from '../../src/member/channels/subscriptions.ts';
-import { outcomeOfRead } from '../../src/member/calls/command-service.ts';
+import { forPart, outcomeOfRead } from '../../src/member/calls/command-service.ts';
 import type {
   CommandService,
   NodeFacts,
+  OrderedRun,
   Outcome,
   OutcomeCallback,
   ReadAfterWrite,
@@ -28,6 +29,8 @@ import { arrayReply, integerReply } from '../../src/base/reply.ts';
 import type { Reply } from '../../src/base/reply.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { memoryPages } from './memory-pages.ts';
+import { withoutRun } from '../../src/member/runs/sent-run.ts';
+import { Run } from '../../src/store/run.ts';
 
 type Call = () => void;
 
@@ -59,13 +62,19 @@ export class SingleMemberService implements CommandService {
     this.#dataBytesMax = dataBytesMax;
   }
 
-  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
-    if (operation.type === 'read-after-write') this.read(operation.command, done);
+  write(operation: Write | ReadAfterWrite | OrderedRun, done: OutcomeCallback): void {
+    if (operation.type === 'run')
+      for (const single of operation.run.singles()) this.write(withoutRun(single), forPart(done, single));
+    else if (operation.type === 'read-after-write') this.read(operation.command, done);
     else if (operation.type === 'command' && mayWait(operation)) this.#beginBlocking(operation, done);
     else this.#call(done, () => this.#apply(operation));
   }
 
-  read(command: Command, done: OutcomeCallback, replyBytesMax = (): number => REPLY_BYTES_MAX): void {
+  read(command: Command | Run, done: OutcomeCallback, replyBytesMax = (): number => REPLY_BYTES_MAX): void {
+    if (command instanceof Run) {
+      for (const single of command.singles()) this.read(single.commandAt(0), forPart(done, single), replyBytesMax);
+      return;
+    }
     let bytesMax = 0;
     const run = (): Reply => {
       const nowMs = this.nowMs();
@@ -112,20 +121,8 @@ export class SingleMemberService implements CommandService {
     return () => clearTimeout(timer);
   }
 
-  leaderFor(): null {
+  executeNow(): null {
     return null;
-  }
-
-  admitsDirectly(): boolean {
-    return false;
-  }
-
-  confirmationOf(): null {
-    return null;
-  }
-
-  wroteDirectly(): void {
-    throw new Error('nothing runs directly here');
   }
 
   isOverloaded(): boolean {

@@ -7,7 +7,7 @@
  *
  * Commands of one connection keep their order. While one is held, all later ones are held, too. And nothing is sent in a new term
  * before everything sent in the previous term has an outcome: a command that was rejected has to be sent again before the later
- * ones.
+ * ones. The parts of a run are treated like single commands, so only those without effect are sent again.
  */
 import type { Halt } from '../../api/node-status.ts';
 import { mayWait } from '../../store/command.ts';
@@ -21,8 +21,10 @@ import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { Admission } from '../writes/admission.ts';
 import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
 import type {
+  Arrival,
   CommandFacts,
-  Confirmed,
+  Executed,
+  OrderedRun,
   ShardService,
   NodeFacts,
   Outcome,
@@ -31,24 +33,17 @@ import type {
   Write,
 } from './command-service.ts';
 import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
+import { isReadCall } from '../reads/read-handler.ts';
 import type { ReadCall } from '../reads/read-handler.ts';
 import type { WriteGaps } from './write-gaps.ts';
-import type { Leader } from '../writes/leader.ts';
+import { Run } from '../../store/run.ts';
 
-export type ClientRequest = Write | ReadAfterWrite | SpaceOperation | ReadCall;
+export type ClientRequest = Write | ReadAfterWrite | OrderedRun | SpaceOperation | ReadCall;
 
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  | 'leaderFor'
-  | 'confirmationOf'
-  | 'waitForReplicas'
-  | 'isReady'
-  | 'facts'
-  | 'commandFacts'
-  | 'halt'
-  | 'subscriptions'
-  | 'callChannels'
+  'executeNow' | 'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
@@ -60,7 +55,7 @@ export interface RequestTarget extends Pick<
   /** Why `leaderTerm` is null, for the error that a client gets. */
   unavailableReason(): string;
   /**
-   * Calls `done` exactly once, never synchronously. If a request is rejected, all later ones of the same term are rejected, too,
+   * Gives each command one outcome, never synchronously. If a request is rejected, all later ones of the same term are rejected, too,
    * except if a protocol with gaps loses only its entry.
    *
    * @returns a function that ends the wait of a command that may block; null for other requests
@@ -69,11 +64,14 @@ export interface RequestTarget extends Pick<
 }
 
 interface Call {
-  /** Counts the calls of the connection, from 1. */
+  /** Counts the commands of the connection, from 1. That of a run is the number of its first one. */
   readonly number: number;
   readonly request: ClientRequest;
+  readonly run: Run | undefined;
   readonly bytes: number;
-  readonly deadlineMs: number;
+  readonly arrivedAtMs: number;
+  /** Until when it may be held. Infinity if it was executed on its arrival, and not rejected since. */
+  deadlineMs: number;
   readonly done: OutcomeCallback;
   /** Why it was last rejected; null if it was never sent. */
   refusal: string | null;
@@ -89,6 +87,8 @@ export class ClientCalls implements ShardService {
   #held: Call[] = [];
   #calls = 0;
   #inFlight = 0;
+  /** How many of those commands were executed on their arrival. */
+  #executed = 0;
   /** The term of the open calls, or of the last ones if none is open. */
   #term: number | null = null;
   /** After a rejection, nothing is sent again before this time, unless the term changes. */
@@ -113,26 +113,29 @@ export class ClientCalls implements ShardService {
     this.#holding = holding;
   }
 
-  leaderFor(command: Command | null): Leader | null {
-    return this.#inFlight === 0 && this.#held.length === 0 ? this.#target.leaderFor(command) : null;
+  executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
+    const term = this.#target.leaderTerm();
+    if (term === null || !this.#keepsOrder(term) || this.#executed < this.#inFlight) return null;
+    const call = this.#callOf(request, operationBytes(request), done, Infinity);
+    const executed = this.#target.executeNow(request, (outcome, part) => {
+      this.#executed -= part?.count ?? 1;
+      this.#onOutcome(partOf(call, part), term, outcome);
+    });
+    if (!executed) return null;
+    this.#target.admission.enter(call.run?.slice(0, executed.count).bytes ?? call.bytes, executed.count);
+    this.#term = term;
+    this.#inFlight += executed.count;
+    this.#executed += executed.count;
+    return executed;
   }
 
-  confirmationOf(read: Command): Confirmed | null {
-    return this.#target.confirmationOf(read);
-  }
-
-  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
-    this.#wrote({ number: (this.#calls += 1) }, term);
-    if (isAcknowledged) this.#target.writeGaps.acknowledged(arrivedAtMs);
-    else this.#target.writeGaps.failed(arrivedAtMs);
-  }
-
-  write(operation: Write | ReadAfterWrite | SpaceOperation, done: OutcomeCallback): void {
+  write(operation: Write | ReadAfterWrite | OrderedRun | SpaceOperation, done: OutcomeCallback): void {
     this.#begin(operation, operationBytes(operation), done);
   }
 
-  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
-    this.#begin({ type: 'read', command, replyBytesMax }, partsBytes(command.arguments), done);
+  read(command: Command | Run, done: OutcomeCallback, replyBytesMax?: () => number): void {
+    if (command instanceof Run) this.#begin({ type: 'read-run', run: command, replyBytesMax }, command.bytes, done);
+    else this.#begin({ type: 'read', command, replyBytesMax }, partsBytes(command.arguments), done);
   }
 
   lastTouches(keys: readonly Key[], done: OutcomeCallback): void {
@@ -205,15 +208,23 @@ export class ClientCalls implements ShardService {
     return this.#held.length > 0;
   }
 
+  #callOf(request: ClientRequest, bytes: number, done: OutcomeCallback, holdMs: number): Call {
+    const run = request.type === 'run' || request.type === 'read-run' ? request.run : undefined;
+    const number = this.#calls + 1;
+    this.#calls = number + (run ? run.last.index - run.first.index : 0);
+    const arrivedAtMs = this.#target.clock.monotonicMs();
+    return { number, request, run, bytes, arrivedAtMs, deadlineMs: arrivedAtMs + holdMs, done, refusal: null };
+  }
+
+  #keepsOrder(term: number): boolean {
+    return this.#held.length === 0 && (this.#inFlight === 0 || term === this.#term);
+  }
+
   #begin(request: ClientRequest, bytes: number, done: OutcomeCallback): void {
-    const { admission, clock } = this.#target;
-    admission.enter(bytes);
-    this.#calls += 1;
-    const deadlineMs = clock.monotonicMs() + HOLD_MS;
-    const call = { number: this.#calls, request, bytes, deadlineMs, done, refusal: null };
+    const call = this.#callOf(request, bytes, done, HOLD_MS);
+    this.#target.admission.enter(bytes, call.run?.count);
     const term = this.#target.leaderTerm();
-    const keepsOrder = this.#held.length === 0 && (this.#inFlight === 0 || term === this.#term);
-    if (term !== null && keepsOrder) this.#send(call, term);
+    if (term !== null && this.#keepsOrder(term)) this.#send(call, term);
     else this.#hold(call);
   }
 
@@ -227,28 +238,42 @@ export class ClientCalls implements ShardService {
       this.#target.clock.schedule(0, () => this.#end(call, { type: 'replied', reply: NULL_ARRAY }));
       return;
     }
-    this.#inFlight += 1;
-    const isRead = call.request.type === 'read' || call.request.type === 'last-touches';
+    this.#inFlight += call.run?.count ?? 1;
+    const isRead = isReadCall(call.request);
     const newestWrite = this.#newestWrite;
     const request = isRead && newestWrite > this.#seenThrough ? { ...call.request, followsWrites: true } : call.request;
-    this.#stopWaiting = this.#target.execute(request, (result) => {
-      this.#inFlight -= 1;
+    this.#stopWaiting = this.#target.execute(request, (outcome, part) => {
       this.#stopWaiting = null;
-      if (!isRead && result.type !== 'refused') this.#wrote(call, term);
-      if (isRead && result.type === 'replied') this.#seenThrough = Math.max(this.#seenThrough, newestWrite);
-      const outcome = call.request.type === 'read-after-write' ? outcomeOfRead(result) : result;
-      if (outcome.type !== 'refused') this.#carriedOut(call, outcome);
-      else if (outcome.code !== 'LOADING' || this.#isClosed) this.#end(call, outcome);
-      else if (call.number < this.#newestDone) this.#refuse(call, OVERTAKEN);
-      else {
-        call.refusal = outcome.message;
-        this.#resendAtMs = this.#target.clock.monotonicMs() + RESEND_MS;
-        this.#hold(call);
-      }
+      if (isRead && outcome.type === 'replied') this.#seenThrough = Math.max(this.#seenThrough, newestWrite);
+      this.#onOutcome(partOf(call, part), term, outcome);
     });
   }
 
-  #wrote({ number }: Pick<Call, 'number'>, term: number): void {
+  #onOutcome(call: Call, term: number, result: Outcome): void {
+    const { request, run } = call;
+    if (result.type === 'unknown' && run && run.writes > 0 && run.writes < run.count) {
+      for (const single of run.singles()) this.#onOutcome(partOf(call, single), term, result);
+      return;
+    }
+    this.#inFlight -= run?.count ?? 1;
+    const onlyReads = request.type === 'read-after-write' || run?.writes === 0;
+    // A forwarded read may have seen more than this member has applied.
+    const wasReadHere = isReadCall(request) || (onlyReads && call.deadlineMs === Infinity);
+    if (!wasReadHere && result.type !== 'refused') this.#wrote(call, term);
+    const outcome = onlyReads ? outcomeOfRead(result) : result;
+    if (outcome.type !== 'refused') this.#carriedOut(call, outcome);
+    else if (outcome.code !== 'LOADING' || this.#isClosed) this.#end(call, outcome);
+    else if (call.number < this.#newestDone) this.#refuse(call, OVERTAKEN);
+    else {
+      const nowMs = this.#target.clock.monotonicMs();
+      call.refusal = outcome.message;
+      call.deadlineMs = Math.min(call.deadlineMs, nowMs + HOLD_MS);
+      this.#resendAtMs = nowMs + RESEND_MS;
+      this.#hold(call);
+    }
+  }
+
+  #wrote({ number }: Call, term: number): void {
     this.#newestWrite = Math.max(this.#newestWrite, number);
     if (this.#isReported) this.#writeTerm = null;
     this.#isReported = false;
@@ -276,16 +301,22 @@ export class ClientCalls implements ShardService {
     this.#end(call, { type: 'refused', code: 'LOADING', message: reason });
   }
 
-  #end({ request, bytes, deadlineMs, done }: Call, outcome: Outcome): void {
+  #end({ request, run, bytes, arrivedAtMs, done }: Call, outcome: Outcome): void {
     // Blocking commands wait on purpose, so their duration says nothing about a gap.
-    if (request.type === 'transaction' || (request.type === 'command' && !mayWait(request))) {
-      const arrivedAtMs = deadlineMs - HOLD_MS;
+    if (run ? run.writes > 0 : request.type === 'transaction' || (request.type === 'command' && !mayWait(request))) {
       if (outcome.type === 'replied') this.#target.writeGaps.acknowledged(arrivedAtMs);
       else if (outcome.type === 'unknown' || outcome.code === 'LOADING') this.#target.writeGaps.failed(arrivedAtMs);
     }
-    this.#target.admission.leave(bytes);
-    done(outcome);
+    this.#target.admission.leave(bytes, run?.count);
+    done(outcome, run);
   }
+}
+
+function partOf(call: Call, part: Run | undefined): Call {
+  const { number, request, run } = call;
+  if (!part || part === run || (request.type !== 'run' && request.type !== 'read-run')) return call;
+  const offset = part.first.index - request.run.first.index;
+  return { ...call, number: number + offset, request: { ...request, run: part }, run: part, bytes: part.bytes };
 }
 
 /** A read changes nothing, so it is safe to retry even if the leader failed before it replied. */

@@ -13,8 +13,7 @@ import type { Key } from '../../store/key.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { Operation, TransactionOperation } from '../../store/operation.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Leader } from '../writes/leader.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { Run } from '../../store/run.ts';
 
 /** The session repeats the read later, so clients never get this code: see `CommandService.read`. */
 export const CROWDED = 'CROWDED';
@@ -30,7 +29,16 @@ export type Outcome =
   | { readonly type: 'refused'; readonly code: typeof CROWDED; readonly message: string }
   | { readonly type: 'unknown'; readonly message: string };
 
-export type OutcomeCallback = (outcome: Outcome) => void;
+/**
+ * For a run, it is called for each part, until all commands have an outcome. Without a part, the outcome is that of the whole request.
+ * Unless it has encoded replies, each command of the part has that same outcome.
+ */
+export type OutcomeCallback = (outcome: Outcome, part?: Run) => void;
+
+/** The callback for a request that consists of one part of a run. */
+export function forPart<Result>(done: (result: Result, part?: Run) => void, whole: Run): (result: Result, part?: Run) => void {
+  return (result, part = whole) => done(result, part);
+}
 
 /** @param replyBytesMax the limit with which the read ran */
 export function outcomeOfRead(reply: Reply, replyBytesMax: number): Outcome {
@@ -98,18 +106,32 @@ export interface ReadAfterWrite {
   readonly command: Command;
 }
 
-/** A committed state that reads may use if they had arrived before a certain read began (rule S14), and their time. */
-export interface Confirmed {
-  readonly state: Pick<StateMachine, 'readDirectly'>;
-  readonly nowMs: number;
+/** A run for the leader, which executes its reads in order with the writes. */
+export interface OrderedRun {
+  readonly type: 'run';
+  readonly run: Run;
+}
+
+/** A run without writes, for any member. See `ShardService.read`. */
+export interface ReadRun {
+  readonly type: 'read-run';
+  readonly run: Run;
+  readonly replyBytesMax?: (() => number) | undefined;
+}
+
+/** What the leader can execute on its arrival. */
+export type Arrival = Command | ReadAfterWrite | OrderedRun;
+
+/** How many commands of a request were executed, and the size of their replies, which wait for a commit. */
+export interface Executed {
+  readonly count: number;
+  readonly replyBytes: number;
 }
 
 /** The calls of one connection to the whole cluster. Those for different shards may take effect in any order. */
 export interface CommandService extends ShardService {
   /** Null for a plain client. */
   readonly cluster: ClusterClient | null;
-  /** Whether a command for this slot may run on this member without being routed. */
-  admitsDirectly(slot: number, isWrite: boolean): boolean;
   /** Call before the first key of a transaction is watched. */
   forgetWatches(): void;
   /** Connects to all other shards, and calls back once they have answered, or after a short time. False, without a call, if there are none. */
@@ -121,20 +143,19 @@ export interface CommandService extends ShardService {
  * They never complete synchronously.
  */
 export interface ShardService {
-  /** The leader, if that is this member and the command may run there at once (direct-calls.ts). @param command null for a direct one */
-  leaderFor(command: Command | null): Leader | null;
-  /** Null, except while this member passes the outcome of this read to its callback. */
-  confirmationOf(read: Command): Confirmed | null;
-  /** Writes that ran there have an outcome. @param arrivedAtMs on the monotonic clock */
-  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void;
-  /** Executes a write command that `prepareCommand` has checked, a transaction, or a read that follows them. */
-  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void;
+  /**
+   * Executes the start of a request during this call, if this member leads and nothing has to go first. It stops before a read with a
+   * long reply, and before a slow script. Only the commands that it counts get an outcome, later. Null if there are none.
+   */
+  executeNow(request: Arrival, done: OutcomeCallback): Executed | null;
+  /** Executes a write command that `prepareCommand` has checked, a transaction, a run, or a read that follows them. */
+  write(operation: Write | ReadAfterWrite | OrderedRun, done: OutcomeCallback): void;
   /**
    * A linearizable read: it sees every write that was acknowledged to any client before the call.
    *
    * @param replyBytesMax called right before the read runs. If the reply would be longer, the outcome is `CROWDED`.
    */
-  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void;
+  read(command: Command | Run, done: OutcomeCallback, replyBytesMax?: () => number): void;
   /** For WATCH: a linearizable read of the revision at which each key was last changed, as an array of integers. */
   lastTouches(keys: readonly Key[], done: OutcomeCallback): void;
   /**

@@ -13,14 +13,13 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { CommandFacts, Confirmed, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
+import type { Arrival, CommandFacts, Executed, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
-import type { Command } from '../../store/command.ts';
-import type { Leader } from '../writes/leader.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
+import { isReadCall } from '../reads/read-handler.ts';
 
 export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
@@ -53,12 +52,8 @@ export class NodeService implements RequestTarget, LocalNode {
     return this.#node.serving?.shards ?? null;
   }
 
-  leaderFor(command: Command | null): Leader | null {
-    return this.#node.serving?.commands.leaderFor(command) ?? null;
-  }
-
-  confirmationOf(read: Command): Confirmed | null {
-    return this.#node.serving?.reads.confirmationOf(read) ?? null;
+  executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
+    return this.#node.serving?.commands.executeNow(request, done) ?? null;
   }
 
   leaderTerm(): number | null {
@@ -87,7 +82,7 @@ export class NodeService implements RequestTarget, LocalNode {
       const message = this.unavailableReason();
       this.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message }));
     } else if (request.type === 'read' && mayWait(request.command)) return serving.waitingReads.begin(request, done);
-    else if (request.type === 'read' || request.type === 'last-touches') serving.reads.read(request, done);
+    else if (isReadCall(request)) serving.reads.read(request, done);
     else if (request.type === 'command' && mayWait(request)) return serving.blocked.begin(request, done);
     else serving.commands.write(request, done);
     return null;

@@ -23,9 +23,9 @@ import { replyBytes } from '../../base/reply-size.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
-import { outcomeOfRead } from '../calls/command-service.ts';
-import type { Confirmed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
-import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS } from '../limits.ts';
+import { forPart, outcomeOfRead } from '../calls/command-service.ts';
+import type { Outcome, OutcomeCallback, ReadRun } from '../calls/command-service.ts';
+import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS, WORK_PER_TURN } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
@@ -33,14 +33,22 @@ import type { RequestNumbers } from '../writes/request-numbers.ts';
 import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Leader, LeaderParts } from '../writes/leader.ts';
+import { DIRECT_BYTES_MAX } from '../../store/direct.ts';
+import type { Run } from '../../store/run.ts';
+import { RunCursor } from '../runs/cursor.ts';
 
 export type ReadCall = (
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
+  | ReadRun
   | { readonly type: 'last-touches'; readonly keys: readonly Key[] }
 ) & {
   /** This member may not have applied all writes of the connection yet. */
   readonly followsWrites?: boolean;
 };
+
+export function isReadCall(request: { readonly type: string }): request is ReadCall {
+  return request.type === 'read' || request.type === 'read-run' || request.type === 'last-touches';
+}
 
 interface Read {
   readonly call: ReadCall;
@@ -88,9 +96,6 @@ export type Tick = () => void;
  */
 export const ASKERS_MAX = 1024;
 
-/** The work of one turn, in elements, which takes a few milliseconds. The read that exceeds it is the last one of the turn. */
-const WORK_PER_TURN = 8 * 1024;
-
 /** The share of the memory pool for replies that wait for a commit. Their connections don't know of them yet. */
 const HELD_SHARE = 1 / 8;
 
@@ -115,9 +120,6 @@ export class ReadHandler implements ReplicaComponent {
   #isExhausted = false;
   /** The confirmation of the last read that timed out. */
   #missed: Confirmation | null = null;
-  /** The read that is being answered, and its time. */
-  #answering: Command | null = null;
-  #answeringAtMs = 0;
 
   constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog, memory }: LeaderParts, tick: Tick) {
     this.#memory = memory;
@@ -138,12 +140,6 @@ export class ReadHandler implements ReplicaComponent {
   read(call: ReadCall, done: OutcomeCallback): void {
     this.#arrived.push({ call, done });
     this.#replica.wake();
-  }
-
-  /** See `ShardService.confirmationOf`. */
-  confirmationOf(read: Command): Confirmed | null {
-    const { state } = this.#replica;
-    return this.#answering === read && state.drafts.isEmpty ? { state, nowMs: this.#answeringAtMs } : null;
   }
 
   onIndexRequest(from: PeerAddress, { term, request, mayWaitForStream }: ReadIndexRequest): void {
@@ -366,22 +362,45 @@ export class ReadHandler implements ReplicaComponent {
         } as const;
         if (call.keys.length === 0) done(outcome);
         else this.#release(outcome, done);
+      } else if (call.type === 'read-run') {
+        const run = this.#readRun(call, nowMs, workMax, done);
+        if (run === call.run) return reads.slice(position);
+        if (run) return [{ call: { ...call, run }, done: forPart(done, run) }, ...reads.slice(position + 1)];
       } else if (state.mustTickFirst(call.command, nowMs)) return reads.slice(position);
       else this.#read(call.command, nowMs, call.replyBytesMax?.() ?? REPLY_BYTES_MAX, done);
     }
     return [];
   }
 
+  /** Returns the commands that remain, for the same reasons. */
+  #readRun({ run, replyBytesMax }: ReadRun, nowMs: number, workMax: number, done: OutcomeCallback): Run | null {
+    const { state } = this.#replica;
+    const cursor = new RunCursor(run, (outcome, part) => this.#release(outcome, done, part));
+    let bytesMax = 0;
+    while (cursor.next && state.work < workMax && !this.#holdsTooMuch) {
+      if (cursor.isBetweenParts) bytesMax = replyBytesMax?.() ?? REPLY_BYTES_MAX;
+      const hasRoom = bytesMax >= 2 * DIRECT_BYTES_MAX;
+      const call = hasRoom ? cursor.directCall() : null;
+      if (call && state.readDirectly(call, cursor.output, nowMs)) {
+        cursor.wroteReply();
+        continue;
+      }
+      const command = cursor.command();
+      if (state.mustTickFirst(command, nowMs)) break;
+      const outcome = outcomeOfRead(state.read(command, nowMs, bytesMax), bytesMax);
+      cursor.add(outcome, outcome.type === 'refused' ? run.count - cursor.done : 1);
+      if (!hasRoom) cursor.endPart();
+    }
+    cursor.endPart();
+    return cursor.next ? run.slice(cursor.done) : null;
+  }
+
   #read(command: Command, nowMs: number, replyBytesMax: number, done: OutcomeCallback): void {
     const { state } = this.#replica;
     const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
     const reply = isQuick ? state.read(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
-    if (reply !== SCRIPT_TIMED_OUT) {
-      this.#answering = command;
-      this.#answeringAtMs = nowMs;
-      this.#release(outcomeOfRead(reply, replyBytesMax), done);
-      this.#answering = null;
-    } else {
+    if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
+    else {
       const paused = state.startRead(command, nowMs);
       this.#release({ type: 'replied', reply }, (outcome) => {
         this.#watchdog.continueRead(paused, outcome.type === 'replied' ? null : outcome, done);
@@ -390,9 +409,9 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
-  #release(outcome: Outcome, done: OutcomeCallback): void {
+  #release(outcome: Outcome, done: OutcomeCallback, part?: Run): void {
     if (this.#replica.state.drafts.isEmpty) {
-      done(outcome);
+      done(outcome, part);
       return;
     }
     const bytes = outcome.type === 'replied' ? replyBytes(outcome.reply) : 0;
@@ -400,7 +419,7 @@ export class ReadHandler implements ReplicaComponent {
     this.#leader.whenCommitted((failure) => {
       if (this.#holdsTooMuch) this.#replica.wake();
       this.#hold(-bytes);
-      done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome);
+      done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome, part);
     });
   }
 

@@ -3,21 +3,25 @@
  *
  * Requests for the same slot keep their order (rule S14). Whenever routes change or a request is deferred, nothing further is sent until all
  * open requests have an outcome. The held ones are then sent in order, in a new round. Requests for different shards run concurrently.
+ * A run is divided by shard, and into single commands if it is held.
  */
 import { CROSS_SLOT, NO_SLOT, SEVERAL_SLOTS } from '../../store/shard/refusals.ts';
 import { UNBLOCKED } from '../../store/errors.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Outcome, OutcomeCallback, ShardService } from '../calls/command-service.ts';
+import type { Arrival, Executed, Outcome, OutcomeCallback, ShardService } from '../calls/command-service.ts';
 import { DELAY_MS_MAX, HOLD_CHECK_MS, HOLD_MS } from '../limits.ts';
 import { operationBytes } from '../writes/operations.ts';
 import { Gate } from './gate.ts';
 import { MOVING_HOLD_MS } from './limits.ts';
 import type { LinkClient } from './link-client.ts';
-import { isBlocking, slotOfRequest, waitMsOf } from './requests.ts';
+import { DEFERRED, isBlocking, runOf, slotOfRequest, waitMsOf } from './requests.ts';
 import type { ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
+import { slotAt } from '../../store/key.ts';
+import { Run } from '../../store/run.ts';
+import type { RunCommand } from '../../store/run.ts';
 
 /** Lets the owner of a dispatcher decide about a request right before it is sent. */
 export interface DispatchRules {
@@ -28,8 +32,10 @@ export interface DispatchRules {
 }
 
 interface Call {
+  /** That of a run is the number of its first command. */
   readonly number: number;
   request: ShardRequest;
+  readonly run: Run | undefined;
   readonly done: OutcomeCallback;
   /** Null: the owner of its slot. */
   readonly shard: number | null;
@@ -68,16 +74,43 @@ export class Dispatcher {
     this.gate = new Gate(node, service);
   }
 
-  /** Calls back once, never synchronously. */
+  /** Gives each command one outcome, never synchronously. */
   send(request: ShardRequest, done: OutcomeCallback, shard: number | null = null): void {
-    const startedAtMs = isBlocking(request) ? this.#node.clock.monotonicMs() : 0;
-    const call = { number: (this.#calls += 1), request, done, shard, startedAtMs, heldAtMs: null, isDeferred: false, bytes: 0 };
+    const call = this.#callOf(request, done, shard);
     const shards = this.#node.shards();
-    const routesVersion = shards?.routesVersion ?? null;
     this.#ending = null;
-    const keepsOrder = this.#held.length === 0 && (this.#open === 0 || routesVersion === this.#routesVersion);
-    if (keepsOrder) this.#routesVersion = routesVersion;
-    if (!keepsOrder || !this.#start(call, shards)) this.#hold(call);
+    if (!call.run || !shards?.isSharded || shard !== null) this.#startOrHold(call, shards);
+    else for (const part of byOwner(call.run, shards)) this.#startOrHold(partOf(call, part), shards);
+  }
+
+  /** See `ShardService.executeNow`. Only for a request that belongs to this member's shard. @param shard as for `send`, if it is repeated */
+  executeNow(request: Arrival, done: OutcomeCallback, shard: number | null): Executed | null {
+    if (!this.#keepsOrder(this.#node.shards())) return null;
+    const call = this.#callOf(request, done, shard);
+    const executed = this.gate.executeNow(request, this.#round, (outcome, part) =>
+      this.#onOutcome(partOf(call, part), outcome, 0),
+    );
+    this.#open += executed?.count ?? 0;
+    return executed;
+  }
+
+  #callOf(request: ShardRequest, done: OutcomeCallback, shard: number | null): Call {
+    const startedAtMs = isBlocking(request) ? this.#node.clock.monotonicMs() : 0;
+    const run = runOf(request);
+    const number = this.#calls + 1;
+    this.#calls = number + (run ? run.last.index - run.first.index : 0);
+    return { number, request, run, done, shard, startedAtMs, heldAtMs: null, isDeferred: false, bytes: 0 };
+  }
+
+  /** Whether a new request may start. */
+  #keepsOrder(shards: ShardPart | null): boolean {
+    const routesVersion = shards?.routesVersion ?? null;
+    if (this.#held.length === 0 && this.#open === 0) this.#routesVersion = routesVersion;
+    return this.#held.length === 0 && routesVersion === this.#routesVersion;
+  }
+
+  #startOrHold(call: Call, shards: ShardPart | null): void {
+    if (!this.#keepsOrder(shards) || !this.#start(call, shards)) this.#hold(call);
   }
 
   stopWaiting(reply: 'timeout' | 'error'): void {
@@ -132,18 +165,23 @@ export class Dispatcher {
     if (reply) return this.#answer(call, reply);
     // The member's own shard counts the request itself.
     if (stream === this.gate) this.#uncount(call);
-    this.#open += 1;
+    this.#open += call.run?.count ?? 1;
     this.#lastStream = stream;
     const sentAtMs = call.heldAtMs === null ? 0 : this.#node.clock.monotonicMs();
-    stream.send(call.request, this.#round, (outcome) => this.#onOutcome(call, outcome, sentAtMs));
+    stream.send(call.request, this.#round, (outcome, part) => this.#onOutcome(partOf(call, part), outcome, sentAtMs));
     return true;
   }
 
   #onOutcome(call: Call, outcome: ShardOutcome, sentAtMs: number): void {
-    this.#open -= 1;
+    const { run } = call;
+    if (run && outcome.type === 'unknown' && run.writes < run.count) {
+      for (const single of run.singles()) this.#onOutcome(partOf(call, single), single.writes > 0 ? outcome : DEFERRED, sentAtMs);
+      return;
+    }
+    this.#open -= run?.count ?? 1;
     if (outcome.type !== 'deferred') {
       const isTracked = outcome.type !== 'refused' && this.#held.length > 0;
-      if (isTracked) this.#newestDone.set(slotOfRequest(call.request), call.number);
+      if (isTracked) for (const { request, number } of singlesOf(call)) this.#newestDone.set(slotOfRequest(request), number);
       this.#end(call, outcome);
     } else if (this.#isClosed) this.#refuse(call, 'the client is gone');
     else if (this.#ending && isBlocking(call.request)) this.#end(call, { type: 'replied', reply: this.#ending });
@@ -170,7 +208,8 @@ export class Dispatcher {
     const { clock } = this.#node;
     call.heldAtMs ??= clock.monotonicMs();
     this.#count(call);
-    this.#held.splice(this.#held.findLastIndex(({ number }) => number < call.number) + 1, 0, call);
+    for (const single of singlesOf(call))
+      this.#held.splice(this.#held.findLastIndex(({ number }) => number < single.number) + 1, 0, single);
     this.#resumeSoon();
   }
 
@@ -205,11 +244,11 @@ export class Dispatcher {
   #count(call: Call): void {
     if (call.bytes > 0) return;
     call.bytes = requestBytes(call.request);
-    this.#node.admission.enterRouted(call.bytes);
+    this.#node.admission.enterRouted(call.bytes, call.run?.count);
   }
 
   #uncount(call: Call): void {
-    if (call.bytes > 0) this.#node.admission.leaveRouted(call.bytes);
+    if (call.bytes > 0) this.#node.admission.leaveRouted(call.bytes, call.run?.count);
     call.bytes = 0;
   }
 
@@ -221,8 +260,32 @@ export class Dispatcher {
     this.#uncount(call);
     this.#cancelTimeout?.();
     this.#cancelTimeout = null;
-    call.done(outcome);
+    call.done(outcome, call.run);
   }
+}
+
+function partOf(call: Call, part: Run | undefined): Call {
+  const { request, done, shard, startedAtMs, heldAtMs, isDeferred } = call;
+  if (!part || part === call.run || (request.type !== 'run' && request.type !== 'read-run')) return call;
+  const number = call.number + part.first.index - request.run.first.index;
+  const bytes = call.bytes > 0 ? part.bytes : 0;
+  return { number, request: { ...request, run: part }, run: part, done, shard, startedAtMs, heldAtMs, isDeferred, bytes };
+}
+
+function singlesOf(call: Call): readonly Call[] {
+  return call.run?.singles().map((single) => partOf(call, single)) ?? [call];
+}
+
+function byOwner(run: Run, shards: ShardPart): readonly Run[] {
+  if (run.count === 1) return [run];
+  const groups = new Map<number, RunCommand[]>();
+  for (const command of run.commands) {
+    const owner = shards.ownerOf(slotAt(command.position));
+    const group = groups.get(owner);
+    if (group) group.push(command);
+    else groups.set(owner, [command]);
+  }
+  return Array.from(groups.values(), (commands) => new Run(run.source, commands));
 }
 
 /** Why a held request is rejected now; null if it may wait longer. */
@@ -239,6 +302,7 @@ function problemOf({ request, shard, heldAtMs, isDeferred }: Call, node: LocalNo
 }
 
 function requestBytes(request: ShardRequest): number {
+  if (request.type === 'run' || request.type === 'read-run') return request.run.bytes;
   if (request.type === 'read' || request.type === 'covering') return operationBytes(request.command);
   if (request.type === 'channels' && 'message' in request.call)
     return request.call.channel.length + request.call.message.length + 64;

@@ -9,11 +9,12 @@ import type { Reply } from '../../base/reply.ts';
 import { ALL_SLOTS, otherSlots, slotsWithout } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import { encodeResults } from '../channels/channel-call.ts';
-import type { Outcome, ShardService } from '../calls/command-service.ts';
+import type { Arrival, Executed, Outcome, ShardService } from '../calls/command-service.ts';
 import { NOT_OPEN } from '../calls/outcome-reply.ts';
-import { DEFERRED, slotOfRequest } from './requests.ts';
+import { DEFERRED, runOf, slotOfRequest } from './requests.ts';
 import type { ShardCallback, ShardRequest, Stream } from './requests.ts';
 import type { LocalNode } from './local-node.ts';
+import { slotAt } from '../../store/key.ts';
 
 export class Gate implements Stream {
   readonly #node: LocalNode;
@@ -28,12 +29,20 @@ export class Gate implements Stream {
 
   send(request: ShardRequest, round: number, done: ShardCallback): void {
     if (round === this.#deferredRound || !this.#admits(request)) this.defer(round, done);
-    else {
-      this.#execute(request, (outcome) => {
-        if (outcome.type !== 'replied' || !isNotServed(outcome.reply)) done(outcome);
-        else done({ type: 'deferred', repeated: this.repeatedOf(request) });
-      });
-    }
+    else this.#execute(request, this.#unlessMoved(request, done));
+  }
+
+  /** See `ShardService.executeNow`. */
+  executeNow(request: Arrival, round: number, done: ShardCallback): Executed | null {
+    if (round === this.#deferredRound || !this.#admits(request)) return null;
+    return this.#service.executeNow(request, this.#unlessMoved(request, done));
+  }
+
+  #unlessMoved(request: ShardRequest, done: ShardCallback): ShardCallback {
+    return (outcome, part) => {
+      if (outcome.type !== 'replied' || !isNotServed(outcome.reply)) done(outcome, part);
+      else done({ type: 'deferred', repeated: this.repeatedOf(request) }, part);
+    };
   }
 
   defer(round: number, done: ShardCallback): void {
@@ -60,6 +69,8 @@ export class Gate implements Stream {
     if (!shards) return request.type !== 'shard' && request.type !== 'covering';
     if (request.type === 'shard') return shards.isLeader;
     if (!shards.isSharded) return true;
+    const run = runOf(request);
+    if (run) return run.commands.every(({ position, definition }) => shards.admits(slotAt(position), definition.isWrite));
     const slot = slotOfRequest(request);
     return slot === NO_SLOT || shards.admits(slot, request.type === 'command' || request.type === 'transaction');
   }
@@ -69,6 +80,9 @@ export class Gate implements Stream {
     switch (request.type) {
       case 'read':
         service.read(request.command, done, request.replyBytesMax);
+        break;
+      case 'read-run':
+        service.read(request.run, done, request.replyBytesMax);
         break;
       case 'last-touches':
         service.lastTouches(request.keys, done);

@@ -6,10 +6,12 @@ import { keepReceived } from '../../net/peer/length-prefix.ts';
 import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
-import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts } from './requests.ts';
+import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts, runOf } from './requests.ts';
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { KeyChanges } from '../key-changes.ts';
+import { forPart } from '../calls/command-service.ts';
+import { Unanswered, WHOLE, withoutRun } from '../runs/sent-run.ts';
 
 export interface LinkParts {
   readonly network: PeerNetwork;
@@ -32,7 +34,12 @@ export class LinkClient implements ShardLinkEvents {
   readonly #changed: (notice: Notice | null) => void;
   readonly #open = new RequestMap<
     number,
-    { readonly request: ShardRequest; readonly stream: number; readonly done: ShardCallback }
+    {
+      readonly request: ShardRequest;
+      readonly stream: number;
+      readonly done: ShardCallback;
+      readonly parts: Unanswered | undefined;
+    }
   >();
   #requests = 0;
   #streams = 0;
@@ -69,17 +76,30 @@ export class LinkClient implements ShardLinkEvents {
   openStream(): Stream {
     const stream = (this.#streams += 1);
     return {
-      send: (request, round, done) => {
-        const id = (this.#requests += 1);
-        this.#open.set(id, { request, stream, done });
-        this.#send({ type: 'request', id, stream, round, request });
-      },
+      send: (request, round, done) => this.#request(stream, request, round, done),
       stopWaiting: (reply) => this.#send({ type: 'stop-waiting', stream, reply }),
       close: () => {
         this.#send({ type: 'close', stream });
         for (const [id, open] of this.#open.entries()) if (open.stream === stream) this.#finish(id, GONE);
       },
     };
+  }
+
+  #request(stream: number, request: ShardRequest, round: number, done: ShardCallback): void {
+    const run = runOf(request);
+    if (!run || this.notice?.takesRuns) {
+      const id = (this.#requests += 1);
+      this.#open.set(id, { request, stream, done, parts: run && new Unanswered(run) });
+      this.#send({ type: 'request', id, stream, round, request });
+      return;
+    }
+    for (const single of run.singles()) {
+      const older: ShardRequest =
+        request.type === 'read-run'
+          ? { type: 'read', command: single.commandAt(0), replyBytesMax: request.replyBytesMax }
+          : withoutRun(single);
+      this.#request(stream, older, round, forPart(done, single));
+    }
   }
 
   /** Called on every tick. */
@@ -100,6 +120,7 @@ export class LinkClient implements ShardLinkEvents {
     this.#heardAtMs = this.#clock.monotonicMs();
     const message = decodeMessage(keepReceived(bytes), this.#catalog);
     if (message.type === 'answer') this.#finish(message.id, message.outcome);
+    else if (message.type === 'part') this.#finish(message.id, message.outcome, message.span);
     else if (message.type === 'notice') this.#changed((this.notice = message.notice));
     else if (message.type === 'changes') this.#changes.publish(message.names, false);
     else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
@@ -121,8 +142,12 @@ export class LinkClient implements ShardLinkEvents {
     }
   }
 
-  #finish(id: number, outcome: ShardOutcome): void {
-    this.#open.take(id)?.done(outcome);
+  #finish(id: number, outcome: ShardOutcome, span = WHOLE): void {
+    const open = this.#open.get(id);
+    const parts = open?.parts?.take(span);
+    if (open?.parts?.isEmpty !== false) this.#open.take(id);
+    if (parts) for (const part of parts) open?.done(outcome, part);
+    else open?.done(outcome);
   }
 
   #send(message: Message): void {

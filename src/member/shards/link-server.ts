@@ -6,12 +6,13 @@ import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
 import { outcomeBytes } from '../writes/forwarding.ts';
 import { Gate } from './gate.ts';
 import { PING_MS, SILENCE_MS } from './limits.ts';
-import { decodeMessage, isBlocking, messageParts } from './requests.ts';
-import type { Message, ShardOutcome, ShardRequest } from './requests.ts';
+import { decodeMessage, isBlocking, messageParts, runOf } from './requests.ts';
+import type { Message, ShardCallback, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
 import type { KeyNames } from '../../store/changed-keys.ts';
 import type { ChangeListener } from '../key-changes.ts';
+import { spanOf } from '../runs/sent-run.ts';
 
 /** Limit for the unsent bytes of a link, and for the replies of one pipeline. Further reads are rejected, and the sender repeats them. */
 const LINK_REPLY_BYTES_MAX = 8 * 1024 * 1024;
@@ -54,7 +55,7 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     this.#sentNotice = { leader, isStopping };
     if (hasClaims) this.#sentMap = map;
     const claims = hasClaims ? map.claims : [];
-    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims, sendsChanges: true } });
+    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims, sendsChanges: true, takesRuns: true } });
   }
 
   changed(names: KeyNames): void {
@@ -120,22 +121,23 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     const stream = this.#streamOf(number);
     const { gate } = stream;
     const mayBlock = isBlocking(request);
+    const count = runOf(request)?.count ?? 1;
     // WAIT can take for ever, and gets no answer if its stream is closed.
-    const running = mayBlock || request.type === 'replicas' ? 0 : 1;
+    const running = mayBlock || request.type === 'replicas' ? 0 : count;
     // A full member defers requests, so that they use memory on the sender instead. Each link may still run one at a time: otherwise, two
     // members that are full of requests for each other would wait for ever.
     const isCrowded = this.#node.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
-    const answer = (given: ShardOutcome): void => {
+    const answer: ShardCallback = (given, part) => {
       const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
       const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : this.#signed(given);
       if (outcome.type === 'deferred' || request.type === 'describe' || request.type === 'covering') this.notify(true);
-      stream.open -= 1;
+      stream.open -= part?.count ?? count;
       stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
       if (mayBlock) stream.isBlocked = false;
-      this.#running -= running;
-      this.#send({ type: 'answer', id, outcome });
+      this.#running -= part?.count ?? running;
+      this.#send(part ? { type: 'part', id, outcome, span: spanOf(part) } : { type: 'answer', id, outcome });
     };
-    stream.open += 1;
+    stream.open += count;
     if (mayBlock) stream.isBlocked = true;
     this.#running += running;
     if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
@@ -157,7 +159,7 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
   }
 
   #limited(request: ShardRequest, stream: ServedStream): ShardRequest {
-    if (request.type !== 'read') return request;
+    if (request.type !== 'read' && request.type !== 'read-run') return request;
     const isCrowded = (): boolean => Math.max(stream.replyBytes, this.#link.waitingBytes) >= LINK_REPLY_BYTES_MAX;
     return { ...request, replyBytesMax: () => (isCrowded() ? 0 : (request.replyBytesMax?.() ?? 0)) };
   }

@@ -3,6 +3,7 @@ import { decodeBatch, writeSingleBatch } from '../../store/batch-codec.ts';
 import type { KeyNames } from '../../store/changed-keys.ts';
 import { mayWait, readWaitOf, waitOf } from '../../store/command.ts';
 import type { Command } from '../../store/command.ts';
+import { slotAt } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
 import { REPLY_BYTES_MAX } from '../../store/limits.ts';
 import type { Operation, ShardOperation } from '../../store/operation.ts';
@@ -12,13 +13,17 @@ import type { BytePart, ByteWriter } from '../../base/bytes.ts';
 import type { SlotClaim } from '../../base/slots.ts';
 import { decodeCalls, encodeCalls } from '../channels/channel-call.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
-import type { Outcome, ReadAfterWrite, Write } from '../calls/command-service.ts';
+import type { OrderedRun, Outcome, ReadAfterWrite, ReadRun, Write } from '../calls/command-service.ts';
 import { readOutcome, writeOutcome } from '../writes/forwarding.ts';
 import type { Catalog } from '../../store/catalog.ts';
+import type { Run } from '../../store/run.ts';
+import { readRun, writeRun } from '../runs/sent-run.ts';
 
 export type ShardRequest =
   | Write
   | ReadAfterWrite
+  | OrderedRun
+  | ReadRun
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
   | { readonly type: 'last-touches'; readonly keys: readonly Key[] }
   /** A command for all keys of the shard. The reply has the slots that it covered, as JSON, and the command's own reply. */
@@ -39,14 +44,15 @@ export interface Deferred {
 }
 
 export type ShardOutcome = Outcome | Deferred;
-export type ShardCallback = (outcome: ShardOutcome) => void;
+/** See `OutcomeCallback`. */
+export type ShardCallback = (outcome: ShardOutcome, part?: Run) => void;
 
 export const DEFERRED: Deferred = { type: 'deferred' };
 
 /** The requests of one client to one member. They take effect in order. */
 export interface Stream {
   /**
-   * Calls back once, never synchronously.
+   * Gives each command one outcome, never synchronously.
    *
    * @param round once a request is deferred, so are all later ones of the same round, to keep the order
    */
@@ -55,7 +61,11 @@ export interface Stream {
   close(): void;
 }
 
-/** The slot of all its keys, NO_SLOT or SEVERAL_SLOTS. */
+export function runOf(request: ShardRequest): Run | undefined {
+  return request.type === 'run' || request.type === 'read-run' ? request.run : undefined;
+}
+
+/** The slot of all its keys, NO_SLOT or SEVERAL_SLOTS. For a run, that of its first command. */
 export function slotOfRequest(request: ShardRequest): number {
   switch (request.type) {
     case 'command':
@@ -64,6 +74,9 @@ export function slotOfRequest(request: ShardRequest): number {
     case 'read':
     case 'read-after-write':
       return slotOfKeys(request.command.keys);
+    case 'run':
+    case 'read-run':
+      return slotAt(request.run.first.position);
     case 'last-touches':
       return slotOfKeys(request.keys);
     default:
@@ -81,6 +94,8 @@ export interface Notice {
   readonly claims: readonly SlotClaim[];
   /** It knows the message `watch-changes`, unlike release 0.2.0 (rule S16). */
   readonly sendsChanges?: boolean;
+  /** It knows runs, unlike release 0.4.0. */
+  readonly takesRuns?: boolean;
 }
 
 export type Message =
@@ -95,13 +110,15 @@ export type Message =
   | { readonly type: 'stop-waiting'; readonly stream: number; readonly reply: 'timeout' | 'error' }
   | { readonly type: 'close'; readonly stream: number }
   | { readonly type: 'answer'; readonly id: number; readonly outcome: ShardOutcome }
+  /** The answer for a part of a run: see `spanOf`. */
+  | { readonly type: 'part'; readonly id: number; readonly outcome: ShardOutcome; readonly span: number }
   | { readonly type: 'notice'; readonly notice: Notice }
   /** Starts or ends the messages `changes`. They cover all that later requests don't see yet. */
   | { readonly type: 'watch-changes'; readonly isWanted: boolean }
   | { readonly type: 'changes'; readonly names: KeyNames };
 
 /** The order defines their codes. */
-const MESSAGES = ['ping', 'request', 'stop-waiting', 'close', 'answer', 'notice', 'watch-changes', 'changes'] as const;
+const MESSAGES = ['ping', 'request', 'stop-waiting', 'close', 'answer', 'notice', 'watch-changes', 'changes', 'part'] as const;
 const REQUESTS = [
   'command',
   'transaction',
@@ -115,6 +132,8 @@ const REQUESTS = [
   'channels',
   'describe',
   'eviction',
+  'run',
+  'read-run',
 ] as const;
 
 /** The encoded message. It refers to long arguments and values. */
@@ -139,6 +158,13 @@ export function messageParts(message: Message): BytePart[] {
       else if (outcome.repeated) writeSingleBatch(writer, outcome.repeated);
       break;
     }
+    case 'part':
+      writer
+        .uint53(message.id)
+        .uint32(message.span)
+        .boolean(message.outcome.type === 'deferred');
+      if (message.outcome.type !== 'deferred') writeOutcome(writer, message.outcome);
+      break;
     case 'notice':
       writer.text(JSON.stringify(message.notice));
       break;
@@ -166,7 +192,7 @@ export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
         id: reader.uint53(),
         stream: reader.uint53(),
         round: reader.uint53(),
-        request: readRequest(reader, catalog),
+        request: readRequest(reader, bytes, catalog),
       };
     case 'stop-waiting':
       return { type, stream: reader.uint53(), reply: reader.boolean() ? 'error' : 'timeout' };
@@ -181,6 +207,8 @@ export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
         outcome: reader.remaining > 0 ? { type: 'deferred', repeated: readCommand(reader, catalog) } : DEFERRED,
       };
     }
+    case 'part':
+      return { type, id: reader.uint53(), span: reader.uint32(), outcome: reader.boolean() ? DEFERRED : readOutcome(reader) };
     case 'notice':
       return { type, notice: parseJson(reader.bytes()) as Notice };
     case 'watch-changes':
@@ -199,10 +227,15 @@ export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
 function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   writer.uint8(REQUESTS.indexOf(request.type));
   switch (request.type) {
+    case 'run':
+      writeRun(writer, request.run);
+      break;
     case 'read':
+    case 'read-run':
       // The reply comes back in one message, so it can't be streamed.
       writer.uint53(Math.floor(Math.min(request.replyBytesMax?.() ?? Infinity, REPLY_BYTES_MAX)));
-      writeSingleBatch(writer, request.command);
+      if (request.type === 'read') writeSingleBatch(writer, request.command);
+      else writeRun(writer, request.run);
       break;
     case 'read-after-write':
     case 'covering':
@@ -229,9 +262,15 @@ function writeRequest(writer: ByteWriter, request: ShardRequest): void {
   }
 }
 
-function readRequest(reader: ByteReader, catalog: Catalog): ShardRequest {
+function readRequest(reader: ByteReader, bytes: Buffer, catalog: Catalog): ShardRequest {
   const type = REQUESTS[reader.uint8()];
   switch (type) {
+    case 'run':
+      return { type, run: readRun(reader, bytes, catalog.runs) };
+    case 'read-run': {
+      const replyBytesMax = reader.uint53();
+      return { type, run: readRun(reader, bytes, catalog.runs), replyBytesMax: () => replyBytesMax };
+    }
     case 'read': {
       const replyBytesMax = reader.uint53();
       return { type, command: readCommand(reader, catalog), replyBytesMax: () => replyBytesMax };
@@ -278,6 +317,7 @@ export function isBlocking(request: ShardRequest): boolean {
 
 /** Whether the request changes nothing, so that it can be sent again after an unknown outcome. */
 export function isRepeatable(request: ShardRequest): boolean {
+  if (request.type === 'run' || request.type === 'read-run') return request.run.writes === 0;
   if (request.type === 'covering') return request.command.action.type !== 'write';
   return ['read', 'read-after-write', 'last-touches', 'replicas', 'describe'].includes(request.type);
 }

@@ -48,15 +48,15 @@ export class Admission {
     return this.#calls - this.#routedCalls >= this.#callsMax || bytes >= this.#bytesMax || this.#takesShortMemory(bytes);
   }
 
-  enterRouted(bytes: number): void {
-    this.enter(bytes);
-    this.#routedCalls += 1;
+  enterRouted(bytes: number, calls = 1): void {
+    this.enter(bytes, calls);
+    this.#routedCalls += calls;
     this.#routedBytes += bytes;
   }
 
-  leaveRouted(bytes: number): void {
-    this.leave(bytes);
-    this.#routedCalls -= 1;
+  leaveRouted(bytes: number, calls = 1): void {
+    this.leave(bytes, calls);
+    this.#routedCalls -= calls;
     this.#routedBytes -= bytes;
   }
 

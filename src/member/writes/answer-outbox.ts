@@ -10,6 +10,7 @@ import { answerFrames, groupAnswers, outcomeBytes } from './forwarding.ts';
 import type { ForwardedAnswer } from './forwarding.ts';
 import { FORWARD_TIMEOUT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
+import { WHOLE } from '../runs/sent-run.ts';
 
 /** Limit for the replies that wait for one follower. Above it, the follower is only told that the outcome is unknown. */
 export const WAITING_REPLY_BYTES_MAX = 4 * 1024 * 1024;
@@ -35,11 +36,11 @@ export class AnswerOutbox {
     this.#send = send;
   }
 
-  add(to: PeerAddress, request: number, outcome: Outcome): void {
+  add(to: PeerAddress, request: number, outcome: Outcome, span = WHOLE): void {
     const box = this.#boxes.get(to.id) ?? { to, answers: [], bytes: 0, blockedSinceMs: null, isDue: true };
     this.#boxes.set(to.id, box);
-    if (box.blockedSinceMs === null) box.answers.push({ request, outcome });
-    else keep(box, { request, outcome });
+    if (box.blockedSinceMs === null) box.answers.push({ request, outcome, span });
+    else keep(box, { request, outcome, span });
   }
 
   get isEmpty(): boolean {
@@ -73,9 +74,9 @@ export class AnswerOutbox {
   }
 }
 
-function keep(box: Box, { request, outcome }: ForwardedAnswer): void {
-  const bytes = outcomeBytes(outcome);
+function keep(box: Box, answer: ForwardedAnswer): void {
+  const bytes = outcomeBytes(answer.outcome);
   const fits = box.bytes + bytes <= WAITING_REPLY_BYTES_MAX;
-  box.answers.push({ request, outcome: fits ? outcome : NOT_KEPT });
+  box.answers.push(fits ? answer : { ...answer, outcome: NOT_KEPT });
   if (fits) box.bytes += bytes;
 }

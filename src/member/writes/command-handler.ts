@@ -9,7 +9,8 @@ import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
 import type { Operation } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import { forPart } from '../calls/command-service.ts';
+import type { Arrival, Executed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { ForwardTable } from './forward-table.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
@@ -21,19 +22,19 @@ import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
-import { addsData, commandsOf, operationBytes } from './operations.ts';
+import { addsData, commandsOf, operationBytes, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { Command } from '../../store/command.ts';
 import type { Leader, LeaderParts } from './leader.ts';
 import type { TimeAhead } from './log-time.ts';
 import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import { spanOf, withoutRun } from '../runs/sent-run.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -42,6 +43,8 @@ export type Fullness = 'no' | 'memory' | 'disk';
 const FORWARDED_SHARE = 1 / 4;
 /** Such as the end of a blocked command's wait, which later writes rely on. */
 const ALWAYS_ACCEPTED_BYTES_MAX = 4096;
+/** From this feature level on, every member knows runs. */
+const RUNS_LEVEL = 4;
 
 export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
@@ -93,11 +96,16 @@ export class CommandHandler implements ReplicaComponent {
     };
   }
 
-  /** The leader, if a command that has just arrived may run without waiting for a turn. */
-  leaderFor(command: Command | null): Leader | null {
+  /** See `ShardService.executeNow`. */
+  executeNow(operation: Arrival, done: OutcomeCallback): Executed | null {
     if (!this.#mayOvertake || !this.#leader.isReady) return null;
+    const { isFast } =
+      operation.type === 'run' ? operation.run : (operation.type === 'command' ? operation : operation.command).definition;
     // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).
-    return !command || command.definition.isFast || this.#replica.network.isFlushed?.() !== false ? this.#leader : null;
+    if (!isFast && this.#replica.network.isFlushed?.() === false) return null;
+    this.#leader.catchUp(this.#clock.monotonicMs());
+    const executed = this.#leader.execute({ operation, done }, true);
+    return executed.count > 0 ? executed : null;
   }
 
   /** No later write may run before the next turn: it could serve a blocked command that has ended, or abort an earlier EXEC. */
@@ -153,22 +161,26 @@ export class CommandHandler implements ReplicaComponent {
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
     const pages = this.#readAhead(requests);
     for (const { request, operation } of requests) {
-      const answer = (outcome: Outcome): void => this.#answer(from, request, outcome);
       if (status.role !== 'leader' || status.term !== term) {
-        answer({ type: 'refused', code: 'LOADING', message: 'the command was forwarded to a former leader' });
+        this.#answer(from, request, {
+          type: 'refused',
+          code: 'LOADING',
+          message: 'the command was forwarded to a former leader',
+        });
         continue;
       }
       const bytes = operationBytes(operation);
-      if (!this.#hasRoomFor(from.id, bytes, status)) {
-        answer({ type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
+      const count = operation.type === 'run' ? operation.run.count : 1;
+      if (!this.#hasRoomFor(from.id, bytes / count, status)) {
+        this.#answer(from, request, { type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
         continue;
       }
-      this.#admission.enter(bytes);
+      this.#admission.enter(bytes, count);
       this.#countForwarded(from.id, bytes);
-      const done = (outcome: Outcome): void => {
-        this.#admission.leave(bytes);
-        this.#countForwarded(from.id, -bytes);
-        answer(outcome);
+      const done: OutcomeCallback = (outcome, part) => {
+        this.#admission.leave(part?.bytes ?? bytes, part?.count ?? count);
+        this.#countForwarded(from.id, -(part?.bytes ?? bytes));
+        this.#answer(from, request, outcome, spanOf(part));
       };
       this.#writes.push({ operation, done, deadlineMs, pages, origin: { member: from.id, request } });
     }
@@ -216,7 +228,7 @@ export class CommandHandler implements ReplicaComponent {
   onForwardAnswer(from: MemberId, frame: ForwardAnswerFrame): void {
     const assembler = this.#assemblers.get(from) ?? new AnswerAssembler();
     this.#assemblers.set(from, assembler);
-    for (const { request, outcome } of assembler.push(frame)) this.#forwards.answered(from, request, outcome);
+    for (const { request, outcome, span } of assembler.push(frame)) this.#forwards.answered(from, request, outcome, span);
     if (this.#arrived.length > 0) this.#replica.wake();
   }
 
@@ -273,38 +285,50 @@ export class CommandHandler implements ReplicaComponent {
 
   /** False if some writes have to wait for a later turn. */
   #runAll(ahead: TimeAhead | null, rejectsWrites: boolean): boolean {
-    const leader = this.#leader;
-    const writes = this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived];
+    const mayReject = rejectsWrites || ahead !== null || this.#diskFull;
+    const waiting = this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived];
+    const writes = mayReject ? waiting.flatMap(singlesOf) : waiting;
     this.#writes = [];
     this.#arrived = [];
-    const endMs = writes.length > 1 ? this.#clock.monotonicMs() + RUN_MS_PER_TURN : Infinity;
-    let position = -1;
+    const endMs = this.#clock.monotonicMs() + RUN_MS_PER_TURN;
+    let hasBegun = false;
     const cold: WaitingOperation[] = [];
     const coldMembers = new Set<string | undefined>();
-    for (const write of writes) {
-      position += 1;
-      const { operation, done } = write;
+    for (let position = 0, write = writes[0]; write; write = writes[(position += 1)]) {
+      const { operation } = write;
       // To all others, that is the same as a delay in the network.
       if (write.pages?.areLoading) coldMembers.add(write.origin?.member);
       if (coldMembers.size > 0 && coldMembers.has(write.origin?.member)) {
         cold.push(write);
         continue;
       }
-      const isLate = position > 0 && this.#clock.monotonicMs() >= endMs;
+      const isLate = hasBegun && this.#clock.monotonicMs() >= endMs;
       if (isLate || !this.#leader.isReady) {
         this.#writes = [...cold, ...writes.slice(position), ...this.#writes];
         if (isLate) this.#replica.wake();
         return false;
       }
-      // No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17).
-      const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
-      if (reply) done({ type: 'replied', reply });
-      else if (this.#diskFull && addsData(operation, this.#replica.state.catalog))
-        done({ type: 'refused', code: 'OOM', message: "the leader's disk is full" });
-      else leader.execute(write);
+      hasBegun = true;
+      const rejection = mayReject && this.#rejectionOf(operation, ahead, rejectsWrites);
+      if (rejection) {
+        write.done(rejection);
+        continue;
+      }
+      const { count } = this.#leader.execute(write);
+      if (operation.type === 'run' && count < operation.run.count)
+        writes[position--] = waitingPart(write, operation.run.slice(count));
     }
     if (cold.length > 0) this.#writes = [...cold, ...this.#writes];
     return true;
+  }
+
+  /** No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17). */
+  #rejectionOf(single: OrderedOperation, ahead: TimeAhead | null, rejectsWrites: boolean): Outcome | null {
+    const operation = single.type === 'run' ? withoutRun(single.run) : single;
+    const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
+    if (reply) return { type: 'replied', reply };
+    const needsSpace = this.#diskFull && addsData(operation, this.#replica.state.catalog);
+    return needsSpace ? { type: 'refused', code: 'OOM', message: "the leader's disk is full" } : null;
   }
 
   /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
@@ -337,6 +361,7 @@ export class CommandHandler implements ReplicaComponent {
 
   #forward(leader: Member, status: CoreStatus): void {
     if (this.#arrived.length === 0) return;
+    if (this.#replica.state.featureLevel < RUNS_LEVEL) this.#arrived = this.#arrived.flatMap(withoutRuns);
     const nowMs = this.#clock.monotonicMs();
     const { term } = status;
     const shareBytes = this.#shareBytes(status);
@@ -418,8 +443,21 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  #answer(to: PeerAddress, request: number, outcome: Outcome): void {
-    this.#answers.add(to, request, outcome);
+  #answer(to: PeerAddress, request: number, outcome: Outcome, span?: number): void {
+    this.#answers.add(to, request, outcome, span);
     this.#replica.wake();
   }
+}
+
+function singlesOf(waiting: WaitingOperation): WaitingOperation | WaitingOperation[] {
+  const { operation } = waiting;
+  return operation.type === 'run' && operation.run.count > 1
+    ? operation.run.singles().map((run) => waitingPart(waiting, run))
+    : waiting;
+}
+
+function withoutRuns(waiting: WaitingOperation): WaitingOperation | WaitingOperation[] {
+  const { operation, done } = waiting;
+  if (operation.type !== 'run') return waiting;
+  return operation.run.singles().map((single) => ({ operation: withoutRun(single), done: forPart(done, single) }));
 }

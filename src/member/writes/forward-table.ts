@@ -11,6 +11,7 @@ import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { ForwardedRequest } from './forwarding.ts';
 import { FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../limits.ts';
 import type { RequestNumbers } from './request-numbers.ts';
+import { loggedPart, Unanswered, WHOLE } from '../runs/sent-run.ts';
 
 interface Forwarded {
   readonly leader: MemberId;
@@ -20,6 +21,8 @@ interface Forwarded {
   isCovered: boolean;
   readonly bytes: number;
   readonly done: OutcomeCallback;
+  /** Null unless it is a run. */
+  readonly parts: Unanswered | null;
 }
 
 const NOT_REPLICATED: Outcome = {
@@ -54,7 +57,8 @@ export class ForwardTable {
     const bytes = operationBytes(operation);
     this.#bytes += bytes;
     this.#termMin = Math.min(this.#termMin, term);
-    this.#open.set(request, { leader, term, deadlineMs, isCovered: false, bytes, done });
+    const parts = operation.type === 'run' ? new Unanswered(operation.run) : null;
+    this.#open.set(request, { leader, term, deadlineMs, isCovered: false, bytes, done, parts });
     return { request, operation };
   }
 
@@ -63,8 +67,8 @@ export class ForwardTable {
     this.#finish(request, { type: 'refused', code: 'LOADING', message: 'the leader cannot be reached from this member' });
   }
 
-  answered(from: MemberId, request: number, outcome: Outcome): void {
-    if (this.#open.get(request)?.leader === from) this.#finish(request, outcome);
+  answered(from: MemberId, request: number, outcome: Outcome, span = WHOLE): void {
+    if (this.#open.get(request)?.leader === from) this.#finish(request, outcome, span);
   }
 
   isOpen(request: number): boolean {
@@ -73,7 +77,8 @@ export class ForwardTable {
 
   /** An entry with this operation was applied. */
   applied(request: number, reply: Reply): void {
-    this.#finish(request, { type: 'replied', reply });
+    const part = this.#open.get(request)?.parts ? loggedPart(reply) : { span: WHOLE, reply };
+    if (part) this.#finish(request, { type: 'replied', reply: part.reply }, part.span);
   }
 
   /** An entry of this term was applied. In a log without gaps, no entry of an earlier term can follow. */
@@ -131,10 +136,15 @@ export class ForwardTable {
     }
   }
 
-  #finish(request: number, outcome: Outcome): void {
-    const forwarded = this.#open.take(request);
+  #finish(request: number, outcome: Outcome, span = WHOLE): void {
+    const forwarded = this.#open.get(request);
     if (!forwarded) return;
-    this.#bytes -= forwarded.bytes;
-    forwarded.done(outcome);
+    const parts = forwarded.parts?.take(span);
+    if (forwarded.parts?.isEmpty !== false) {
+      this.#open.take(request);
+      this.#bytes -= forwarded.bytes;
+    }
+    if (parts) for (const part of parts) forwarded.done(outcome, part);
+    else forwarded.done(outcome);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { batchDecoder, writeSingleBatch } from '../../store/batch-codec.ts';
 import { present } from '../../base/assert.ts';
-import { ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../base/bytes.ts';
+import { asBuffer, ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../base/bytes.ts';
 import type { BytePart, ByteWriter } from '../../base/bytes.ts';
 import { LONG_FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
 import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
@@ -17,6 +17,7 @@ import type { Outcome } from '../calls/command-service.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import { releaseReply } from '../../base/reply.ts';
+import { readRun, WHOLE, writeRun } from '../runs/sent-run.ts';
 
 export interface ForwardedRequest {
   /** Unique since the sender started. */
@@ -27,7 +28,13 @@ export interface ForwardedRequest {
 export interface ForwardedAnswer {
   readonly request: number;
   readonly outcome: Outcome;
+  /** For a part of a run: see `spanOf`. */
+  readonly span?: number;
 }
+
+/** From feature level 4 on: the kind of a request that is a run, and that of an outcome that begins with a span. */
+const RUN = 2;
+const PART = 3;
 
 /** The order defines their codes in frames. */
 const refusalCodes = ['LOADING', 'OOM', 'CROWDED'] as const;
@@ -46,14 +53,14 @@ const USUAL_REQUEST_BYTES = 512;
 const FIRST_PART_BYTES_MAX = 128 * 1024;
 
 function requestParts(term: number, requests: readonly ForwardedRequest[]): BytePart[] {
-  const writer = new PartsWriter(Math.min(FIRST_PART_BYTES_MAX, USUAL_REQUEST_BYTES * requests.length))
-    .uint53(term)
-    .uint32(requests.length);
+  let bytes = 0;
+  for (const { operation } of requests) bytes += operation.type === 'run' ? 32 + operation.run.bytes : USUAL_REQUEST_BYTES;
+  const writer = new PartsWriter(Math.min(FIRST_PART_BYTES_MAX, bytes)).uint53(term).uint32(requests.length);
   for (const { request, operation } of requests) {
-    const isRead = operation.type === 'read-after-write';
-    const carried = isRead ? operation.command : operation;
-    writer.uint53(request).uint8(isRead ? 1 : 0);
-    writeSingleBatch(writer, carried);
+    writer.uint53(request);
+    if (operation.type === 'run') writeRun(writer.uint8(RUN), operation.run);
+    else if (operation.type === 'read-after-write') writeSingleBatch(writer.uint8(1), operation.command);
+    else writeSingleBatch(writer.uint8(0), operation);
   }
   return writer.finish();
 }
@@ -78,7 +85,12 @@ export function decodeForwardRequests(
   const requests: ForwardedRequest[] = [];
   for (let position = 0; position < count; position += 1) {
     const request = reader.uint53();
-    const isRead = reader.uint8() === 1;
+    const kind = reader.uint8();
+    if (kind === RUN) {
+      requests.push({ request, operation: { type: 'run', run: readRun(reader, asBuffer(bytes), catalog.runs) } });
+      continue;
+    }
+    const isRead = kind === 1;
     const length = reader.uint32();
     reader.skip(length);
     const operation = decodeBatch(reader.offset - length, reader.offset).operations[0];
@@ -97,7 +109,10 @@ export function encodeForwardAnswers(answers: readonly ForwardedAnswer[]): Buffe
 
 function answerParts(answers: readonly ForwardedAnswer[]): BytePart[] {
   const writer = new PartsWriter(1024).uint32(answers.length);
-  for (const { request, outcome } of answers) writeOutcome(writer.uint53(request), outcome);
+  for (const { request, outcome, span = WHOLE } of answers) {
+    writer.uint53(request);
+    writeOutcome(span === WHOLE ? writer : writer.uint8(PART).uint32(span), outcome);
+  }
   return writer.finish();
 }
 
@@ -204,15 +219,17 @@ export function decodeForwardAnswers(bytes: Uint8Array): ForwardedAnswer[] {
   const count = reader.uint32();
   const answers: ForwardedAnswer[] = [];
   for (let position = 0; position < count; position += 1) {
-    answers.push({ request: reader.uint53(), outcome: readOutcome(reader) });
+    const request = reader.uint53();
+    const type = reader.uint8();
+    if (type === PART) answers.push({ request, span: reader.uint32(), outcome: readOutcome(reader) });
+    else answers.push({ request, outcome: readOutcome(reader, type) });
   }
   reader.end();
   return answers;
 }
 
 /** @throws MalformedBytesError */
-export function readOutcome(reader: ByteReader): Outcome {
-  const type = reader.uint8();
+export function readOutcome(reader: ByteReader, type = reader.uint8()): Outcome {
   if (type === 0) return { type: 'replied', reply: readReply(reader) };
   if (type === 2) return { type: 'unknown', message: reader.text() };
   const code = refusalCodes[reader.uint8()];

@@ -13,8 +13,8 @@ import { errorMessage } from '../../base/error-message.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
-import type { OutcomeCallback } from '../calls/command-service.ts';
-import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN } from '../limits.ts';
+import type { Executed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN, WORK_PER_TURN } from '../limits.ts';
 import type { Log } from '../log.ts';
 import type { NodePorts } from '../ports.ts';
 import type { Replica } from '../replica.ts';
@@ -22,18 +22,20 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import type { Freeze } from './freeze.ts';
-import { operationBytes } from './operations.ts';
+import { operationBytes, waitingPart } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
-import type { ReplySink } from '../../base/words.ts';
-import type { DirectCall } from '../../store/direct.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import { isPageError } from '../../pages/page-file.ts';
+import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import type { Run } from '../../store/run.ts';
+import { RunCursor } from '../runs/cursor.ts';
+import { loggedReply } from '../runs/sent-run.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -49,7 +51,9 @@ export interface LeaderParts {
   readonly log: Log;
 }
 
-/** The share of the memory pool for the replies of operations that have waited for a turn, until their commit. */
+/** A run pauses after replies of this size. A longer read isn't executed on its arrival, because it needs room, and may be streamed. */
+const SHORT_REPLIES_BYTES = 256 * 1024;
+/** The share of the memory pool for the replies that wait for a commit. */
 const REPLIES_SHARE = 1 / 8;
 const TICK: Operation = { type: 'tick' };
 /** How much earlier than its arrival the log time of an operation may be. */
@@ -77,6 +81,8 @@ export class Leader implements ReplicaComponent {
   /** Ends the script that has paused in the open entry; null if there is none. */
   #cancelScript: (() => void) | null = null;
   #current: Round | null = null;
+  /** The run that is being executed. Its open part belongs to the current round. */
+  #cursor: RunCursor | null = null;
   /** The rounds before the current one, oldest first. */
   #closed: Round[] = [];
   /** How many more bytes may be uncommitted. */
@@ -125,21 +131,65 @@ export class Leader implements ReplicaComponent {
     return (this.#current ??= new Round(this.#term ?? 0));
   }
 
-  /** Runs an operation, or a read in order with them. Only while `isReady`. */
-  execute(waiting: WaitingOperation): void {
-    const { operation, done, origin } = waiting;
-    const command = operation.type === 'read-after-write' ? operation.command : operation;
-    const reply = command.type === 'command' ? this.run(command, origin) : this.#write(command, origin);
-    const finish: OutcomeCallback = (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome));
-    if (!reply) {
-      if (command.type === 'command') this.#runSlowly(command, finish, origin);
-      return;
+  /**
+   * Runs an operation, a read in order with them, or the start of a run. Only while `isReady`.
+   *
+   * @param isArriving see `ShardService.executeNow`. Otherwise at least one command is executed
+   */
+  execute(waiting: WaitingOperation, isArriving = false): Executed {
+    const { operation } = waiting;
+    const before = this.#replyBytes;
+    const count =
+      operation.type === 'run'
+        ? this.#executeRun(waiting, operation.run, isArriving)
+        : this.#executeOne(waiting, operation.type === 'read-after-write' ? operation.command : operation, isArriving);
+    return { count, replyBytes: this.#replyBytes - before };
+  }
+
+  #executeOne(waiting: WaitingOperation, operation: Operation, isArriving: boolean): number {
+    const { done, origin } = waiting;
+    const reply = operation.type === 'command' ? this.#run(operation, isArriving, origin) : this.#write(operation, origin);
+    if (reply) this.#holdReply(waiting, { type: 'replied', reply });
+    else if (isArriving) return 0;
+    else if (operation.type === 'command')
+      this.#runSlowly(operation, (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome)), origin);
+    return 1;
+  }
+
+  #executeRun(waiting: WaitingOperation, run: Run, isArriving: boolean): number {
+    const { state } = this.#replica;
+    const { origin } = waiting;
+    const { recordedBytes } = state.drafts;
+    const cursor = (this.#cursor = new RunCursor(run, (outcome, part) => {
+      if (origin && part.writes > 0 && outcome.type === 'replied' && state.drafts.isOpen)
+        state.drafts.logOutcome(loggedReply(part, outcome.reply), origin, recordedBytes);
+      this.#holdReply(waiting, outcome, part);
+    }));
+    const workMax = state.work + WORK_PER_TURN;
+    const replyBytesMax = this.#replyBytes + SHORT_REPLIES_BYTES;
+    for (let next = cursor.next; next; next = cursor.next) {
+      if (!this.#runDirect(cursor)) {
+        const reply = this.#run(cursor.command(), isArriving);
+        if (!reply) break;
+        cursor.add({ type: 'replied', reply });
+      }
+      // The log gets only the replies of writes.
+      if (origin && cursor.next?.definition.isWrite !== next.definition.isWrite) cursor.endPart();
+      if (!this.isReady || state.work >= workMax || this.#replyBytes >= replyBytesMax) break;
     }
-    const bytes = encodedBytes(reply);
+    cursor.endPart();
+    this.#cursor = null;
+    return cursor.done;
+  }
+
+  /** The outcome of what has just run waits for its round (rule S27). */
+  #holdReply(waiting: WaitingOperation, outcome: Outcome, part?: Run): void {
+    const bytes = outcome.type === 'replied' ? encodedBytes(outcome.reply) : 0;
     this.#countReply(bytes);
     this.round.waiters.push((failure) => {
       this.#countReply(-bytes);
-      finish(failure ?? { type: 'replied', reply });
+      if (failure === UNDONE) this.onUndone(part ? waitingPart(waiting, part) : waiting);
+      else waiting.done(failure ?? outcome, part);
     });
   }
 
@@ -151,38 +201,36 @@ export class Leader implements ReplicaComponent {
     this.#parts.memory.add('replies', bytes);
   }
 
-  /**
-   * Runs a command, whose reply must then wait for `round`. Only while `isReady`.
-   *
-   * @returns null for a script that takes too long to run without a pause. It has had no effect.
-   */
-  run(command: Command, origin?: Origin, replyBytesMax?: number): Reply | null {
+  /** Null, without any effect, for a script that takes too long to run without a pause, and for a long read that is arriving. */
+  #run(command: Command, isArriving: boolean, origin?: Origin): Reply | null {
     const { isScript } = command.definition;
     if (isScript && !this.#parts.watchdog.tryQuickly(command)) return null;
-    const reply = command.action.type === 'write' ? this.#write(command, origin) : this.#read(command, replyBytesMax);
+    const isWrite = command.action.type === 'write';
+    const reply = isWrite ? this.#write(command, origin) : this.#read(command, isArriving ? SHORT_REPLIES_BYTES : undefined);
+    if (isArriving && !isWrite && reply === REPLY_TOO_LONG) return null;
     if (!isScript || reply !== SCRIPT_TIMED_OUT) return reply;
     this.#parts.watchdog.wasSlow(command);
     return null;
   }
 
-  /** Call this before `runDirect`. Afterwards, `round` is the one of that command. False if it may not run now. */
-  beginDirect(isWrite: boolean): boolean {
+  /** Runs the next command on the direct path. False, without any effect, if it has to take the general one. */
+  #runDirect(cursor: RunCursor): boolean {
     const { state } = this.#replica;
-    if (!this.isReady || (isWrite && (state.isStandby || state.featureLevel === 1))) return false;
-    if (isWrite) this.#openFor(false);
-    return true;
-  }
-
-  /** Like `run`, on the direct path. False, without any effect, if the command has to take the general one. */
-  runDirect(call: DirectCall, out: ReplySink): boolean {
-    const { state } = this.#replica;
-    if (!call.command.isWrite) return state.readDirectly(call, out, (this.#readTimeMs ??= this.#replica.timeMs()));
-    try {
-      return state.drafts.runDirect(call, out);
-    } catch (error) {
-      this.#failed(error);
-      return false;
+    const call = cursor.directCall();
+    if (!call || state.isStandby) return false;
+    if (!call.command.isWrite) {
+      if (!state.readDirectly(call, cursor.output, (this.#readTimeMs ??= this.#replica.timeMs()))) return false;
+    } else {
+      this.#openFor(false);
+      try {
+        if (!state.drafts.runDirect(call, cursor.output)) return false;
+      } catch (error) {
+        cursor.add({ type: 'replied', reply: this.#failed(error) });
+        return true;
+      }
     }
+    cursor.wroteReply();
+    return true;
   }
 
   /**
@@ -298,6 +346,7 @@ export class Leader implements ReplicaComponent {
 
   /** Undoes the open entry. Its other operations are sent again. */
   #dropOpen(): void {
+    this.#cursor?.endPart();
     const round = this.#current;
     this.#current = null;
     this.#replica.state.drafts.undo(0);
@@ -333,6 +382,7 @@ export class Leader implements ReplicaComponent {
   #seal(): void {
     const { drafts } = this.#replica.state;
     if (!drafts.isOpen) return;
+    this.#cursor?.endPart();
     const { round } = this;
     round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
     const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);

@@ -1,12 +1,14 @@
 /** What waits to be run by the leader, and how much room it needs. */
 import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
-import type { OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
+import type { OrderedRun, OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { Command } from '../../store/command.ts';
+import type { Run } from '../../store/run.ts';
+import { forPart } from '../calls/command-service.ts';
 
 /** Everything that the leader executes in order of arrival. */
-export type OrderedOperation = Operation | ReadAfterWrite;
+export type OrderedOperation = Operation | ReadAfterWrite | OrderedRun;
 
 export interface WaitingOperation {
   /** Only for a forwarded one. While its pages are read ahead, it waits, and so do the later ones of its member. */
@@ -19,9 +21,16 @@ export interface WaitingOperation {
   readonly origin?: Origin;
 }
 
+/** A part of a waiting run that has to wait by itself. */
+export function waitingPart(waiting: WaitingOperation, run: Run): WaitingOperation {
+  return { ...waiting, operation: { type: 'run', run }, done: forPart(waiting.done, run) };
+}
+
 /** Approximate size of an operation in the log. */
 export function operationBytes(operation: OrderedOperation): number {
   switch (operation.type) {
+    case 'run':
+      return operation.run.bytes;
     case 'read-after-write':
       return partsBytes(operation.command.arguments);
     case 'command':
@@ -84,6 +93,7 @@ export function keysBytes(keys: readonly Key[]): number {
 /** The commands whose keys it uses. */
 export function commandsOf(operation: WaitingOperation['operation']): readonly Command[] {
   if (operation.type === 'command') return [operation];
+  if (operation.type === 'run') return operation.run.commands.map((_, place) => operation.run.commandAt(place));
   if (operation.type === 'transaction') return operation.commands;
   return operation.type === 'blocking' || operation.type === 'read-after-write' ? [operation.command] : [];
 }

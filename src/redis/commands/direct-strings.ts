@@ -70,9 +70,14 @@ function store(
   out: ReplySink,
   writer: KeyspaceWriter,
 ): void {
-  if (key.isShortOrMissing && words.lengthOf(word) <= COMPACT_VALUE_BYTES_MAX)
+  const named = writer.notifies ? keyOf(words, key) : null;
+  if (key.isShortOrMissing && words.lengthOf(word) <= COMPACT_VALUE_BYTES_MAX) {
+    const isNew = !key.exists;
     writer.storeShort(key, words.bytes, words.startOf(word), words.endOf(word), deadlineMs);
-  else writer.put(keyOf(words, key), words.viewOf(word), deadlineMs);
+    if (named && isNew) writer.notify('n', 'new', named);
+  } else writer.put(keyOf(words, key), words.viewOf(word), deadlineMs);
+  if (named) writer.notify('$', 'set', named);
+  if (named && deadlineMs !== null) writer.notify('g', 'expire', named);
   out.ok();
 }
 
@@ -94,7 +99,10 @@ export function directIncrement(sign: 1 | -1): DirectCommand {
       rest = tens;
     } while (rest > 0);
     if (sum < 0) digits[--start] = 0x2d;
+    const isNew = !key.exists;
     writer.storeShort(key, digits, start, digits.length, key.deadlineMs);
+    if (writer.notifies && isNew) writer.notify('n', 'new', keyOf(words, key));
+    if (writer.notifies) writer.notify('$', 'incrby', keyOf(words, key));
     out.integer(sum);
     return true;
   });

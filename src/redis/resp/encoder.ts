@@ -64,7 +64,7 @@ export class ReplyEncoder implements ReplySink {
   #lender: BlockPool | null = null;
 
   /**
-   * @param blocks for short output. The encoder must then end with `take`, `moveTo` or `discard`
+   * @param blocks for short output. The encoder must then end with `take` or `discard`
    * @param sinkProtocol for the replies of direct commands
    */
   constructor(blocks: BlockPool | null = null, sinkProtocol: RespVersion = 2) {
@@ -102,28 +102,6 @@ export class ReplyEncoder implements ReplySink {
       else if (!output.isShared) freeMemory(output.bytes);
     }
     this.#dropBuffer();
-  }
-
-  /** Appends everything written so far to another encoder. */
-  moveTo(target: ReplyEncoder): void {
-    if (this.#earlier !== null) {
-      const earlierBytes = this.#earlierBytes;
-      for (const output of this.#takeEarlier()) target.#refer(output, 0);
-      target.#earlierBytes += earlierBytes;
-    }
-    if (target.#length > 0) {
-      const at = target.#reserve(this.#length);
-      this.#buffer.copy(target.#buffer, at, 0, this.#length);
-      this.#dropBuffer();
-      return;
-    }
-    if (target.#buffer !== EMPTY) target.#dropBuffer();
-    target.#buffer = this.#buffer;
-    target.#length = this.#length;
-    target.#lender = this.#lender;
-    this.#buffer = EMPTY;
-    this.#length = 0;
-    this.#lender = null;
   }
 
   #dropBuffer(): void {
@@ -201,7 +179,8 @@ export class ReplyEncoder implements ReplySink {
   #takeBuffer(): Buffer {
     if (this.#length === 0) return EMPTY;
     if (this.#lender) {
-      const copy = Buffer.from(this.#buffer.subarray(0, this.#length));
+      const copy = Buffer.allocUnsafe(this.#length);
+      copyBytes(this.#buffer, 0, copy, 0, this.#length);
       this.#dropBuffer();
       return copy;
     }
@@ -258,6 +237,11 @@ export class ReplyEncoder implements ReplySink {
       case 'bulk':
         this.#bulk(reply.bytes);
         return;
+      case 'encoded': {
+        const at = this.#reserve(reply.end - reply.start);
+        copyBytes(reply.bytes, reply.start, this.#buffer, at, reply.end - reply.start);
+        return;
+      }
       case 'lazy':
         this.#refer(Object.assign(new ReplyEncoder().#stream(reply, protocol), { hold: reply.hold }), LAZY_PIECE_BYTES);
         return;

@@ -7,8 +7,7 @@ import { isAdministrative } from '../server-commands/local-commands.ts';
 import { quotedCommand } from './shown-command.ts';
 import { summaryOf } from '../server-commands/slow-log.ts';
 import type { SlowCommand, SlowLog } from '../server-commands/slow-log.ts';
-import { SingleRun } from './command-runs.ts';
-import type { CommandRun } from './command-runs.ts';
+import type { Run } from '../../store/run.ts';
 
 /** @param bytes the size of the reply */
 export type ReplyReport = (reply: Reply, isRefused: boolean, bytes: number) => void;
@@ -37,9 +36,9 @@ export class CommandReporter {
     if (largeRequests.takes(sentBytes)) this.#log(largeRequests, words, sentBytes);
   }
 
-  /** The same for direct commands. */
-  arrivedAll({ name, arrivedAtMs, count }: CommandRun): void {
-    this.#client.lastCommand = name;
+  /** The same for a run. */
+  arrivedAll({ last, count }: Run, arrivedAtMs: number): void {
+    this.#client.lastCommand = last.definition.general.name;
     this.#client.lastCommandAtMs = arrivedAtMs;
     this.#registry.commandsBegun += count;
   }
@@ -70,24 +69,17 @@ export class CommandReporter {
     this.#registry.commands.rejected(name, reply);
   }
 
-  /** The current command has run on the leader. Pass the result to `ranAll` when its round has ended. */
-  runOf(command: Command, bytes: number, reply: Reply, replyBytes: number): CommandRun {
-    this.#replied(this.#words, replyBytes);
-    return new SingleRun(this.#client.lastCommand, this.#client.lastCommandAtMs, this.#words, bytes, command, reply);
-  }
-
-  /** The replies of these commands are released. */
-  ranAll(runs: readonly CommandRun[]): void {
+  /** These commands ran without an error. */
+  ranAll(run: Run, arrivedAtMs: number): void {
     const { commands, slowLog, monitors } = this.#registry;
-    const nowMs = this.#registry.nowMs();
-    for (const run of runs) {
-      const { name, count } = run;
-      const milliseconds = nowMs - run.arrivedAtMs;
-      commands.ran(name, run.error, milliseconds, count);
-      if (slowLog.takes(milliseconds * 1000) && !mayBlock(name))
-        slowLog.addRun(this.#logged(Math.round(milliseconds * 1000)), run, count);
-      if (monitors.size > 0) for (const { words } of run.commands()) this.#show(words);
+    const milliseconds = this.#registry.nowMs() - arrivedAtMs;
+    for (let from = 0, to = 1; from < run.count; from = to++) {
+      const { definition } = run.at(from);
+      while (to < run.count && run.at(to).definition === definition) to += 1;
+      commands.ran(definition.general.name, null, milliseconds, to - from);
     }
+    if (slowLog.takes(milliseconds * 1000)) slowLog.addRun(this.#logged(Math.round(milliseconds * 1000)), run, run.count);
+    if (monitors.size > 0) for (const place of run.commands.keys()) this.#show(run.wordsAt(place));
   }
 
   /** Returns a function that reports the current command later. */

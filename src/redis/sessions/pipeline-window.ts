@@ -10,9 +10,13 @@ import { concernsAllShards } from '../shards/all-shards.ts';
 import type { Outcome } from '../../member/calls/command-service.ts';
 import type { SessionLimits } from '../server-commands/local-command.ts';
 import { replyBytes } from '../../base/reply-size.ts';
+import type { Run } from '../../store/run.ts';
 
-/** `alone`: no other command may be open. `message`: subscribers get it after the effects of earlier writes. */
-export type Phase = 'read' | 'write' | 'message' | 'alone';
+/**
+ * `alone`: no other command may be open. `message`: subscribers get it after the effects of earlier writes. `executed`: the leader has run
+ * it on its arrival, so the size of its reply is known.
+ */
+export type Phase = 'read' | 'write' | 'message' | 'alone' | 'executed';
 
 /**
  * A command for all shards runs alone, so that it keeps its place among those for any shard. That also applies to one shard: a scan can take
@@ -28,6 +32,10 @@ const EXPECTED_BYTES_FIRST = 8 * 1024 * 1024;
 const EXPECTED_BYTES_MIN = 64;
 /** The share of the limit for unread replies that open commands are expected to use at most. */
 const UNREAD_FRACTION = 0.5;
+/** A run of reads ends by itself when its replies have no room, so this many may start before any reply is known. */
+const FIRST_READS = 64;
+/** Limit for the replies of executed commands. */
+const EXECUTED_BYTES_MAX = 1024 * 1024;
 
 /** Input of commands that have not started. Above the limit, reading pauses. */
 export const HELD_BYTES_MAX = 256 * 1024;
@@ -36,6 +44,8 @@ export const HELD_BYTES_MAX = 256 * 1024;
 export const SHORT_HELD_BYTES_MAX = 16 * 1024;
 
 export class PipelineWindow {
+  /** The size of the replies of executed commands. */
+  executedBytes = 0;
   readonly #limits: SessionLimits;
   readonly #isCrowded: (messageBytes: number) => boolean;
   /** `write` while the open commands, including reads among them, are answered in the order of the log. */
@@ -66,32 +76,44 @@ export class PipelineWindow {
     return this.#writes > 0;
   }
 
-  /** @param bytes size of the command's arguments */
-  admits(phase: Phase, bytes: number): boolean {
-    if (this.#outstanding === 0) return true;
-    const joinsWrites = phase === 'read' && this.hasWrites;
-    if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return false;
-    if (this.#isCrowded(this.messageBytes)) return false;
+  /** How many commands may start. @param bytes size of their arguments */
+  room(phase: Phase, bytes: number): number {
     const { commandsInFlightMax, pipelineBytesMax, clientUnreadBytesMax } = this.#limits;
-    if (this.#outstanding >= commandsInFlightMax) return false;
-    if (this.#outstandingBytes + bytes > pipelineBytesMax) return false;
-    return (this.#outstanding + 1) * this.#expectedBytes <= clientUnreadBytesMax * UNREAD_FRACTION;
+    const forReplies = phase === 'executed' ? Infinity : (clientUnreadBytesMax * UNREAD_FRACTION) / this.#expectedBytes;
+    const size = Math.floor(Math.min(commandsInFlightMax, forReplies));
+    if (this.#isCrowded(this.messageBytes)) return this.isEmpty ? 1 : 0;
+    if (this.isEmpty) return Math.max(size, phase === 'read' && this.#isNew ? Math.min(FIRST_READS, commandsInFlightMax) : 1);
+    const joinsWrites = phase === 'read' && this.hasWrites;
+    if (phase === 'alone' || (phase !== this.#phase && !joinsWrites)) return 0;
+    if (this.#outstandingBytes + bytes > pipelineBytesMax || this.executedBytes >= EXECUTED_BYTES_MAX) return 0;
+    return Math.max(0, size - this.#outstanding);
   }
 
-  begun(phase: Phase, bytes: number): void {
+  get #isNew(): boolean {
+    return this.#expectedBytes === EXPECTED_BYTES_FIRST;
+  }
+
+  /** The start of the run that may begin; null if it has to wait. It also waits instead of crumbling into ever shorter runs. */
+  fitting(phase: Phase, run: Run): Run | null {
+    const room = this.room(phase, run.bytes);
+    return room >= run.count ? run : room > this.#outstanding ? run.slice(0, room) : null;
+  }
+
+  begun(phase: Phase, bytes: number, count = 1): void {
     if (this.#outstanding === 0) this.#phase = phase;
-    this.#outstanding += 1;
-    if (phase === 'write') this.#writes += 1;
+    this.#outstanding += count;
+    if (phase === 'write') this.#writes += count;
     this.#outstandingBytes += bytes;
   }
 
-  /** Returns the approximate size of the reply. */
-  finished(phase: Phase, bytes: number, outcome: Outcome): number {
-    this.#outstanding -= 1;
-    if (phase === 'write') this.#writes -= 1;
+  /** Returns the approximate size of the replies. */
+  finished(phase: Phase, bytes: number, outcome: Outcome, count = 1): number {
+    this.#outstanding -= count;
+    if (phase === 'write') this.#writes -= count;
     this.#outstandingBytes -= bytes;
     const replied = outcome.type === 'replied' ? lengthOf(outcome.reply) : 0;
-    this.#expectedBytes = Math.max(replied, this.#expectedBytes / 2, EXPECTED_BYTES_MIN);
+    this.#expectedBytes = Math.max(replied / count, this.#expectedBytes >>> Math.min(count, 31), EXPECTED_BYTES_MIN);
+    this.executedBytes = this.isEmpty ? 0 : Math.max(0, this.executedBytes - replied);
     return replied;
   }
 }

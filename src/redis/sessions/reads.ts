@@ -10,12 +10,13 @@ import { CROWDED } from '../../member/calls/command-service.ts';
 import type { OutcomeCallback } from '../../member/calls/command-service.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { keepCommand } from './packed-command.ts';
+import { Run } from '../../store/run.ts';
 
 /** No further command starts while the client has this many unread bytes. */
 const UNREAD_BYTES_SOFT_MAX = 1024 * 1024;
 
 interface PostponedRead {
-  readonly command: () => Command;
+  readonly command: () => Command | Run;
   readonly done: OutcomeCallback;
   readonly reservedBytes: number;
   readonly beforeRun: (() => void) | undefined;
@@ -43,18 +44,19 @@ export class SessionReads {
   }
 
   /** @param reservedBytes the room for the reply that the session has waited for before the command started, and that `done` releases */
-  read(command: Command, done: OutcomeCallback, reservedBytes: number, beforeRun?: () => void): void {
-    this.#open += 1;
+  read(command: Command | Run, done: OutcomeCallback, reservedBytes: number, beforeRun?: () => void): void {
+    const run = command instanceof Run ? command : undefined;
+    this.#open += run?.count ?? 1;
     const { service } = this.#environment;
     service.read(
       command,
-      (outcome) => {
-        this.#open -= 1;
+      (outcome, part = run) => {
+        this.#open -= part?.count ?? 1;
         if (this.#hasRoom) this.#useRoom();
         const isCrowded = outcome.type === 'refused' && outcome.code === CROWDED;
         if (isCrowded || (outcome.type === 'replied' && this.#postponed.length > 0))
-          this.#postpone({ command: keepCommand(command, command.onCall === null), done, reservedBytes, beforeRun });
-        else done(outcome);
+          this.#postpone({ command: kept(part ?? command), done, reservedBytes, beforeRun });
+        else done(outcome, part);
         this.resume();
       },
       () => {
@@ -108,4 +110,8 @@ export class SessionReads {
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(0, Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
   }
+}
+
+function kept(read: Command | Run): () => Command | Run {
+  return read instanceof Run ? () => read : keepCommand(read, read.onCall === null);
 }

@@ -4,11 +4,14 @@
  */
 import { present } from '../../base/assert.ts';
 import { freeMemory } from '../../base/free-memory.ts';
-import type { Reply } from '../../base/reply.ts';
+import type { BlockPool } from '../../base/block-pool.ts';
+import type { EncodedReplies, Reply } from '../../base/reply.ts';
 import { ReplyEncoder } from '../resp/encoder.ts';
 import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import { replyBytes } from '../../base/reply-size.ts';
+import type { Run } from '../../store/run.ts';
+import { endOfReplies } from '../resp/reply-end.ts';
 
 /** Null: the client wants no reply (CLIENT REPLY), but the command keeps its place in the order. */
 export type ReplyProtocol = RespVersion | null;
@@ -17,9 +20,11 @@ export type ReplyProtocol = RespVersion | null;
 export const WAITING_REPLIES_MAX = 1024;
 const WAITING_BYTES_MAX = 256 * 1024;
 
+/** For a command whose reply is in the slot of a later one. */
+const ELSEWHERE: Reply = { type: 'encoded', bytes: Buffer.alloc(0), start: 0, end: 0 };
+
 export interface ReplySlot {
-  /** An encoder holds the replies of a batch of commands. */
-  reply: Reply | ReplyEncoder | null;
+  reply: Reply | null;
   readonly protocol: ReplyProtocol;
   /** The size of a reply that was appended behind an open command; otherwise 0. */
   waitingBytes: number;
@@ -29,12 +34,16 @@ export interface ReplySlot {
 }
 
 export class ReplyQueue {
-  readonly #encoder = new ReplyEncoder();
+  readonly #encoder: ReplyEncoder;
   /** The commands whose reply is not encoded yet, as a linked list. */
   #first: ReplySlot | null = null;
   #last: ReplySlot | null = null;
   #waitingReplies = 0;
   #waitingBytes = 0;
+
+  constructor(blocks: BlockPool) {
+    this.#encoder = new ReplyEncoder(blocks);
+  }
 
   /** Whether a command has no reply yet. */
   get isWaiting(): boolean {
@@ -64,21 +73,15 @@ export class ReplyQueue {
     return slot;
   }
 
-  /** Turns an open place into this many consecutive ones. */
-  split(slot: ReplySlot, count: number): ReplySlot[] {
-    const slots = [slot];
-    let last = slot;
-    while (slots.length < count) {
-      last = last.next = { reply: null, protocol: slot.protocol, waitingBytes: 0, next: last.next, afterwards: null };
-      slots.push(last);
-    }
-    if (this.#last === slot) this.#last = last;
-    return slots;
+  /** The same for consecutive commands. The result finds the place of a command by its index. */
+  reserveAll({ commands, source, first }: Run): (index: number) => ReplySlot {
+    const slots = commands.map(() => this.reserve(source.protocol));
+    return (index) => present(slots[index - first.index], 'each command of a run has a slot');
   }
 
   append(reply: Reply, protocol: ReplyProtocol): void {
     if (!this.isWaiting) {
-      this.writeTo(this.#encoder, reply, protocol);
+      this.#write(reply, protocol);
       return;
     }
     const slot = this.reserve(protocol);
@@ -88,11 +91,32 @@ export class ReplyQueue {
     this.#waitingBytes += slot.waitingBytes;
   }
 
-  fill(slot: ReplySlot, reply: Reply | ReplyEncoder): void {
+  fill(slot: ReplySlot, reply: Reply): void {
     slot.reply = reply;
+    this.#writeFilled();
+  }
+
+  /** The replies of other parts may belong between those of this one. */
+  fillPart(slotOf: (index: number) => ReplySlot, part: Run, { bytes, start, end }: EncodedReplies): void {
+    for (let place = 0, first = 0, at = start; place < part.count; place += 1) {
+      const { index } = part.at(place);
+      const slot = slotOf(index);
+      const isLast = place === part.count - 1;
+      if (!isLast && part.at(place + 1).index === index + 1) {
+        slot.reply = ELSEWHERE;
+        continue;
+      }
+      const next = isLast ? end : endOfReplies(bytes, at, place + 1 - first);
+      slot.reply = { type: 'encoded', bytes, start: at, end: next };
+      first = place + 1;
+      at = next;
+    }
+    this.#writeFilled();
+  }
+
+  #writeFilled(): void {
     for (let first = this.#first; first?.reply; first = this.#first) {
-      if (first.reply instanceof ReplyEncoder) first.reply.moveTo(this.#encoder);
-      else this.writeTo(this.#encoder, first.reply, first.protocol);
+      if (first.reply !== ELSEWHERE) this.#write(first.reply, first.protocol);
       this.#first = first.next;
       if (first.waitingBytes > 0) this.#waitingReplies -= 1;
       this.#waitingBytes -= first.waitingBytes;
@@ -103,9 +127,8 @@ export class ReplyQueue {
     if (this.#first === null) this.#last = null;
   }
 
-  /** Encodes the reply of a command, for this queue or for a batch. */
-  writeTo(encoder: ReplyEncoder, reply: Reply, protocol: ReplyProtocol): void {
-    if (protocol !== null) encoder.write(reply, protocol);
+  #write(reply: Reply, protocol: ReplyProtocol): void {
+    if (protocol !== null) this.#encoder.write(reply, protocol);
     else if (reply.type === 'array') reply.memory?.forEach(freeMemory);
   }
 
@@ -127,6 +150,5 @@ export class ReplyQueue {
   /** Frees the output that was not taken yet. */
   discard(): void {
     this.#encoder.discard();
-    for (let slot = this.#first; slot; slot = slot.next) if (slot.reply instanceof ReplyEncoder) slot.reply.discard();
   }
 }

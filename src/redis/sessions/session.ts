@@ -9,15 +9,16 @@ import { KILL_SCRIPTS } from '../commands/scripts.ts';
 import { assert, assertNever } from '../../base/assert.ts';
 import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { OutputSink, ReplyEncoder, RespVersion } from '../resp/encoder.ts';
+import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
 import { SessionAccess, TOO_MANY_UNAUTHENTICATED } from './access.ts';
-import type { Outcome, OutcomeCallback, CommandFacts } from '../../member/calls/command-service.ts';
+import type { Arrival, Outcome, OutcomeCallback, CommandFacts } from '../../member/calls/command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
 import { CommandReporter, mayBlock } from './command-reporter.ts';
+import type { ReplyReport } from './command-reporter.ts';
 import { wrongArity } from '../server-commands/local-command.ts';
 import type { AskOthers, LocalContext, SessionEnvironment } from '../server-commands/local-command.ts';
 import { catalogue, sessionCommand } from '../server-commands/local-commands.ts';
@@ -34,8 +35,6 @@ import { SessionTransactions, QUEUED } from './multi.ts';
 import type { OrderedCalls } from './multi.ts';
 import { SessionWaits } from './waits.ts';
 import { copiedBytesMax, readKeyCount, LONG_REPLY_BYTES } from './unread-replies.ts';
-import { DirectCalls } from './direct-calls.ts';
-import type { ReplyPlace } from './direct-calls.ts';
 import { InputRoom } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { Control } from '../server-commands/control-commands.ts';
@@ -44,17 +43,14 @@ import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { RefusedCommand } from '../command-table.ts';
 import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
-import { NO_MEMORY_FOR_COMMAND, REPLY_TOO_LONG } from '../../store/errors.ts';
-import { isNotServed } from '../../store/shard/refusals.ts';
+import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
+import type { Run } from '../../store/run.ts';
 import { ColdInput } from './cold-input.ts';
-import { InPlaceCommands } from './in-place.ts';
+import { InputRuns } from './input-runs.ts';
 import { SHARED_MESSAGE_BYTES_MIN, sharedMessage, SharedMessages } from './shared-messages.ts';
 import { willAllocate } from '../../base/memory/allocations.ts';
 
 const READING = Buffer.from('evalsha_ro');
-
-/** Reads with longer replies go through reads.ts, which first reserves memory for them. */
-const DIRECT_READ_BYTES_MAX = 256 * 1024;
 
 export type DisconnectReason =
   | 'slow-reader'
@@ -99,12 +95,11 @@ export class ClientSession {
   readonly #context: LocalContext;
   readonly #parser = new RespParser();
   readonly #room: InputRoom;
-  readonly #replies = new ReplyQueue();
+  readonly #replies: ReplyQueue;
   readonly #shared: SharedMessages;
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
-  readonly #direct: DirectCalls;
-  readonly #inPlace: InPlaceCommands;
+  readonly #runs: InputRuns;
   readonly #cold: ColdInput;
   readonly #transactions: SessionTransactions;
   readonly #channels: SessionChannels;
@@ -113,6 +108,8 @@ export class ClientSession {
   readonly #access: SessionAccess;
   /** A parsed command that must wait for open ones. */
   #held: Held | null = null;
+  /** The same for a run, which is still in the input. */
+  #isRunHeld = false;
   /** A command waits for room for its reply, or a transaction is about to change the session. */
   #isPaused = false;
   /** No further command starts. The session is over once the open ones are answered. */
@@ -129,14 +126,13 @@ export class ClientSession {
   #isSilent = false;
   /** A command that waits for the end of CLIENT PAUSE. */
   #suspended: { readonly bytes: number; readonly cancel: () => void } | null = null;
-  /** Set while the commands start that have waited for a read that then failed. The reads among them have waited long enough. */
-  #sharedRefusal: Reply | null = null;
 
   constructor(client: ClientState, environment: SessionEnvironment, carrier: SessionTransport) {
     this.client = client;
     this.#environment = environment;
     this.#carrier = carrier;
     this.#context = { client, environment };
+    this.#replies = new ReplyQueue(environment.registry.blocks);
     this.#shared = new SharedMessages(environment.registry.unread);
     this.#reporter = new CommandReporter(client, environment.registry);
     this.#window = new PipelineWindow(
@@ -153,23 +149,7 @@ export class ClientSession {
       end: () => (this.#ending = true),
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
-    this.#direct = new DirectCalls(environment.service, environment.limits, {
-      replies: this.#replies,
-      reporter: this.#reporter,
-      blocks: environment.registry.blocks,
-      release: (slot, output) => this.#release(slot, output),
-      fail: (place, outcome) => this.#fill(place, outcomeReply(outcome), 0, outcome.type === 'refused'),
-      resend: (place, command) => this.#resend(place, command),
-      wrote: (isKnown) => this.#waits.endWrite(this.#waits.beginWrite(), isKnown ? 'replied' : 'unknown'),
-      resume: () => this.resume(),
-    });
-    this.#inPlace = new InPlaceCommands(client, environment, {
-      parser: this.#parser,
-      replies: this.#replies,
-      direct: this.#direct,
-      reporter: this.#reporter,
-      isPlain: () => !this.#transactions.isOpen && !this.#channels.isSubscribed,
-    });
+    this.#runs = new InputRuns(this.#parser, this.#context);
     this.#cold = new ColdInput(client, environment, this.#parser);
     this.#transactions = new SessionTransactions(client, environment, calls);
     this.#channels = new SessionChannels(client, environment, calls, (reply, subscribers) => this.#push(reply, subscribers));
@@ -183,7 +163,7 @@ export class ClientSession {
     this.#parser.authenticated = client.authenticated;
     this.#parser.room = this.#room = new InputRoom(environment.registry.memory, () => this.#onRoom());
     client.push = (message) => this.#push(message);
-    client.isWriting = () => this.#held?.phase === 'write' || this.#direct.hasWrites || this.#waits.hasOpenWrites;
+    client.isWriting = () => this.#held?.phase === 'write' || this.#waits.hasOpenWrites;
     client.heldBytes = () => this.#parser.heldBytes;
     client.unreadBytes = () => (this.#disconnected ? 0 : this.#unreadBytes);
     client.disconnectSlowReader = () => this.#cutOff('slow-reader');
@@ -197,7 +177,7 @@ export class ClientSession {
   get wantsInput(): boolean {
     if (this.#ending || this.#room.isWaiting) return false;
     const { heldBytes } = this.#parser;
-    if (heldBytes < SHORT_HELD_BYTES_MAX || (this.#held === null && !this.#isStopped)) return true;
+    if (heldBytes < SHORT_HELD_BYTES_MAX || (this.#held === null && !this.#isRunHeld && !this.#isStopped)) return true;
     return heldBytes < HELD_BYTES_MAX && (this.#waits.isWaiting || !this.#environment.registry.memory.isShort);
   }
 
@@ -239,7 +219,7 @@ export class ClientSession {
   }
 
   get #isStopped(): boolean {
-    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull || this.#direct.room <= 0;
+    return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#replies.isFull;
   }
 
   /** True if all replies were taken and no more will follow: the connection can be closed. */
@@ -265,7 +245,7 @@ export class ClientSession {
   /** Returns the output to send now; may be empty. Long and lazy replies, and what comes before them, go to the sink if there is one. */
   takeOutput(sink?: OutputSink): Buffer {
     this.#signalled = false;
-    this.#countedOutputBytes = this.#direct.replyBytes;
+    this.#countedOutputBytes = 0;
     const output = this.#replies.take(sink);
     this.#environment.registry.bytesSent += output.length;
     return output;
@@ -301,7 +281,7 @@ export class ClientSession {
   }
 
   #countOutput(): void {
-    const addedBytes = this.#replies.encodedBytes + this.#direct.replyBytes - this.#countedOutputBytes;
+    const addedBytes = this.#replies.encodedBytes - this.#countedOutputBytes;
     this.#countedOutputBytes += addedBytes;
     if (addedBytes > 0) this.#environment.registry.unread.onAdded(addedBytes);
   }
@@ -324,7 +304,6 @@ export class ClientSession {
     this.#room.count(0);
     this.#room.countSettings(0);
     this.#replies.discard();
-    this.#direct.discardReplies();
     this.#shared.countOf(0);
     this.#transactions.leave();
     this.#channels.close();
@@ -356,7 +335,7 @@ export class ClientSession {
   }
 
   get #outputBytes(): number {
-    return this.#replies.encodedBytes + this.#carrier.unreadBytes() + this.#direct.replyBytes;
+    return this.#replies.encodedBytes + this.#carrier.unreadBytes();
   }
 
   get #unreadBytes(): number {
@@ -374,7 +353,12 @@ export class ClientSession {
       }
       const loading = this.#cold.load(this.#receivedBytes);
       if (loading) void loading.then(this.#pauseBefore(() => undefined));
-      if (loading || (this.#window.isEmpty && this.#inPlace.runOnLeader(this.#cold.readyBytes))) continue;
+      if (loading) continue;
+      const isPlain = !this.#transactions.isOpen && !this.#channels.isSubscribed;
+      const run = isPlain ? this.#runs.next(this.#cold.readyBytes) : null;
+      this.#isRunHeld = run !== null && !this.#submitRun(run);
+      if (this.#isRunHeld) return;
+      if (run) continue;
       const words = this.#parser.nextCommand();
       if (words === null && this.#parser.refusal !== null) {
         this.#environment.registry.protocolErrors += 1;
@@ -394,7 +378,7 @@ export class ClientSession {
   }
 
   #admits(phase: Phase, bytes: number): boolean {
-    return this.#direct.isEmpty && this.#window.admits(phase, bytes);
+    return this.#window.room(phase, bytes) > 0;
   }
 
   /** Calls `begin` now, or once the open commands allow it. Until then, no further command is parsed. */
@@ -535,7 +519,6 @@ export class ClientSession {
     else if (this.#transactions.isOpen) this.#transactions.queueData(prepared);
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
-    else if (this.#sharedRefusal && prepared.action.type === 'read') this.#reject(this.#sharedRefusal);
     else this.#submitInOrder(prepared, bytes);
   }
 
@@ -547,8 +530,10 @@ export class ClientSession {
     const mustWait = unread.mustWait(copiedBytes);
     this.#reporter.prepared(prepared, mustWait);
     const isTracked = this.client.tracker?.concerns(prepared) === true;
-    const mayRun = !isBlocking && !mustWait && !isTracked && this.#window.isEmpty && !unread.isCrowded;
-    if (mayRun && this.#tryOnLeader(prepared, bytes)) return;
+    const mayRun = !isBlocking && !mustWait && !isTracked && this.#admits('executed', bytes);
+    const isWrite = prepared.action.type === 'write';
+    const begin = (): OutcomeCallback => this.#begin('executed', bytes, 0, outcomeReply, isWrite);
+    if (mayRun && this.#executeNow(isWrite ? prepared : { type: 'read-after-write', command: prepared }, begin)) return;
     // Behind writes, a script would go to the leader, and this member wouldn't see which keys it reads.
     const isAlone = isBlocking || (isTracked && prepared.definition.isScript && prepared.action.type === 'read');
     const phase = isAlone ? 'alone' : phaseOf(prepared);
@@ -557,43 +542,47 @@ export class ClientSession {
     else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
   }
 
-  /** False, without any effect, if the command can't run here now. The connection must have no open calls but direct ones. */
-  #tryOnLeader(command: Command, bytes: number): boolean {
+  /** False, without any effect, unless this member has executed commands as the leader. @param begin gets their number */
+  #executeNow(request: Arrival, begin: (count: number) => OutcomeCallback): boolean {
     const { service, registry } = this.#environment;
-    const leader = service.leaderFor(command);
-    if (!leader) return false;
-    leader.catchUp(this.client.lastCommandAtMs);
-    const reply = leader.run(command, undefined, DIRECT_READ_BYTES_MAX);
-    if (!reply || isNotServed(reply) || (reply === REPLY_TOO_LONG && command.action.type !== 'write')) return false;
-    const length = replyBytes(reply);
-    const batch = this.#direct.batchFor(leader, this.#protocol);
-    this.#direct.add(batch, this.#reporter.runOf(command, bytes, reply, length));
-    if (length < LONG_REPLY_BYTES || registry.unread.makeRoom(this.client, length))
-      this.#replies.writeTo(batch.output, reply, this.#protocol);
+    const executed = registry.unread.isCrowded ? null : service.executeNow(request, (outcome, part) => done(outcome, part));
+    if (!executed) return false;
+    this.#window.executedBytes += executed.replyBytes;
+    const done: OutcomeCallback = begin(executed.count);
     return true;
   }
 
-  #release(slot: ReplySlot, output: ReplyEncoder): void {
-    if (this.#disconnected || this.#cutsOffSlowReader()) output.discard();
-    else this.#replies.fill(slot, output);
+  /** Starts as many commands as the window allows. False if they all have to wait. */
+  #submitRun(next: Run): boolean {
+    const window = this.#window;
+    const arrivedAtMs = this.#environment.registry.nowMs();
+    const now = window.fitting('executed', next);
+    if (
+      now &&
+      this.#executeNow({ type: 'run', run: now }, (count) => this.#beginRun('executed', now.slice(0, count), arrivedAtMs))
+    )
+      return true;
+    // Reads before the first write stay on this member, which can stream their replies.
+    const reads = window.hasWrites
+      ? 0
+      : next.writes === 0
+        ? next.count
+        : next.commands.findIndex(({ definition }) => definition.isWrite);
+    const run = reads > 0 ? window.fitting('read', next.slice(0, reads)) : window.fitting('write', next);
+    if (!run) return false;
+    if (reads > 0) this.#reads.read(run, this.#beginRun('read', run, arrivedAtMs), 0);
+    else
+      this.#environment.service.write({ type: 'run', run }, this.#beginRun(run.writes > 0 ? 'write' : 'read', run, arrivedAtMs));
+    return true;
   }
 
   #submitLater(phase: Phase, bytes: number, copiedBytes: number, command: () => Command): void {
     this.#inOrder(phase, bytes, copiedBytes, () => this.#submit(phase, bytes, copiedBytes, command()));
   }
 
-  /** For a command that ran here, but was undone. The next leader runs the reads among them too, which keeps their order. */
-  #resend(place: ReplyPlace, command: Command): void {
-    if (this.#disconnected) return;
-    const isWrite = command.action.type === 'write';
-    const done = this.#begin('write', commandBytes(command.arguments), 0, outcomeReply, isWrite, place);
-    this.#environment.service.write(isWrite ? command : { type: 'read-after-write', command }, done);
-  }
-
   #submit(phase: Phase, bytes: number, copiedBytes: number, command: Command): void {
     const { service } = this.#environment;
     const isWrite = command.action.type === 'write';
-    const isFirst = this.#window.isEmpty;
     const done = this.#begin(phase, bytes, copiedBytes, outcomeReply, isWrite);
     const { tracker } = this.client;
     if (mayWait(command)) {
@@ -604,27 +593,12 @@ export class ClientSession {
     }
     const remember = tracker?.track([command], this.#replies.newest);
     if (!isWrite && !this.#window.hasWrites) {
-      const isShared = isFirst && this.#inPlace.shouldWait();
-      this.#reads.read(command, isShared ? this.#sharingConfirmation(command, done) : done, copiedBytes, remember);
+      this.#reads.read(command, done, copiedBytes, remember);
       return;
     }
     remember?.();
     if (isWrite) service.write(command, tracker?.writing([command], false, done) ?? done);
     else service.write({ type: 'read-after-write', command }, done);
-  }
-
-  /** Holds back the reads that have arrived with this one, and runs them in place with its confirmation. */
-  #sharingConfirmation(read: Command, done: OutcomeCallback): OutcomeCallback {
-    const receivedBytes = this.#receivedBytes;
-    const proceed = this.#pauseBefore(() => {
-      if (!this.#ending && !this.#isStopped) this.#inPlace.runConfirmed(read, this.#receivedBytes - receivedBytes);
-    });
-    return (outcome) => {
-      done(outcome);
-      if (outcome.type === 'refused' && outcome.code === 'LOADING') this.#sharedRefusal = outcomeReply(outcome);
-      proceed();
-      this.#sharedRefusal = null;
-    };
   }
 
   #trackTransaction(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {
@@ -641,10 +615,10 @@ export class ClientSession {
     copiedBytes: number,
     reply: (outcome: Outcome) => Reply,
     isWrite = phase === 'write',
-    place = this.#reserve(),
   ): (outcome: Outcome) => void {
     const { registry } = this.#environment;
-
+    const slot = this.#replies.reserve(this.#protocol);
+    const report = this.#reporter.later();
     this.#window.begun(phase, bytes);
     registry.unread.reserve(copiedBytes);
     const write = isWrite ? this.#waits.beginWrite() : 0;
@@ -652,19 +626,45 @@ export class ClientSession {
       const replyLength = this.#window.finished(phase, bytes, outcome);
       registry.unread.release(copiedBytes);
       if (write > 0) this.#waits.endWrite(write, outcome.type);
-      this.#fill(place, reply(outcome), replyLength, outcome.type === 'refused');
-      if (this.#disconnected) return;
-      // The client reconnects, and the Kubernetes Service sends it to a member that is ready.
-      if (outcome.type === 'refused' && outcome.code === 'LOADING' && !this.#environment.service.isReady()) this.drain();
-      this.resume();
+      this.#fill(slot, report, reply(outcome), replyLength, outcome.type === 'refused');
+      this.#continueAfter(outcome);
     };
   }
 
-  #reserve(): ReplyPlace {
-    return { slot: this.#replies.reserve(this.#protocol), report: this.#reporter.later() };
+  /** The same for a run, which it takes out of the input. */
+  #beginRun(phase: Phase, run: Run, arrivedAtMs: number): OutcomeCallback {
+    const slotOf = this.#replies.reserveAll(run);
+    const firstWrite = run.writes > 0 ? this.#waits.beginWrite(run.count) - run.count + 1 : 0;
+    this.#isSilent = false;
+    this.#runs.take(run);
+    this.#reporter.arrivedAll(run, arrivedAtMs);
+    this.#window.begun(phase, run.bytes, run.count);
+    return (outcome, part = run) => {
+      const replyLength = this.#window.finished(phase, part.bytes, outcome, part.count);
+      if (firstWrite > 0)
+        this.#waits.endWrite(part.writes > 0 ? firstWrite + part.first.index - run.first.index : 0, outcome.type, part.count);
+      const reply = outcomeReply(outcome);
+      if (reply.type === 'encoded') {
+        this.#reporter.ranAll(part, arrivedAtMs);
+        if (!this.#disconnected && !this.#cutsOffSlowReader()) this.#replies.fillPart(slotOf, part, reply);
+      } else {
+        for (const [place, { index, definition }] of part.commands.entries()) {
+          const report = this.#reporter.laterFor(definition.general.name, part.wordsAt(place), arrivedAtMs);
+          this.#fill(slotOf(index), report, reply, replyLength, outcome.type === 'refused');
+        }
+      }
+      this.#continueAfter(outcome);
+    };
   }
 
-  #fill({ slot, report }: ReplyPlace, reply: Reply, bytes: number, isRefused: boolean): void {
+  #continueAfter(outcome: Outcome): void {
+    if (this.#disconnected) return;
+    // The client reconnects, and the Kubernetes Service sends it to a member that is ready.
+    if (outcome.type === 'refused' && outcome.code === 'LOADING' && !this.#environment.service.isReady()) this.drain();
+    this.resume();
+  }
+
+  #fill(slot: ReplySlot, report: ReplyReport, reply: Reply, bytes: number, isRefused: boolean): void {
     report(reply, isRefused, bytes);
     if (this.#disconnected || this.#cutsOffSlowReader()) return;
     if (bytes < LONG_REPLY_BYTES || this.#environment.registry.unread.makeRoom(this.client, bytes))

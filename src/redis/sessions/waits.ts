@@ -81,14 +81,14 @@ export class SessionWaits {
     this.#cancel();
   }
 
-  /** Returns the number of the write. */
-  beginWrite(): number {
-    this.#writesBegun += 1;
+  /** Returns the number of the last one. */
+  beginWrite(count = 1): number {
+    this.#writesBegun += count;
     return this.#writesBegun;
   }
 
-  endWrite(write: number, outcome: Outcome['type']): void {
-    this.#writesEnded += 1;
+  endWrite(write: number, outcome: Outcome['type'], count = 1): void {
+    this.#writesEnded += count;
     if (outcome === 'replied') this.#newestAcknowledged = Math.max(this.#newestAcknowledged, write);
     else if (outcome === 'unknown') this.#newestUnknown = Math.max(this.#newestUnknown, write);
   }

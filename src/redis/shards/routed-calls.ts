@@ -3,8 +3,9 @@
  * cluster client is redirected to its leader, as in Redis Cluster.
  */
 import type { Command } from '../../store/command.ts';
+import { slotAt } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
-import { NO_SLOT, slotOfKeys } from '../../store/shard/refusals.ts';
+import { NO_SLOT } from '../../store/shard/refusals.ts';
 import { seenFrom } from '../../base/address-book.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -12,8 +13,10 @@ import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../../member
 import type { ChannelCall, ChannelResult } from '../../member/channels/channel-call.ts';
 import type { ChannelCallback } from '../../member/channels/channel-part.ts';
 import type {
+  Arrival,
   CommandService,
-  Confirmed,
+  Executed,
+  OrderedRun,
   Outcome,
   OutcomeCallback,
   ReadAfterWrite,
@@ -24,12 +27,13 @@ import { AllShards, concernsAllShards, countOf } from './all-shards.ts';
 import { Dispatcher } from '../../member/shards/dispatcher.ts';
 import type { DispatchRules } from '../../member/shards/dispatcher.ts';
 import { DESCRIBE_MS } from '../../member/shards/limits.ts';
+import { runOf, slotOfRequest } from '../../member/shards/requests.ts';
 import type { ShardRequest, Stream } from '../../member/shards/requests.ts';
 import type { ShardPart } from '../../member/shards/shard-part.ts';
 import type { LocalNode } from '../../member/shards/local-node.ts';
 import { topologyOf } from '../../member/shards/topology.ts';
 import type { ClusterClient, Topology } from '../../member/shards/topology.ts';
-import type { Leader } from '../../member/writes/leader.ts';
+import { Run } from '../../store/run.ts';
 
 const ALL_SHARDS_IN_TRANSACTION = errorReply('CROSSSLOT The transaction contains a command that runs on all shards');
 
@@ -60,42 +64,30 @@ export class RoutedCalls implements CommandService, DispatchRules {
     this.cluster = clusterHost === null ? null : cluster;
   }
 
-  leaderFor(command: Command | null): Leader | null {
-    const leader = this.#local.leaderFor(command);
-    if (!leader || !command) return leader;
-    if (command.keys.length === 0 && concernsAllShards(command)) return null;
-    return this.admitsDirectly(slotOfKeys(command.keys), command.action.type === 'write') ? leader : null;
-  }
-
-  admitsDirectly(slot: number, isWrite: boolean): boolean {
+  executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
     const shards = this.#node.shards();
-    if (!shards?.isSharded) return shards !== null;
     // A plain client's next command would probably be for another shard, and have to wait for this one.
-    return this.cluster !== null && slot >= 0 && shards.admits(slot, isWrite);
+    if (!shards?.isLeader || (shards.isSharded && (!this.cluster || slotOfRequest(request) < 0))) return null;
+    if (request.type !== 'run' && concernsAllShards(request.type === 'command' ? request : request.command)) return null;
+    const executed = this.#dispatcher.executeNow(request, done, this.cluster && shards.number);
+    if (executed) this.sending(request, shards.number, this.#dispatcher.gate);
+    return executed;
   }
 
-  confirmationOf(read: Command): Confirmed | null {
-    return this.#local.confirmationOf(read);
-  }
-
-  wroteDirectly(term: number, arrivedAtMs: number, isAcknowledged: boolean): void {
-    this.#local.wroteDirectly(term, arrivedAtMs, isAcknowledged);
-    this.#wrote(this.#node.shard, this.#dispatcher.gate);
-  }
-
-  write(operation: Write | ReadAfterWrite, done: OutcomeCallback): void {
+  write(operation: Write | ReadAfterWrite | OrderedRun, done: OutcomeCallback): void {
     if (this.cluster) this.#sendForCluster(operation, done);
-    else if (operation.type === 'read-after-write') this.#dispatcher.send(operation, done);
+    else if (operation.type === 'read-after-write' || operation.type === 'run') this.#dispatcher.send(operation, done);
     else if (operation.type === 'transaction' && this.#sharded() && operation.commands.some(concernsAllShards))
       this.#node.clock.schedule(0, () => done({ type: 'replied', reply: ALL_SHARDS_IN_TRANSACTION }));
     else if (concernsAllShards(operation)) this.#runOnAll(operation, operation, done);
     else this.#dispatcher.send(operation, done);
   }
 
-  read(command: Command, done: OutcomeCallback, replyBytesMax?: () => number): void {
-    const request = { type: 'read', command, replyBytesMax } as const;
+  read(command: Command | Run, done: OutcomeCallback, replyBytesMax?: () => number): void {
+    const request: ShardRequest =
+      command instanceof Run ? { type: 'read-run', run: command, replyBytesMax } : { type: 'read', command, replyBytesMax };
     if (this.cluster) this.#sendForCluster(request, done);
-    else if (concernsAllShards(command)) this.#runOnAll(command, request, done);
+    else if (request.type === 'read' && concernsAllShards(request.command)) this.#runOnAll(request.command, request, done);
     else this.#dispatcher.send(request, done);
   }
 
@@ -128,11 +120,9 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   redirect(request: ShardRequest, slot: number, shards: ShardPart): Reply | 'wait' | null {
-    if (!this.cluster) return null;
+    if (!this.cluster || this.#isServedHere(request, slot, shards)) return null;
     const shard = shards.ownerOf(slot);
     const isOwn = shard === shards.number;
-    const isRead = request.type === 'read' || request.type === 'read-after-write';
-    if (isOwn && (shards.isLeader || (isRead && this.cluster.readsFromFollowers))) return null;
     const leader = isOwn ? shards.leader : (shards.remote(shard).link()?.notice?.leader ?? null);
     const address = leader === null ? null : shards.clusterAddressOf(leader);
     if (!address) return isOwn ? null : 'wait';
@@ -140,9 +130,14 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return errorReply(`MOVED ${slot} ${seenFrom(this.#clusterHost ?? address.host, address).host}:${address.port}`);
   }
 
+  #isServedHere(request: ShardRequest, slot: number, shards: ShardPart): boolean {
+    const isRead = request.type === 'read' || request.type === 'read-after-write' || runOf(request)?.writes === 0;
+    return shards.ownerOf(slot) === shards.number && (shards.isLeader || (isRead && this.cluster?.readsFromFollowers === true));
+  }
+
   sending(request: ShardRequest, shard: number, stream: Stream): Reply | null {
     const shards = this.#node.shards();
-    if (shards && shard !== shards.number) shards.forwarded += 1;
+    if (shards && shard !== shards.number) shards.forwarded += runOf(request)?.count ?? 1;
     switch (request.type) {
       case 'last-touches':
         // If earlier keys were watched elsewhere, the transaction can't succeed.
@@ -155,6 +150,8 @@ export class RoutedCalls implements CommandService, DispatchRules {
       case 'transaction':
         if (request.watches.length > 0 && this.#watchedOn !== stream) return NULL_ARRAY;
         return this.#wrote(shard, stream);
+      case 'run':
+        return request.run.writes > 0 ? this.#wrote(shard, stream) : null;
       case 'command':
         return this.#wrote(shard, stream);
       default:
@@ -209,8 +206,16 @@ export class RoutedCalls implements CommandService, DispatchRules {
    */
   #sendForCluster(request: ShardRequest, done: OutcomeCallback): void {
     const problem = this.#node.shards()?.problem ?? null;
-    if (problem === null) this.#dispatcher.send(request, done, this.#node.shard);
+    if (problem === null) for (const each of this.#byRedirection(request)) this.#dispatcher.send(each, done, this.#node.shard);
     else this.#node.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message: problem }));
+  }
+
+  /** A redirection names a slot, so each command of a run needs its own. */
+  #byRedirection(request: ShardRequest): readonly ShardRequest[] {
+    const shards = this.#sharded();
+    if (!shards || (request.type !== 'run' && request.type !== 'read-run')) return [request];
+    const staysHere = request.run.commands.every(({ position }) => this.#isServedHere(request, slotAt(position), shards));
+    return staysHere ? [request] : request.run.singles().map((run) => ({ ...request, run }));
   }
 
   /** Null if there is only one shard. */

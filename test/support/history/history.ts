@@ -126,6 +126,7 @@ export function answerOf(reply: Reply): RecordedAnswer {
     case 'boolean':
     case 'verbatim':
     case 'big-number':
+    case 'encoded':
     case 'by-protocol':
       throw new RangeError(`no recorded command returns a ${reply.type}`);
     default:

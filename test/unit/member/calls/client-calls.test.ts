@@ -33,11 +33,7 @@ class Scene implements RequestTarget {
   readonly subscriptions = new Subscriptions();
   readonly calls = new ClientCalls(this, new HeldCallsTimer(this.time));
 
-  confirmationOf(): null {
-    return null;
-  }
-
-  leaderFor(): null {
+  executeNow(): null {
     return null;
   }
 

@@ -111,20 +111,8 @@ export class ScriptedService implements CommandService {
     this.submitted.push(`stop waiting: ${reply}`);
   }
 
-  leaderFor(): null {
+  executeNow(): null {
     return null;
-  }
-
-  admitsDirectly(): boolean {
-    return false;
-  }
-
-  confirmationOf(): null {
-    return null;
-  }
-
-  wroteDirectly(): void {
-    throw new Error('nothing runs directly here');
   }
 
   isOverloaded(): boolean {

@@ -1,4 +1,4 @@
-/** The direct path is only faster: it gives the same replies, log and state as the general one. */
+/** Runs and the direct path are only faster: they give the same replies, log and state as single commands on the general path. */
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
@@ -14,6 +14,7 @@ import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { encodeCommand } from '../../../support/resp-client.ts';
 import { HOLD_MS } from '../../../../src/member/limits.ts';
+import { InputRuns } from '../../../../src/redis/sessions/input-runs.ts';
 
 const STEP_MS = 200;
 const RULES = ['+@all ~*', '+@all -incr %R~s* %W~s1* ~n* ~c* ~step (+get ~{*)', '+@all -@hash ~s* ~step %W~c*'];
@@ -136,6 +137,8 @@ async function play(seed: number) {
       rules: rules.value,
       permissions: new Permissions(rules.value),
     } as never;
+  if (seed % 3 === 0) await new MemberClient(group, follower).send('CONFIG SET notify-keyspace-events KEAn');
+  if (seed > 4) await new MemberClient(group, follower).send('CONFIG SET maxmemory-policy allkeys-lru');
   const replies: string[] = [];
   for (let step = 0; step < 40; step += 1) {
     // The first write opens the entry on both paths. The direct one would also do that for a write that turns out to be invalid.
@@ -177,6 +180,7 @@ test.each([1, 2, 3, 4, 5, 6])('random commands in random pieces have the same ef
     expect(spy.mock.results.filter(({ value }) => value !== false).length).toBeGreaterThan(20);
 
   jest.clearAllMocks();
+  jest.spyOn(InputRuns.prototype, 'next').mockReturnValue(null);
   jest.spyOn(DirectCall.prototype, 'prepare').mockReturnValue(false);
   jest.spyOn(Keyspace.prototype, 'storesInPlace', 'get').mockReturnValue(false);
   const general = await play(seed);
@@ -237,7 +241,7 @@ test('the slow log has each direct command, and a closed connection gives its bl
   onLeader.registry.slowLog.threshold = 0;
   await onLeader.send('SET a 1', 'SET b 2', 'GET a');
   expect(onLeader.registry.slowLog.latest(5).map(({ words }) => words.join(' '))).toEqual(['GET a', 'SET b 2', 'SET a 1']);
-  onLeader.write('GET a');
+  onLeader.write('PING', 'GET a');
   expect(onLeader.registry.blocks.lent).toBe(1);
   onLeader.session.disconnect();
   expect(onLeader.registry.blocks.lent).toBe(0);
