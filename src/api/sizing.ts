@@ -47,7 +47,7 @@ const GARBAGE_SHARE = 1 / 20;
 export function sharesOf(
   memoryBytes: number,
   allDataBytesMax = Infinity,
-): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes' | 'garbageBytes', number>> {
+): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes', number>> {
   const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_ACCEPTED_MIN));
   const poolBytesMin = limitBytes < bytesOf(MEMORY_LIMIT_MIN) ? SMALL_POOL_BYTES_MIN : POOL_BYTES_MIN;
   const dataBytesMax = Math.min(allDataBytesMax, mostDataBytesOf(limitBytes));
@@ -56,7 +56,6 @@ export function sharesOf(
   return {
     limitBytes,
     dataBytesMax,
-    garbageBytes,
     poolBytes: Math.floor(Math.max(poolBytesMin, limitBytes - runtimeBytes - dataBytesMax)),
   };
 }

@@ -14,6 +14,16 @@ import type { SnapshotTaker } from './snapshots/taker.ts';
 /** A report is repeated this often, and counts for three times as long. */
 const REPORT_MS = 1000;
 
+/** The share of the pool that may be written in a second while the log is too long, and when that has not helped. */
+const SLOWED_SHARE = 1 / 16;
+const STALLED_SHARE = 1 / 128;
+
+/** @param unreplayableBytes how far the log since the last checkpoint or snapshot exceeds what a start could read */
+export function writePaceOf({ poolBytes, grantedBytes, overrunBytes }: MemoryBudget, unreplayableBytes: number): number {
+  if (unreplayableBytes > grantedBytes / 2) return poolBytes * STALLED_SHARE;
+  return unreplayableBytes > 0 || overrunBytes > 0 ? poolBytes * SLOWED_SHARE : Infinity;
+}
+
 export interface MemoryKeeperParts {
   readonly replica: Replica;
   readonly budget: MemoryBudget;
@@ -26,7 +36,7 @@ export interface MemoryKeeperParts {
 export class MemoryKeeper implements ReplicaComponent {
   readonly #parts: MemoryKeeperParts;
   readonly #reports = new Map<MemberId, MemoryFrame & { readonly atMs: number }>();
-  #told = { writeBytesPerSecondMax: Infinity, atMs: -Infinity };
+  #told = { writeBytesPerSecondMax: Infinity, isCongested: false, atMs: -Infinity };
 
   constructor(parts: MemoryKeeperParts) {
     this.#parts = parts;
@@ -46,22 +56,28 @@ export class MemoryKeeper implements ReplicaComponent {
 
   onTick(nowMs: number): void {
     const { budget, taker, isLimited } = this.#parts;
-    budget.holders.relieve();
-    const own = budget.holders.writeBytesPerSecondMax(taker.isRunning ? taker.unreplayableBytes : 0);
+    budget.relieve();
+    const own = writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0);
     budget.writeBytesPerSecondMax = own;
     budget.othersSpareBytes = Infinity;
+    budget.areOthersCongested = false;
     for (const [id, report] of this.#reports) {
       if (nowMs - report.atMs > 3 * REPORT_MS) this.#reports.delete(id);
       budget.writeBytesPerSecondMax = Math.min(budget.writeBytesPerSecondMax, report.writeBytesPerSecondMax);
       budget.othersSpareBytes = Math.min(budget.othersSpareBytes, report.spareBytes);
+      budget.areOthersCongested ||= report.isCongested === true;
     }
-    if (isLimited && (own !== this.#told.writeBytesPerSecondMax || nowMs - this.#told.atMs >= REPORT_MS)) this.#tell(own, nowMs);
+    // Older members can't read this part of a report (rule S16).
+    const isCongested = budget.replies.isCongested && this.#parts.replica.state.featureLevel >= 4;
+    const hasChanged = own !== this.#told.writeBytesPerSecondMax || isCongested !== this.#told.isCongested;
+    const matters = isLimited || isCongested || this.#told.isCongested;
+    if (matters && (hasChanged || nowMs - this.#told.atMs >= REPORT_MS)) this.#tell(own, isCongested, nowMs);
   }
 
-  #tell(writeBytesPerSecondMax: number, atMs: number): void {
+  #tell(writeBytesPerSecondMax: number, isCongested: boolean, atMs: number): void {
     const { network, status } = this.#parts.replica;
-    const frame = { type: 'memory', spareBytes: this.#parts.budget.spareBytes, writeBytesPerSecondMax } as const;
-    this.#told = { writeBytesPerSecondMax, atMs };
+    const frame = { type: 'memory', spareBytes: this.#parts.budget.spareBytes, writeBytesPerSecondMax, isCongested } as const;
+    this.#told = { writeBytesPerSecondMax, isCongested, atMs };
     for (const member of status.configuration.members) if (member.id !== status.id) network.send(member, 'control', frame);
   }
 
@@ -70,6 +86,7 @@ export class MemoryKeeper implements ReplicaComponent {
     const { budget } = this.#parts;
     budget.dataBytes = budget.cacheBytes = 0;
     budget.othersSpareBytes = Infinity;
+    budget.areOthersCongested = false;
     budget.writeBytesPerSecondMax = Infinity;
     budget.set('log', 0);
   }

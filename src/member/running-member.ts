@@ -205,7 +205,7 @@ export class RunningMember implements PeerHandler {
     this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
     this.reads = new ReadHandler(this.leader, leaderParts, () => this.commands.write({ type: 'tick' }, () => undefined));
-    this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock);
+    this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock, parts.memory);
     this.admin = new AdminHandler(this.replica, numbers);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);

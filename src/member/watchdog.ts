@@ -146,6 +146,10 @@ export class Watchdog implements Supervisor {
     return this.#memory.commandBytes;
   }
 
+  isCongested(): boolean {
+    return this.#memory.replies.isCongested || this.#memory.areOthersCongested;
+  }
+
   shouldScriptPause(): boolean {
     return this.#askedMs >= this.#limit.pauseMs || this.#questions >= this.#limit.pauseQuestions;
   }

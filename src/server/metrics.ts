@@ -157,6 +157,8 @@ const MEMORY_METRICS: Metrics<MemoryBudget> = {
     read: () => 0 },
   quorate_memory_free_bytes: { kind: 'gauge', help: 'Memory that can still be taken, including what the data does not use.',
     check: '0 for minutes: raise the memory limit', read: (budget) => budget.report().free },
+  quorate_memory_socket_bytes: { kind: 'gauge', help: 'Socket buffers that the kernel charges to the pod; 0 without cgroup v2.',
+    read: ({ measured }) => measured.socketBytes },
   quorate_memory_waiting_requests: { kind: 'gauge', help: 'Long requests that wait for memory.', read: ({ claims }) => claims.waiting },
   quorate_memory_refused_requests_total: { kind: 'counter', help: 'Requests that were rejected because there was no memory for them.',
     check: 'it rises: raise the memory limit', read: ({ claims }) => claims.refused },

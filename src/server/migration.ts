@@ -5,7 +5,7 @@ import type { Address } from '../base/address-book.ts';
 import type { Result } from '../base/result.ts';
 import { systemClock } from '../system/clock.ts';
 import { createHttpServer } from '../system/http-server.ts';
-import { processMemory } from '../system/memory-guard.ts';
+import { processHeap } from '../system/garbage.ts';
 import { systemRandom } from '../system/random.ts';
 import type { DataFolder } from '../disk/data-folder.ts';
 import type { Disk } from '../disk/disk.ts';
@@ -25,7 +25,7 @@ export async function migrateWhileProbed(
     return await migrateFolder({ disk, clock: systemClock, random: systemRandom }, identity);
   } finally {
     // The data is loaded three times: from the original, from the copy, and by the member.
-    processMemory().collect('major');
+    processHeap().collect('major');
     server.close().closeAllConnections();
   }
 }

@@ -24,7 +24,9 @@ import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
 import { readPeerSecret, readSecret, secretReader } from '../member/secrets.ts';
 import { StorageNode } from '../member/storage-node.ts';
 import { systemClock } from '../system/clock.ts';
-import { MemoryGuard, processMemory } from '../system/memory-guard.ts';
+import { ChargedMemory } from '../system/charged-memory.ts';
+import { MemoryMeter } from '../system/memory-meter.ts';
+import { processHeap } from '../system/garbage.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
 import { UsersWatch } from './users-watch.ts';
@@ -84,13 +86,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   if (!lock.ok) return refuse(lock.reason.message);
   const { memoryLimitBytes } = config;
   let expectWork = (_ms: number): void => undefined;
-  const guard = memoryLimitBytes
-    ? new MemoryGuard(
-        sharesOf(memoryLimitBytes),
-        systemClock,
-        processMemory((ms) => expectWork(ms)),
-      )
-    : null;
+  const heap = processHeap((ms) => expectWork(ms));
+  // Frees the text from which the program was loaded.
+  if (memoryLimitBytes) heap.collect('major');
+  const meter = memoryLimitBytes ? new MemoryMeter(new ChargedMemory(memoryLimitBytes), heap, systemClock) : null;
   const httpAddress = addresses({ host: config.host, port: config.httpPort });
   let opened = await openDataFolder(disk, systemRandom);
   if (opened.ok && opened.value.identity.isFormat1) {
@@ -98,7 +97,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress);
   }
   if (!opened.ok) {
-    guard?.stop();
+    meter?.stop();
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
@@ -112,7 +111,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const fitted = memoryLimitBytes ? withVolume(config, (await disk.space()).totalBytes) : config;
   const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
-  if (guard) guard.budget = node.memory;
+  meter?.reportTo(node.memory, (limitBytes) => sharesOf(limitBytes, fitted.limits.dataBytesMax));
   parts.created?.(node);
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });
@@ -151,7 +150,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await node.stop();
     await http.close();
     tls?.close();
-    guard?.stop();
+    meter?.stop();
     await lock.value.release();
     log.info({ event: 'stopped' }, 'stopped');
   };

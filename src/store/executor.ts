@@ -188,7 +188,8 @@ export abstract class Executor {
     return BLOCKED;
   }
 
-  readonly #blockedUntilMs = (): number | null => this.allowance?.blockedUntilMs(this.keyspace.nowMs) ?? null;
+  readonly #blockedUntilMs = (): number | null =>
+    this.allowance?.blockedUntilMs(this.keyspace.nowMs, this.keyspace.pace.supervisor.isCongested()) ?? null;
 
   readonly #tryWaiter = (waiter: Waiter, changed: Key): boolean => {
     if (waitOf(waiter.command).endsAt?.(this.keyspace, changed) === false) return false;

@@ -13,6 +13,8 @@ export interface Supervisor {
   monotonicMs(): number;
   /** The memory that the command may use for its work, its changes and its reply (rule S17). */
   commandBytes(): number;
+  /** Whether unread replies pile up on any member. */
+  isCongested(): boolean;
   /** How many clients of all members would get a message. */
   subscribersOf(channel: Buffer, isSharded: boolean): number;
 }
@@ -24,6 +26,7 @@ export const UNSUPERVISED: Supervisor = {
   shouldScriptPause: () => false,
   monotonicMs: () => 0,
   commandBytes: () => Infinity,
+  isCongested: () => false,
   subscribersOf: () => 0,
 };
 

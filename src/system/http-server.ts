@@ -9,7 +9,7 @@ import type { RequestListener, Server, ServerOptions } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { Server as SecureServer, ServerOptions as SecureServerOptions } from 'node:https';
 import type { Socket } from 'node:net';
-import { countStreamed } from './memory-guard.ts';
+import { countStreamed } from './garbage.ts';
 
 const PIECE_BYTES = 1024;
 

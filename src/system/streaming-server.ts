@@ -6,7 +6,7 @@ import type { IncomingMessage, OutgoingMessage, Server, ServerResponse } from 'n
 import type { Socket } from 'node:net';
 import type { Address } from '../base/address-book.ts';
 import { createHttpServer, trustedConnections } from './http-server.ts';
-import { countStreamed } from './memory-guard.ts';
+import { countStreamed } from './garbage.ts';
 
 export const STREAMING_CONNECTIONS_MAX = 1024;
 /** A connection without any traffic for this long is closed, even during a request. */

@@ -1,7 +1,7 @@
 /** The flags of V8 that a member runs with. V8 doesn't support changing them after its start, and NODE_OPTIONS rejects most of them. */
 import { execFileSync } from 'node:child_process';
 
-/** For memory-guard.ts. Without the second, another thread would free the buffers, some time after a collection. */
+/** For garbage.ts. Without the second, another thread would free the buffers, some time after a collection. */
 const GUARD_FLAGS = ['--expose-gc', '--no-concurrent-array-buffer-sweeping'];
 
 const HEAP_FLAGS = [

@@ -1,6 +1,6 @@
 /**
  * Tells the process about memory that one step of work is about to allocate. Timers don't run during a command, so garbage could
- * otherwise pile up beyond the memory limit (system/memory-guard.ts).
+ * otherwise pile up beyond the memory limit (system/memory-meter.ts).
  */
 const REPORTED_BYTES_MIN = 1024 * 1024;
 

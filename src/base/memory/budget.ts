@@ -1,10 +1,12 @@
 /**
- * The memory of one member (rule S17). Apart from the runtime, it has two shares: the limit for data, and a pool for everything else that
- * can grow. Whatever needs memory asks here first, and counts what it holds. The pool may borrow what the data doesn't use.
+ * The only authority for the memory of a member (rule S17). Apart from the runtime, it has two shares: one for data, and a pool for
+ * everything else that can grow. Whatever needs memory asks here first, and counts what it holds. The pool may borrow what the data
+ * doesn't use.
  */
 import type { Clock } from '../clock.ts';
 import { Claims } from './claims.ts';
 import { Holders } from './holders.ts';
+import { ReplyRoom } from './reply-room.ts';
 
 /**
  * - `log`: entries in memory.
@@ -16,6 +18,9 @@ import { Holders } from './holders.ts';
 export const MEMORY_PARTS = ['log', 'requests', 'replies', 'connections', 'reserved'] as const;
 export type MemoryPart = (typeof MEMORY_PARTS)[number];
 
+/** While memory is `short`, whatever can wait does. When it is `critical`, the largest holders are ended. */
+export type MemoryState = 'normal' | 'short' | 'critical';
+
 export interface MemoryShares {
   readonly dataBytesMax: number;
   readonly poolBytes: number;
@@ -23,55 +28,60 @@ export interface MemoryShares {
 
 export type MemoryReport = MemoryShares & Readonly<Record<MemoryPart | 'data' | 'copies' | 'free', number>>;
 
-/** Of the data's share. */
-const LEAST_CACHE_SHARE = 1 / 4;
+/** What the kernel charges (system/memory-meter.ts). */
+export interface Measurement {
+  /** How far the process may still grow; negative if it has to shrink. */
+  readonly headroomBytes: number;
+  readonly socketBytes: number;
+}
 
 /** A request is also copied into the data and into the log. */
 export const COPIES_PER_REQUEST = 2;
 
-/** With less of the pool free, each connection runs one command at a time. */
-const SHORT_SHARE = 1 / 4;
-const LAST_SHARE = 1 / 8;
-const MARGIN_SHARE = 1 / 6;
-const KEPT_FREE_SHARE = 1 / 3;
-/** One command may always use this share for its work and its reply, because commands run one after the other. */
-const COMMAND_SHARE = 1 / 3;
+/** Memory is short with less than this share of the pool free. The cache and the pool never shrink below this part of their shares. */
+const LEAST_SHARE = 1 / 4;
+/** The running command and the unread replies may each always use this share of the pool, and connections leave it free. */
+const GRANTED_SHARE = 1 / 3;
 
 export class MemoryBudget implements MemoryShares {
-  readonly dataBytesMax: number;
-  readonly poolBytes: number;
   readonly claims: Claims;
-  readonly holders: Holders;
-  /** What the data needs of its share. The cache gives back all that it has beyond that when the pool needs it. */
+  readonly replies: ReplyRoom;
+  readonly holders = new Holders();
+  /** They follow the memory limit. */
+  shares: MemoryShares;
+  measured: Measurement = { headroomBytes: Infinity, socketBytes: 0 };
+  /** What the data needs of its share. */
   dataBytes = 0;
   /** The size of the cache now. */
   cacheBytes = 0;
-  /**
-   * Memory that the process has never used, or has returned. Only that can be borrowed: the gaps of deleted data fit no long buffer.
-   * Negative if gaps have taken more than was planned for them. The pool shrinks by twice as much.
-   */
-  untouchedBytes = Infinity;
-  /** Whether the process has also taken half of the room that is left for garbage. */
-  isNearLimit = false;
   /** The least that another member could spare for a write. It has to apply each one, too. */
   othersSpareBytes = Infinity;
-  /** How fast clients may write until the transfers of all members fit into their memory again. */
+  /** Whether another member has no room for the replies of woken clients. */
+  areOthersCongested = false;
+  /** How fast clients may write until all members have enough memory again. */
   writeBytesPerSecondMax = Infinity;
   /** The requests that are running. Ending their connections would free none of that. */
   runningBytes = 0;
   readonly #parts: Record<MemoryPart, number> = { log: 0, requests: 0, replies: 0, connections: 0, reserved: 0 };
   #heldBytes = 0;
 
-  constructor({ dataBytesMax, poolBytes }: MemoryShares, clock: Clock) {
-    this.dataBytesMax = dataBytesMax;
-    this.poolBytes = poolBytes;
+  constructor(shares: MemoryShares, clock: Clock) {
+    this.shares = shares;
     this.claims = new Claims(this, clock);
-    this.holders = new Holders(this, clock);
+    this.replies = new ReplyRoom(this, clock);
   }
 
   /** For a server that belongs to no member. */
   static unlimited(clock: Clock): MemoryBudget {
     return new MemoryBudget({ dataBytesMax: 0, poolBytes: Number.MAX_SAFE_INTEGER }, clock);
+  }
+
+  get dataBytesMax(): number {
+    return this.shares.dataBytesMax;
+  }
+
+  get poolBytes(): number {
+    return this.shares.poolBytes;
   }
 
   bytesOf(part: MemoryPart): number {
@@ -96,70 +106,75 @@ export class MemoryBudget implements MemoryShares {
     this.#heldBytes += (1 + COPIES_PER_REQUEST) * bytes;
   }
 
-  /** All that the data leaves. Data above a limit that was lowered doesn't take the pool away. */
+  /** The pool with all that the data leaves. */
   get capacityBytes(): number {
-    return Math.max(this.poolBytes / 2, this.poolBytes + this.dataBytesMax - this.dataBytes);
+    return this.poolBytes + Math.max(0, this.dataBytesMax - this.dataBytes);
   }
 
   /** The size that the cache may have now. It gives up the data's share only if the process needs more than was planned. */
   get cacheBytesMax(): number {
-    const leftBytes = this.dataBytesMax + (1 - LAST_SHARE) * this.poolBytes - this.#heldBytes;
-    const bytes = Math.min(Math.max(this.dataBytes, leftBytes), this.cacheBytes + this.untouchedBytes);
-    return Math.max(LEAST_CACHE_SHARE * this.dataBytesMax, bytes);
+    const plannedBytes = Math.max(this.dataBytes, this.dataBytesMax + this.poolBytes - this.#heldBytes);
+    return Math.max(LEAST_SHARE * this.dataBytesMax, Math.min(plannedBytes, this.cacheBytes + this.measured.headroomBytes));
   }
 
-  /** The same as `untouchedBytes`, once the cache has shrunk as far as it would. */
-  get #obtainableBytes(): number {
-    return this.untouchedBytes + Math.max(0, this.cacheBytes - this.dataBytes);
-  }
-
-  /** The capacity, as far as the process really has it. */
-  get usableBytes(): number {
-    const [{ poolBytes }, untouchedBytes] = [this, this.#obtainableBytes];
-    // Gaps take shorter buffers, so half of the pool stays until the process is about to reach its limit.
-    const leastBytes = Math.max(LAST_SHARE * poolBytes, poolBytes / 2 + Math.min(0, 2 * untouchedBytes + poolBytes));
-    return Math.max(leastBytes, this.capacityBytes + Math.min(0, 2 * untouchedBytes));
-  }
-
-  /** 1, unless the process is about to reach its limit. Then it falls to a quarter, and so does what clients and the log may always keep. */
-  get keptShare(): number {
-    return Math.min(1, (2 * this.usableBytes) / this.poolBytes);
+  /** How far the process has to shrink after the cache has. A cache that fails to shrink must not hide that for long. */
+  get overrunBytes(): number {
+    const ofCache = Math.min(this.cacheBytes - LEAST_SHARE * this.dataBytesMax, this.poolBytes / 2);
+    return Math.max(0, -this.measured.headroomBytes - Math.max(0, ofCache));
   }
 
   /** What may still be taken; negative if the budget is overdrawn. */
   get freeBytes(): number {
-    const borrowed = this.#obtainableBytes - this.#parts.requests - this.#parts.reserved;
-    return Math.min(this.usableBytes - this.#heldBytes, Math.max(this.poolBytes - this.#heldBytes, borrowed));
+    return (this.overrunBytes > 0 ? LEAST_SHARE * this.poolBytes : this.capacityBytes) - this.#heldBytes;
   }
 
+  get state(): MemoryState {
+    if (this.#excessBytes > 0) return 'critical';
+    return this.isShort ? 'short' : 'normal';
+  }
+
+  /** Also while it is critical. */
   get isShort(): boolean {
-    return this.freeBytes < SHORT_SHARE * this.poolBytes;
+    return this.freeBytes - this.measured.socketBytes <= LEAST_SHARE * this.poolBytes;
   }
 
-  /** The capacity ends with two such margins: for what grows without asking while it is slowed, and until it is ended (holders.ts). */
-  get marginBytes(): number {
-    return MARGIN_SHARE * Math.min(this.poolBytes, this.usableBytes);
+  /** What clients have to give back. They don't pay for the log or for running requests, which shrink by themselves. */
+  get #excessBytes(): number {
+    const { requests, replies, connections } = this.#parts;
+    const bytes = requests - this.runningBytes + replies + connections;
+    const endableBytes = bytes + this.measured.socketBytes - LEAST_SHARE * this.poolBytes;
+    return Math.max(bytes - this.capacityBytes, Math.min(this.overrunBytes, endableBytes));
   }
 
-  /** How far the memory in use reaches into the margins; negative if it doesn't. */
-  get excessBytes(): number {
-    return this.#heldBytes - this.#parts.reserved - this.usableBytes + 2 * this.marginBytes;
+  /** Ends the largest holders if memory is critical. Call this regularly, and not while a command runs. */
+  relieve(): void {
+    if (this.#excessBytes <= 0) return;
+    this.replies.count();
+    const excessBytes = this.#excessBytes;
+    if (excessBytes <= 0) return;
+    // Some more, or the next piece of input would sort all clients again.
+    const freedBytes = this.holders.endClients(excessBytes + this.poolBytes / 16, this.poolBytes / 8, this.overrunBytes > 0);
+    this.measured = { ...this.measured, headroomBytes: this.measured.headroomBytes + Math.max(excessBytes, freedBytes) };
+  }
+
+  get grantedBytes(): number {
+    return GRANTED_SHARE * this.poolBytes;
   }
 
   /** What this member could spare for one request if that waited for all others to end. */
   get spareBytes(): number {
-    const { connections } = this.#parts;
-    return Math.max(0, Math.min(this.usableBytes - connections, Math.max(this.poolBytes - connections, this.#obtainableBytes)));
+    return Math.max(0, this.capacityBytes - this.#parts.connections - this.overrunBytes);
   }
 
-  /** What the command that runs now may use for its work, its changes and its reply. */
+  /** What the command that runs now may use for its work, its changes and its reply. The cache can't shrink meanwhile. */
   get commandBytes(): number {
-    return Math.max(COMMAND_SHARE * Math.min(this.poolBytes, this.usableBytes), Math.min(this.freeBytes, this.othersSpareBytes));
+    const besideCache = this.poolBytes + Math.max(0, this.dataBytesMax - this.cacheBytes);
+    return Math.max(this.grantedBytes, Math.min(this.freeBytes, besideCache, this.othersSpareBytes));
   }
 
-  /** For memory that a client keeps as long as it likes. Passing shortages don't count, but the log and requests always keep a share. */
+  /** For memory that a client keeps as long as it likes. Passing shortages don't count. */
   hasRoomToKeep(bytes: number): boolean {
-    return this.#parts.connections + bytes <= this.capacityBytes - KEPT_FREE_SHARE * this.poolBytes;
+    return this.#parts.connections + bytes <= this.capacityBytes - this.grantedBytes;
   }
 
   report(): MemoryReport {

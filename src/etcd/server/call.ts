@@ -7,19 +7,12 @@ import { CODES, EtcdError, TOO_MANY_REQUESTS } from '../store/errors.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { SecretError } from '../../member/secrets.ts';
-import {
-  ANONYMOUS_MESSAGE_BYTES_MAX,
-  CROWDED_STALLED_MS_MAX,
-  MESSAGE_BYTES_MAX,
-  SMALL_RESPONSE_BYTES,
-  SMALL_RESPONSES_RESERVE_BYTES,
-  STALLED_MS_MAX,
-  STREAM_UNREAD_BYTES_MAX,
-} from './limits.ts';
+import { ANONYMOUS_MESSAGE_BYTES_MAX, MESSAGE_BYTES_MAX, STALLED_MS_MAX, STREAM_UNREAD_BYTES_MAX } from './limits.ts';
 import type { Call, Client, Method } from './method.ts';
 import type { Transport } from './transports.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Holder } from '../../base/memory/holders.ts';
+import type { Reader } from '../../base/memory/reply-room.ts';
 
 /** What all calls of a server share. */
 export interface Load {
@@ -30,20 +23,13 @@ export interface Load {
   readonly calls: Set<ServerCall>;
   /** Size of the requests that are being received or handled. */
   requestBytes: number;
-  unreadBytes: number;
+  /** The budget knows that calls wait for room. */
+  awaitsRoom: boolean;
   /** Reports an unexpected error. */
   readonly onBug: (error: unknown) => void;
 }
 
-/** Requests and responses always get this share of the memory pool each. */
-const GRANTED_SHARE = 1 / 4;
-
-/** The limit for the requests or the responses of all calls. It follows the memory budget. */
-function bytesMaxOf({ memory }: Load, heldBytes: number, configuredBytes: number): number {
-  return Math.min(configuredBytes, Math.max(GRANTED_SHARE * memory.poolBytes, heldBytes + memory.freeBytes));
-}
-
-export class ServerCall implements Call {
+export class ServerCall implements Call, Reader {
   readonly client: Client;
   onDrained: () => void = () => undefined;
   onClosed: () => void = () => undefined;
@@ -79,8 +65,15 @@ export class ServerCall implements Call {
   }
 
   get holder(): Holder {
-    const end = (): void => void this.#transport.output.destroy(new Error('the member is short of memory'));
-    return { bytes: this.#unreadBytes + this.#end - this.#start, end };
+    return { bytes: this.#unreadBytes + this.#end - this.#start, end: () => this.disconnectSlowReader() };
+  }
+
+  unreadBytes(): number {
+    return this.#transport.output.destroyed ? 0 : this.#unreadBytes;
+  }
+
+  disconnectSlowReader(): void {
+    this.#transport.output.destroy(new Error('the member is short of memory'));
   }
 
   get isStream(): boolean {
@@ -93,16 +86,7 @@ export class ServerCall implements Call {
   }
 
   get isBlocked(): boolean {
-    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || this.#isCrowded;
-  }
-
-  /** Whether all clients together have too many unread responses. */
-  get #isCrowded(): boolean {
-    return this.#load.unreadBytes >= this.#unreadBytesMax;
-  }
-
-  get #unreadBytesMax(): number {
-    return bytesMaxOf(this.#load, this.#load.unreadBytes, this.#load.limits.unreadBytesMax);
+    return this.#unreadBytes >= STREAM_UNREAD_BYTES_MAX || !this.hasRoomFor(STREAM_UNREAD_BYTES_MAX);
   }
 
   #addRequest(bytes: number): void {
@@ -116,9 +100,13 @@ export class ServerCall implements Call {
   }
 
   hasRoomFor(bytes: number): boolean {
-    const reserveBytes = bytes > SMALL_RESPONSE_BYTES ? 0 : SMALL_RESPONSES_RESERVE_BYTES;
-    const { unreadBytes } = this.#load;
-    return unreadBytes === 0 || unreadBytes + bytes <= this.#unreadBytesMax + reserveBytes;
+    const load = this.#load;
+    const { replies } = load.memory;
+    if (!replies.hasRoomFor(bytes) && !load.awaitsRoom) {
+      load.awaitsRoom = true;
+      replies.whenRoom(() => (load.awaitsRoom = false));
+    }
+    return replies.hasRoomFor(bytes);
   }
 
   send(response: Draft<object>): void {
@@ -129,6 +117,7 @@ export class ServerCall implements Call {
     this.#transport.begin();
     this.#transport.output.write(bytes, () => this.#onRead(bytes.length));
     if (!this.isStream) this.end(null);
+    this.#load.memory.replies.onAdded(bytes.length);
   }
 
   end(error: EtcdError | null): void {
@@ -143,16 +132,16 @@ export class ServerCall implements Call {
   /** Call regularly. */
   closeIfStalled(nowMs: number): void {
     const awaitsRequest = this.#handling === 0 && (!this.isStream || this.#hasPartialRequest);
-    const timeoutMs = this.#unreadBytes > 0 && this.#isCrowded ? CROWDED_STALLED_MS_MAX : STALLED_MS_MAX;
     const isWaiting = awaitsRequest || this.#unreadBytes > 0 || this.#isEnded;
-    if (isWaiting && nowMs - this.#waitingSinceMs >= timeoutMs)
+    if (isWaiting && nowMs - this.#waitingSinceMs >= STALLED_MS_MAX)
       this.#transport.output.destroy(new Error('the client has stalled'));
   }
 
   #addUnread(bytes: number): void {
     this.#unreadBytes += bytes;
-    this.#load.unreadBytes += bytes;
-    this.#load.memory.add('replies', bytes);
+    const { replies } = this.#load.memory;
+    if (this.#unreadBytes > 0) replies.readers.add(this);
+    else replies.readers.delete(this);
   }
 
   #onRead(bytes: number): void {
@@ -190,8 +179,9 @@ export class ServerCall implements Call {
     }
     this.#end += bytes.copy(this.#received, this.#end);
     this.#addRequest(bytes.length);
-    const { requestBytes, limits } = this.#load;
-    if (requestBytes > bytesMaxOf(this.#load, requestBytes, limits.requestBytesMax)) this.end(TOO_MANY_REQUESTS);
+    const { requestBytes, limits, memory } = this.#load;
+    if (requestBytes > limits.requestBytesMax || (requestBytes > memory.grantedBytes && memory.freeBytes < 0))
+      this.end(TOO_MANY_REQUESTS);
     else this.#proceed();
   }
 

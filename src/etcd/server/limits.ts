@@ -19,17 +19,13 @@ export const RENEWALS_PER_STREAM_MAX = 256;
 
 /** While a stream has this many unread bytes, it gets no events and its requests are paused. */
 export const STREAM_UNREAD_BYTES_MAX = 256 * 1024;
-/** Once all clients together reach `unreadBytesMax`, only responses of up to this size are still buffered. */
+/** A write with a response of up to this size reserves no memory for it. */
 export const SMALL_RESPONSE_BYTES = 16 * 1024;
-/** How far small responses may exceed `unreadBytesMax`. */
-export const SMALL_RESPONSES_RESERVE_BYTES = 16 * 1024 * 1024;
 /** Memory for the responses to all writes that are in progress on a member. */
 export const WRITE_RESPONSES_BYTES_MAX = 2 * WRITE_RESPONSE_BYTES_MAX;
 
 /** A call is closed if its client takes this long to send a request or to read a response. */
 export const STALLED_MS_MAX = 30_000;
-/** The same while `unreadBytesMax` is reached, because other clients are waiting. */
-export const CROWDED_STALLED_MS_MAX = 5000;
 
 /** Reads that become ready together run for this long, and then yield to heartbeats and writes. */
 export const READ_SLICE_MS = 10;

@@ -32,6 +32,7 @@ import { unsupportedCall } from './method.ts';
 import { Upkeep } from './upkeep.ts';
 import { WatchService } from './watch-method.ts';
 import type { Holder } from '../../base/memory/holders.ts';
+import { bufferedBytes, closeAndDiscard } from '../../system/socket-buffers.ts';
 import { connectionBytes } from '../../net/connection-memory.ts';
 
 /** RFC 9113, 3.4. No HTTP/1.1 method starts with these bytes. */
@@ -117,7 +118,7 @@ export class EtcdServer {
     this.#strangers = new UnauthenticatedClients(clock, limits.clientsMax);
     const onBug = (error: unknown): void =>
       log.error({ event: 'etcd-failed', error: errorMessage(error) }, 'the etcd API failed');
-    this.#load = { clock, limits, memory: node.memory, calls: new Set(), requestBytes: 0, unreadBytes: 0, onBug };
+    this.#load = { clock, limits, memory: node.memory, calls: new Set(), requestBytes: 0, awaitsRoom: false, onBug };
     const methods = [keyMethods, leaseMethods, clusterMethods, snapshotMethods].flatMap((methodsOf) =>
       methodsOf(backend, access),
     );
@@ -148,7 +149,12 @@ export class EtcdServer {
 
   *#holders(): Generator<Holder, void, undefined> {
     for (const socket of this.#connections.keys())
-      if (!socket.destroyed) yield { bytes: connectionBytes(socket) + HTTP2_SESSION_BYTES, end: () => socket.destroy() };
+      if (!socket.destroyed)
+        yield {
+          bytes: connectionBytes(socket) + HTTP2_SESSION_BYTES,
+          socketBytes: () => bufferedBytes(socket),
+          end: () => closeAndDiscard(socket),
+        };
     for (const call of this.#load.calls) yield call.holder;
   }
 

@@ -10,6 +10,7 @@ import { TOO_MANY_WAIT, UNBLOCKED } from '../../store/errors.ts';
 import { Key } from '../../store/key.ts';
 import { keyId, WaitingByKey } from '../../store/waiting-by-key.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
@@ -31,9 +32,21 @@ interface WaitingRead {
   /** Ends the wait before it has begun. The first read still returns what it finds. */
   ending: Reply | null;
   cancelTimeout: () => void;
-  /** It has a reply that waits for a commit. */
+  /** It has a reply that waits for a commit, or for its turn. */
   isAnswered: boolean;
 }
+
+/** Equal reads share one reply. It is built when the stream changes, so trimming can't take it from those whose turn comes later. */
+interface Answer {
+  readonly reply: Reply;
+  readonly bytes: number;
+  readers: number;
+}
+
+/** With this much in answers, further reads run only when those have left. */
+const ANSWER_BYTES_MAX = 4 * 1024 * 1024;
+/** These don't wait for a turn, because their connection takes more memory than they do. */
+const SHORT_ANSWER_BYTES = 2048;
 
 export class WaitingReads implements ReplicaComponent {
   readonly #replica: Replica;
@@ -41,9 +54,14 @@ export class WaitingReads implements ReplicaComponent {
   readonly #reads: ReadHandler;
   #mustRepeat = false;
   readonly #clock: Clock;
+  readonly #memory: MemoryBudget;
   readonly #open = new Set<WaitingRead>();
   /** Those whose streams have changed, in the order of their turns. */
   readonly #due = new Set<WaitingRead>();
+  /** Committed replies that wait for their turn. */
+  readonly #ready = new Map<WaitingRead, Answer>();
+  /** Of all answers that a read still waits with. */
+  #answerBytes = 0;
   readonly #allowance = new WakeAllowance();
   #isPostponed = false;
   /** Waiting reads by the keys of their streams. */
@@ -52,7 +70,8 @@ export class WaitingReads implements ReplicaComponent {
   /** For commands that have begun to wait: the same with `$` replaced. */
   readonly #repeated = new WeakMap<Command, Command>();
 
-  constructor(replica: Replica, leader: Leader, reads: ReadHandler, clock: Clock) {
+  constructor(replica: Replica, leader: Leader, reads: ReadHandler, clock: Clock, memory: MemoryBudget) {
+    this.#memory = memory;
     this.#leader = leader;
     // After the turn's entries are applied, and not in the middle of a command.
     leader.onStateChanged = () => (this.#mustRepeat = true);
@@ -113,7 +132,7 @@ export class WaitingReads implements ReplicaComponent {
 
   settle(): void {
     if (this.#mustRepeat && !this.#leader.hasPausedScript) this.#repeatAll();
-    else if (this.#due.size > 0) this.#repeat([]);
+    else if (this.#due.size + this.#ready.size > 0) this.#repeat([]);
   }
 
   /** A snapshot replaced entries that may have changed the streams. */
@@ -153,7 +172,7 @@ export class WaitingReads implements ReplicaComponent {
   /** One whose stream has changed in time waits for its turn. With `$`, its client would miss the entry. */
   #timeOutAfter(read: WaitingRead, delayMs: number): void {
     read.cancelTimeout = this.#clock.schedule(delayMs, () => {
-      if (this.#due.has(read)) this.#timeOutAfter(read, TICK_MS);
+      if (this.#due.has(read) || this.#ready.has(read)) this.#timeOutAfter(read, TICK_MS);
       else this.#reply(read, NULL_ARRAY);
     });
   }
@@ -165,24 +184,55 @@ export class WaitingReads implements ReplicaComponent {
       return;
     }
     for (const read of reads) this.#due.add(read);
+    const answers = new Map<string, Answer>();
+    for (const read of this.#answerBytes < ANSWER_BYTES_MAX ? this.#due : []) {
+      if (!read.isAnswered) {
+        const id = this.#due.size + answers.size > 1 ? idOf(read.command) : '';
+        let answer = answers.get(id);
+        if (!answer && this.#answerBytes >= ANSWER_BYTES_MAX) continue;
+        if (!answer) {
+          const reply = state.read(read.command, state.timeMs);
+          answers.set(id, (answer = { reply, bytes: replyBytes(reply), readers: 0 }));
+        }
+        if (answer.reply !== NULL_ARRAY) this.#answer(read, answer);
+      }
+      this.#due.delete(read);
+    }
+    this.#deliver();
+  }
+
+  #answer(read: WaitingRead, answer: Answer): void {
+    read.isAnswered = true;
+    this.#countReader(answer, 1);
+    this.#leader.whenCommitted((failure) => {
+      read.isAnswered = !failure;
+      if (failure) this.#mustRepeat = true;
+      if (failure || !this.#open.has(read)) this.#countReader(answer, -1);
+      else this.#ready.set(read, answer);
+      if (!failure && answer.bytes <= SHORT_ANSWER_BYTES) this.#reply(read, answer.reply);
+      if (this.#due.size + this.#ready.size > 0) this.#replica.wake();
+    });
+  }
+
+  #countReader(answer: Answer, change: 1 | -1): void {
+    const bytes = answer.readers === 0 || answer.readers + change === 0 ? change * answer.bytes : 0;
+    answer.readers += change;
+    this.#answerBytes += bytes;
+    this.#memory.add('replies', bytes);
+  }
+
+  #deliver(): void {
     const nowMs = this.#clock.monotonicMs();
-    for (const read of this.#due) {
-      const untilMs = this.#allowance.blockedUntilMs(nowMs);
+    for (const [read, { reply, bytes }] of this.#ready) {
+      const untilMs = this.#allowance.blockedUntilMs(nowMs, this.#memory.replies.isCongested);
       if (untilMs !== null) {
         this.#postpone(untilMs - nowMs);
         return;
       }
-      this.#due.delete(read);
-      const reply = read.isAnswered ? NULL_ARRAY : state.read(read.command, state.timeMs);
-      if (reply === NULL_ARRAY) continue;
-      this.#allowance.spend(replyBytes(reply));
-      read.isAnswered = true;
-      this.#leader.whenCommitted((failure) => {
-        read.isAnswered = false;
-        if (failure) this.#mustRepeat = true;
-        else this.#reply(read, reply);
-      });
+      this.#allowance.spend(bytes);
+      this.#reply(read, reply);
     }
+    if (this.#due.size > 0 && this.#answerBytes < ANSWER_BYTES_MAX) this.#postpone(0);
   }
 
   #postpone(delayMs: number): void {
@@ -201,8 +251,15 @@ export class WaitingReads implements ReplicaComponent {
   #finish(read: WaitingRead, outcome: Outcome): void {
     if (!this.#open.delete(read)) return;
     this.#due.delete(read);
+    const answer = this.#ready.get(read);
+    if (answer) this.#countReader(answer, -1);
+    this.#ready.delete(read);
     read.cancelTimeout();
     if (read.isWaiting) this.#byKey.remove(read);
     read.done(outcome);
   }
+}
+
+function idOf({ keys, arguments: words }: Command): string {
+  return JSON.stringify([keys[0]?.database, ...words.map((word) => word.toString('latin1'))]);
 }

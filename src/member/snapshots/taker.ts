@@ -116,8 +116,8 @@ export class SnapshotTaker implements ReplicaComponent {
 
   /** A member reads all entries after its snapshot into memory when it starts. This many would not fit; negative if they do. */
   get unreplayableBytes(): number {
-    const { capacityBytes, marginBytes } = this.#parts.memory;
-    return this.#laterBytes - capacityBytes + marginBytes;
+    const { capacityBytes, grantedBytes } = this.#parts.memory;
+    return this.#laterBytes - capacityBytes + grantedBytes / 2;
   }
 
   /** Called on every tick, because fast writes can't wait for `check`. */
@@ -140,7 +140,7 @@ export class SnapshotTaker implements ReplicaComponent {
     // A member that lacks more than this catches up faster with a snapshot. Near the limit, the data needs the memory (rule S17).
     const { dataBytes } = replica.state;
     const windowBytes = Math.max(
-      limits.trailingBytesMax * memory.keptShare,
+      limits.trailingBytesMax,
       Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, memory.dataBytesMax - dataBytes),
     );
     const through = this.#window.add(index, payload.length + ENTRY_MEMORY_BYTES, windowBytes);

@@ -205,6 +205,8 @@ export interface MemoryFrame {
   readonly spareBytes: number;
   /** Infinity unless the member needs writes to be slowed. */
   readonly writeBytesPerSecondMax: number;
+  /** Its clients have too many unread replies to be woken. Only from feature level 4 on. */
+  readonly isCongested?: boolean;
 }
 
 const NO_REQUEST = 0;
@@ -295,6 +297,7 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'memory':
       writer.uint53(NO_REQUEST).float64(frame.spareBytes).float64(frame.writeBytesPerSecondMax);
+      if (frame.isCongested === true) writer.uint8(1);
       return;
     case 'snapshot-chunk':
       writer.uint53(frame.transfer).uint53(frame.offset).raw(frame.bytes);
@@ -392,8 +395,7 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       };
     case typeCodes['channel-answer']: {
       const request = reader.uint53();
-      if (request === NO_REQUEST)
-        return { type: 'memory', spareBytes: readAmount(reader), writeBytesPerSecondMax: readAmount(reader) };
+      if (request === NO_REQUEST) return readMemory(reader);
       return { type: 'channel-answer', request, bytes: reader.raw(reader.remaining) };
     }
     case typeCodes['snapshot-chunk']: {
@@ -452,6 +454,13 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
     default:
       throw new MalformedBytesError(`peer frame type ${code} is unknown`);
   }
+}
+
+function readMemory(reader: ByteReader): MemoryFrame {
+  const frame = { type: 'memory', spareBytes: readAmount(reader), writeBytesPerSecondMax: readAmount(reader) } as const;
+  if (reader.remaining === 0) return frame;
+  if (reader.uint8() !== 1) throw new MalformedBytesError('unknown flag in a report of memory');
+  return { ...frame, isCongested: true };
 }
 
 function readSnapshotOffer(reader: ByteReader): SnapshotOffer {

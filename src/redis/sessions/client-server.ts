@@ -23,7 +23,8 @@ import type { DisconnectReason } from './session.ts';
 import { SocketOutput } from './socket-output.ts';
 import { UnauthenticatedClients } from '../../net/strangers.ts';
 import type { UnauthenticatedClient } from '../../net/strangers.ts';
-import { UNREAD_CHECK_MS } from './unread-replies.ts';
+import { UNREAD_CHECK_MS } from '../../base/memory/reply-room.ts';
+import { bufferedBytes, closeAndDiscard } from '../../system/socket-buffers.ts';
 import type { TlsGate } from '../../net/tls/gate.ts';
 import { willAllocate } from '../../base/memory/allocations.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
@@ -339,7 +340,8 @@ class Connection implements UnauthenticatedClient, Holder {
       disconnect: (reason) => {
         if (reason === 'slow-reader') registry.slowReadersDisconnected += 1;
         events.disconnected(reason);
-        socket.destroy();
+        if (reason === 'slow-reader' || reason === 'memory') closeAndDiscard(socket);
+        else socket.destroy();
         this.#giveMemory();
       },
     });
@@ -378,6 +380,10 @@ class Connection implements UnauthenticatedClient, Holder {
 
   get bytes(): number {
     return this.#ownBytes === 0 ? 0 : this.#ownBytes + this.#waitingBytes + this.#session.heldBytes;
+  }
+
+  socketBytes(): number {
+    return bufferedBytes(this.#socket);
   }
 
   end(): void {
@@ -460,8 +466,7 @@ class Connection implements UnauthenticatedClient, Holder {
       this.#turns.run(() => this.#takeWaiting());
     } else this.#turns.run(() => this.#take(piece));
     // Node.js reads from all sockets before it runs any timer.
-    const { holders } = this.#registry.memory;
-    if (holders.isUrgent) holders.relieve();
+    this.#registry.memory.relieve();
     // Most clients send nothing after a short piece, so they need no system calls to pause and resume.
     const sendsMore = piece.length >= PIECE_BYTES_MAX || this.#waitingPieces.length > 1;
     if (!sendsMore || !this.#turns.isSpent || this.#isThrottled) return;

@@ -13,7 +13,7 @@ import { Microseconds } from './microseconds.ts';
 import { RecentRate } from './recent-rate.ts';
 import { SharedCalls } from './shared-calls.ts';
 import { LARGE_BYTES_DEFAULT, SlowLog } from '../server-commands/slow-log.ts';
-import { UnreadReplies } from './unread-replies.ts';
+import type { ReplyRoom } from '../../base/memory/reply-room.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { Redirects } from '../tracking/redirects.ts';
@@ -122,7 +122,7 @@ export class ClientRegistry {
   readonly monitors = new Map<ClientState, (line: string) => void>();
   readonly rates: { readonly commands: RecentRate; readonly received: RecentRate; readonly sent: RecentRate };
   readonly memory: MemoryBudget;
-  readonly unread: UnreadReplies;
+  readonly unread: ReplyRoom;
   readonly blocks = new BlockPool(REPLY_BLOCKS_MAX);
   #users: ReadonlyMap<string, User> = new Map();
   #lastId: number;
@@ -144,7 +144,8 @@ export class ClientRegistry {
     this.clock = clock;
     this.pause = new ClientPause(clock);
     this.redirects = new Redirects(this, clock);
-    this.unread = new UnreadReplies(this.#clients, clock, unreadBytesMax, memory);
+    this.unread = memory.replies;
+    this.unread.configuredBytes = unreadBytesMax;
     this.#startedAtMs = clock.monotonicMs();
     const rate = (): RecentRate => new RecentRate(this.#startedAtMs);
     this.rates = { commands: rate(), received: rate(), sent: rate() };
@@ -224,6 +225,7 @@ export class ClientRegistry {
       disconnectSlowReader: () => undefined,
       kill: () => undefined,
     };
+    this.unread.readers.add(client);
     this.#clients.set(client.id, client);
     return client;
   }
@@ -246,6 +248,7 @@ export class ClientRegistry {
   }
 
   close(client: ClientState): void {
+    this.unread.readers.delete(client);
     this.#clients.delete(client.id);
     this.monitors.delete(client);
   }

@@ -8,7 +8,7 @@
  */
 import type { Blob } from '../objects/records.ts';
 import { Semaphore } from '../../base/semaphore.ts';
-import { countStreamed } from '../../system/memory-guard.ts';
+import { countStreamed } from '../../system/garbage.ts';
 import { DiskError } from '../../disk/disk.ts';
 import type { Disk, DiskFile } from '../../disk/disk.ts';
 import {

@@ -4,7 +4,7 @@ import { parseTlsFiles } from '../../../src/net/tls/files.ts';
 import { TlsGate } from '../../../src/net/tls/gate.ts';
 import { prepareCommand } from '../../../src/redis/command-table.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { processMemory } from '../../../src/system/memory-guard.ts';
+import { processHeap } from '../../../src/system/garbage.ts';
 import { LoadClient } from '../../support/soak/load-client.ts';
 import type { Words } from '../../support/soak/load-client.ts';
 import { eventually } from '../../support/system.ts';
@@ -45,7 +45,7 @@ function connect(): LoadClient {
 }
 
 function uncountedBytes(): number {
-  processMemory().collect('major');
+  processHeap().collect('major');
   return process.memoryUsage().arrayBuffers - local.server.registry.memory.bytesOf('requests');
 }
 

@@ -51,3 +51,23 @@ test('a stream that keeps its readers busy does not starve those of another key'
   await group.until('the worker has the job', () => worker.take().includes('job'));
   expect(countServed()).toBeLessThan(READERS);
 });
+
+test('readers in XREAD get the event although it is trimmed before their turn', async () => {
+  const { group, leader, countServed } = await withReaders(1, READS.XREAD);
+  await group.run(leader, 'XTRIM', 'events', 'MAXLEN', '0');
+  expect(countServed()).toBeLessThan(READERS);
+  await group.until('all have it', () => countServed() === READERS, 1000);
+});
+
+test.each(Object.entries(READS))('readers in %s wait while the replies of a follower pile up', async (_, read) => {
+  const { group, countServed } = await withReaders(3, read);
+  const { replies } = present(group.followers()[0]?.node, 'a follower').memory;
+  const slow = { unreadBytes: () => 50 * 1024 * 1024, disconnectSlowReader: () => undefined };
+  replies.readers.add(slow);
+  replies.count();
+  await group.time.advance(1000);
+  expect(countServed()).toBeLessThan(READERS);
+  replies.readers.delete(slow);
+  replies.count();
+  await group.until('all have it', () => countServed() === READERS, 1000);
+});

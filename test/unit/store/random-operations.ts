@@ -122,6 +122,7 @@ export function supervised(state: StateMachine): StateMachine {
     shouldScriptPause: () => false,
     monotonicMs: () => 0,
     commandBytes: () => Infinity,
+    isCongested: () => false,
     subscribersOf: () => 0,
   };
   state.superviseBy({ ...idle, mayScriptContinue: () => (questions += 1) % 6 !== 0 }, DATA_BYTES_MAX);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import { Claim, CLAIM_WAIT_MS_MAX } from '../../../../src/base/memory/claims.ts';
+import { writePaceOf } from '../../../../src/member/memory-keeper.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 
 const MIB = 1024 * 1024;
@@ -18,25 +19,11 @@ function fullMember() {
 }
 
 describe('S17: the pool', () => {
-  test('borrows what the data does not use, but only memory that the process has not touched', () => {
+  test('borrows what the data does not use', () => {
     const { budget } = fullMember();
     expect(budget.freeBytes).toBe(120 * MIB);
     budget.dataBytes = 0;
     expect(budget.freeBytes).toBe(320 * MIB);
-    budget.untouchedBytes = 150 * MIB;
-    expect(budget.freeBytes).toBe(150 * MIB);
-    budget.untouchedBytes = 0;
-    expect(budget.freeBytes).toBe(120 * MIB);
-  });
-
-  test('shrinks when the process is near its limit: to half, and at the very end to an eighth', () => {
-    const { budget } = fullMember();
-    budget.untouchedBytes = -10 * MIB;
-    expect(budget.freeBytes).toBe(100 * MIB);
-    budget.untouchedBytes = -50 * MIB;
-    expect(budget.freeBytes).toBe(60 * MIB);
-    budget.untouchedBytes = -100 * MIB;
-    expect(budget.freeBytes).toBe(15 * MIB);
   });
 
   test('gives a command what every member can spare, and never less than a third', () => {
@@ -115,73 +102,70 @@ describe('S17: long requests', () => {
   });
 });
 
-describe('S17: an overdrawn budget', () => {
+describe('S17: the three states', () => {
   function withClients(...mibs: number[]) {
-    const { time, budget } = fullMember();
+    const { budget } = fullMember();
     const clients = new Set(mibs.map((mib) => ({ bytes: mib * MIB, end: (): void => undefined })));
     for (const client of clients) {
-      budget.add('replies', client.bytes);
+      budget.add('requests', client.bytes);
       client.end = () => {
         clients.delete(client);
-        budget.add('replies', -client.bytes);
+        budget.add('requests', -client.bytes);
       };
     }
     budget.holders.addClients(() => clients);
-    const leftAfter = async (ms: number): Promise<number[]> => {
-      await time.advance(ms);
-      budget.holders.relieve();
+    const left = (): number[] => {
+      budget.relieve();
       return [...clients].map(({ bytes }) => bytes / MIB);
     };
-    return { budget, leftAfter };
+    return { budget, left };
   }
 
-  test('ends the largest clients, after a second if the excess is small', async () => {
-    const { leftAfter } = withClients(10, 50, 25);
-    expect(await leftAfter(0)).toEqual([10, 50, 25]);
-    expect(await leftAfter(1000)).toEqual([10, 25]);
-    expect(await withClients(30, 35, 40, 20).leftAfter(0)).toEqual([30, 20]);
+  test.each([
+    ['normal', [10, 50, 25], [10, 50, 25]],
+    ['short', [30, 50, 25], [30, 50, 25]],
+    ['critical', [30, 45, 50, 20, 30], [30, 20, 30]],
+  ])('memory is %s with clients of %j MiB, and %j stay', (state, before, after) => {
+    const { budget, left } = withClients(...before);
+    expect(budget.state).toBe(state);
+    expect(left()).toEqual(after);
+    expect(budget.state).not.toBe('critical');
   });
 
-  test('ends no client for the log or for running requests', async () => {
-    const { budget, leftAfter } = withClients(10, 15);
+  test('no client is ended for the log, for running requests, or for replies that wait for a commit', () => {
+    const { budget, left } = withClients(5, 8);
     budget.add('log', 180 * MIB);
-    budget.addRequest(90 * MIB);
-    await leftAfter(0);
-    expect(await leftAfter(2000)).toEqual([10, 15]);
+    budget.addRequest(190 * MIB);
+    expect(budget.state).toBe('short');
+    budget.add('replies', 130 * MIB);
+    expect(left()).toEqual([5, 8]);
   });
 
-  test('ends a crowd of small clients as the pool shrinks, however large the log is', async () => {
-    const { budget, leftAfter } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
-    budget.add('log', 100 * MIB);
-    budget.untouchedBytes = -budget.poolBytes / 2;
-    expect((await leftAfter(0)).length / 32).toBe(40);
-    budget.untouchedBytes = -budget.poolBytes;
-    expect((await leftAfter(0)).length / 32).toBe(10);
+  test('if the process needs more than was planned, the cache shrinks before anybody is ended or slowed', () => {
+    const { budget, left } = withClients(10, 40, 25);
+    budget.cacheBytes = 200 * MIB;
+    budget.measured = { headroomBytes: -20 * MIB, socketBytes: 0 };
+    expect(budget.cacheBytesMax).toBe(180 * MIB);
+    expect(left()).toEqual([10, 40, 25]);
+    expect(writePaceOf(budget, 0)).toBe(Infinity);
+    budget.cacheBytes = 50 * MIB;
+    expect(budget.cacheBytesMax).toBe(50 * MIB);
+    expect(writePaceOf(budget, 0)).toBe(7.5 * MIB);
+    expect(left()).toEqual([10, 25]);
+    // The same measurement ends nobody else.
+    expect(left()).toEqual([10, 25]);
   });
 
-  test('does not look at all clients again for each piece of input if it could end none', async () => {
-    const { budget, leftAfter } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
-    budget.add('log', 50 * MIB);
-    expect(budget.holders.isUrgent).toBe(true);
-    expect(await leftAfter(0)).toHaveLength(2048);
-    expect(budget.holders.isUrgent).toBe(false);
-    budget.add('requests', budget.marginBytes + 1);
-    expect(budget.holders.isUrgent).toBe(true);
+  test('a crowd of small clients is ended too, even if the cache fails to shrink', () => {
+    const { budget, left } = withClients(...Array.from({ length: 2048 }, () => 1 / 32));
+    budget.cacheBytes = 200 * MIB;
+    budget.measured = { headroomBytes: -100 * MIB, socketBytes: 0 };
+    expect(left().length / 32).toBe(22.5);
   });
 
-  test('slows writes while the log is too long for a start, and more when that has not helped', () => {
+  test('writes are slowed while the log is too long for a start, and more when that has not helped', () => {
     const { budget } = withClients();
-    expect(budget.holders.writeBytesPerSecondMax(MIB)).toBe(7.5 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax(budget.marginBytes + 1)).toBeLessThan(MIB);
-  });
-
-  test('slows writes only if the process is near its limit', () => {
-    const { budget } = withClients();
-    budget.set('log', 90 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
-    budget.isNearLimit = true;
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(7.5 * MIB);
-    budget.set('log', 10 * MIB);
-    expect(budget.holders.writeBytesPerSecondMax()).toBe(Infinity);
+    expect(writePaceOf(budget, MIB)).toBe(7.5 * MIB);
+    expect(writePaceOf(budget, 21 * MIB)).toBeLessThan(MIB);
   });
 });

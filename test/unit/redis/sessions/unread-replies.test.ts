@@ -1,7 +1,7 @@
 /** S17: the total size of replies that clients have not read is limited. */
 import { describe, expect, test } from '@jest/globals';
 import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
-import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/redis/sessions/unread-replies.ts';
+import { UNREAD_CHECK_MS, UNREAD_STALL_MS } from '../../../../src/base/memory/reply-room.ts';
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import { arrayReply, bulkReply } from '../../../../src/base/reply.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';

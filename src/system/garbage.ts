@@ -1,0 +1,53 @@
+/** Runs the garbage collector. V8 lets unused buffers grow to a multiple of those in use. */
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** About how long a full collection takes. */
+const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
+
+export interface Heap {
+  /** Of objects and buffers, including the garbage. */
+  usedBytes(): number;
+  /** Stops the thread for a garbage collection. `minor` only frees what was created since the last two. */
+  collect(type: 'minor' | 'major'): void;
+}
+
+/** @param expectWork called before each full collection, with its likely duration in milliseconds */
+export function processHeap(expectWork: (ms: number) => void = () => undefined): Heap {
+  // Only a process that couldn't restart with its flags sets these two late (v8-flags.ts).
+  if (!globalThis.gc) setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  return {
+    usedBytes: () => {
+      const { used_heap_size: objectBytes, external_memory: bufferBytes } = getHeapStatistics();
+      return objectBytes + bufferBytes;
+    },
+    collect: (type) => {
+      if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
+      collect(type);
+    },
+  };
+}
+
+let collector: ((options?: { readonly type: 'minor' }) => void) | null = null;
+
+function collect(type: 'minor' | 'major'): void {
+  if (collector === null && !globalThis.gc) setFlagsFromString('--expose-gc');
+  collector ??= runInNewContext('gc') as () => void;
+  if (type === 'minor') collector({ type });
+  else collector();
+}
+
+/** With 8 MiB, V8 still collected the whole heap after every second time. */
+const STREAMED_BYTES_MAX = 2 * 1024 * 1024;
+let streamedBytes = 0;
+
+/**
+ * Counts buffers that are only used for a moment. A stream creates so few other objects that V8 would not collect the young ones, but
+ * the whole heap, which took most of the CPU time of an upload.
+ */
+export function countStreamed(bytes: number): void {
+  streamedBytes += bytes;
+  if (streamedBytes < STREAMED_BYTES_MAX) return;
+  streamedBytes = 0;
+  collect('minor');
+}
