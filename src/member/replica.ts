@@ -30,6 +30,9 @@ import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 import { ColdEntries } from './cold-entries.ts';
 import { isPageError } from '../pages/page-file.ts';
 
+/** A leader's entries take no time when they are applied, but they do after a restart. This is the rate for short values. */
+const REPLAYED_BYTES_PER_MS = 40 * 1024;
+
 export interface ReplicaParts {
   readonly inForce: CoreInForce;
   readonly state: StateMachine;
@@ -61,7 +64,7 @@ export class Replica {
   #noted: Event[] = [];
   readonly #backlog: Backlog;
   readonly #backlogBytesMax: number;
-  /** The time that this process has spent applying entries. */
+  /** About how long it would take to apply all entries of this process again. */
   applyingMs = 0;
   /** The last entries took long to apply, and the next ones haven't waited for a turn yet. */
   #isApplyingSlow = false;
@@ -413,6 +416,7 @@ export class Replica {
       return;
     }
     if (this.#state.drafts.isEmpty && this.lacksPageRoom()) return;
+    const areDrafts = !this.#state.drafts.isEmpty;
     const readyThrough = this.#cold.readyThrough(this.#state, this.#backlog.entries);
     const startedMs = this.#clock.monotonicMs();
     let bytes = 0;
@@ -430,7 +434,7 @@ export class Replica {
       passedMs = this.#clock.monotonicMs() - startedMs;
     }
     if (count === 0) return;
-    this.applyingMs += passedMs;
+    this.applyingMs += areDrafts ? Math.max(passedMs, bytes / REPLAYED_BYTES_PER_MS) : passedMs;
     this.#isApplyingSlow = passedMs >= SLOW_APPLY_MS;
     this.#backlog.remove(count);
     if (this.#backlog.entries.length > 0) this.wake();

@@ -36,3 +36,10 @@ test('a restarting member reports that it is opening its data, not that it is wa
   await started;
   expect(reasons[0]).toBe('opening its data');
 });
+
+test('a leader counts the time that a replay of its own entries would take, so that it saves its state in time', async () => {
+  const group = await NodeGroup.create(1, { segmentBytes: 1024 * 1024 });
+  const member = present(group.members[0], 'a member');
+  for (let write = 0; write < 10; write += 1) await group.run(member, 'SET', 'k', 'v'.repeat(100_000));
+  expect(group.servingOf(member).replica.applyingMs).toBeGreaterThan(10);
+});
