@@ -3,6 +3,7 @@
 #
 #   examples/local-three.sh [FOLDER]     FOLDER is for data, logs and secrets (default: a new temporary folder). Ctrl-C stops all members.
 #
+# QUORATE_LOCAL_CACHE_BYTES limits the cache of each member.
 # With QUORATE_LOCAL_PASSWORD=no, clients need no password. Run `make build` first. Needs Node.js 20.19 or later.
 set -euo pipefail
 here=$(cd "$(dirname "$0")/.." && pwd)
@@ -42,6 +43,7 @@ adminTokenFile: $folder/admin-token
 clientPasswordFile: $folder/client-password
 YAML
   if [ "${QUORATE_LOCAL_PASSWORD:-yes}" = no ]; then sed -i '/^clientPasswordFile/d' "$folder/member-$number.yaml"; fi
+  [ -z "${QUORATE_LOCAL_CACHE_BYTES:-}" ] || echo "limits: {cacheBytesMax: $QUORATE_LOCAL_CACHE_BYTES}" >> "$folder/member-$number.yaml"
   env "${memory[@]}" node "$program" node --config "$folder/member-$number.yaml" > "$folder/member-$number.log" 2>&1 &
   pids+=($!)
 done

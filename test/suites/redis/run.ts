@@ -8,6 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 import { chosen, countOf, PROGRAM, UsageError } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 
@@ -18,7 +19,7 @@ const UNITS = [
   ...'info-command introspection introspection-2 other geo hyperloglog'.split(' '),
 ];
 const TAGS = '-needs:debug -needs:repl -needs:save -needs:config-maxmemory -needs:pfdebug';
-const { REDIS_SOURCE = '', TEST, STRESS } = process.env;
+const { REDIS_SOURCE = '', TEST, STRESS, CACHE_PAGES } = process.env;
 
 export async function main(run: Run): Promise<void> {
   if (!REDIS_SOURCE || !existsSync(join(REDIS_SOURCE, 'runtest')))
@@ -68,7 +69,8 @@ async function runUnits(run: Run, units: readonly string[], port: number): Promi
 
 async function startMembers(run: Run, folder: string, port: number): Promise<void> {
   const settings = { QUORATE_PROGRAM: resolve(PROGRAM), QUORATE_LOCAL_PORT: String(port), QUORATE_LOCAL_PASSWORD: 'no' };
-  const env = { ...process.env, ...settings };
+  const cache = CACHE_PAGES ? { QUORATE_LOCAL_CACHE_BYTES: String(countOf('CACHE_PAGES', 0) * PAGE_BYTES) } : {};
+  const env = { ...process.env, ...settings, ...cache };
   const child = spawn('examples/local-three.sh', [folder], { env, stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');
   run.defer(async () => {
