@@ -14,7 +14,7 @@ import type { S3Server } from '../support/s3-server.ts';
 import { VERSION } from '../support/versions.ts';
 
 const namespace = 'e2e-backups';
-const PHOTO = 'a photo'.repeat(1000);
+const PHOTO = 'a photo'.repeat(10_000);
 const SMALL = {
   version: VERSION,
   interfaces: { s3: { enabled: true } },

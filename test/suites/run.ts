@@ -9,7 +9,8 @@ function onKind(project: string): Job['load'] {
 
 const JOBS: Readonly<Record<string, Job>> = {
   redis: {
-    about: "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 STRESS=no CACHE_PAGES=48 ONLY=scan,type/list TEST='a title'",
+    about:
+      "Redis' own tests; needs tclsh and REDIS_SOURCE=FOLDER: JOBS=3 STRESS=no CACHE_PAGES=48 ONLY=scan,type/list TEST='a title'",
     load: () => import('./redis/run.ts'),
   },
   bullmq: {

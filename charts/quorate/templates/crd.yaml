@@ -3642,7 +3642,7 @@ spec:
                           minimum: 0
                           format: int64
                         memoryBytes:
-                          description: Memory for names, and for objects of up to 1 KiB. It counts towards spec.limits.dataBytesMax.
+                          description: Memory for names, and for small objects. It counts towards spec.limits.dataBytesMax.
                           type: integer
                           minimum: 0
                           format: int64

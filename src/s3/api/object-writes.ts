@@ -2,7 +2,7 @@
 import type { OutgoingHttpHeaders } from 'node:http';
 import type { ObjectOperation, OperationOf } from '../objects/operations.ts';
 import { LISTED_MAX } from '../objects/listing.ts';
-import { BLOB_BYTES_MAX, INLINE_BYTES_MAX } from '../objects/records.ts';
+import { BLOB_BYTES_MAX } from '../objects/records.ts';
 import type { Checksum, StoredObject, VersionName } from '../objects/records.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { CHECKSUM_HEADER, parseAlgorithm } from '../http/body.ts';
@@ -10,7 +10,7 @@ import type { RequestBody } from '../http/body.ts';
 import { S3Error } from '../http/errors.ts';
 import { splitAt, uriDecode } from '../http/request.ts';
 import type { XmlElement, XmlFields } from '../http/xml.ts';
-import { placeBlob } from '../content/placement.ts';
+import { isStoredInline, placeBlob } from '../content/placement.ts';
 import { authorize } from './access.ts';
 import { WRITES_PER_REQUEST_MAX } from './buckets.ts';
 import {
@@ -64,10 +64,9 @@ export const putObject: Handler = async (call) => {
     checksum: checksumOf(body),
     content,
   });
-  const reply =
-    size <= INLINE_BYTES_MAX
-      ? await write(call, commit((await body.read(size)).toString('base64')))
-      : accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }), conditions);
+  const reply = isStoredInline(call.copies, size)
+    ? await write(call, commit((await body.read(size)).toString('base64')))
+    : accepted(await placeBlob(call.copies, { bucket: call.bucket, size, body, commit }), conditions);
   const stored = { etag: quoted(body.digests.etag), 'x-amz-object-size': body.digests.size };
   return { headers: { ...stored, ...checksumHeaders(checksumOf(body)), ...versionHeaders(reply) } };
 };

@@ -35,7 +35,7 @@ export const S3_METRICS: Metrics<NodeObjects & { readonly activity: ObjectActivi
   quorate_multipart_uploads: { kind: 'gauge', help: 'Multipart uploads in progress.',
     check: "it keeps rising: a client doesn't complete them", read: ({ uploads }) => uploads },
   quorate_object_memory_bytes: { kind: 'gauge',
-    help: 'Part of quorate_data_bytes for the names of objects, and for objects of up to 1 KiB.',
+    help: 'Part of quorate_data_bytes for the names of objects, and for small objects.',
     read: ({ memoryBytes = NaN }) => memoryBytes },
   quorate_objects: { kind: 'gauge', help: 'Objects in all buckets.', read: ({ objects }) => objects },
   quorate_chunks: { kind: 'gauge', help: 'Chunks of objects and multipart uploads.', read: ({ chunks }) => chunks },

@@ -7,12 +7,28 @@ import { abandon, intentOf, renewing, repeating, storeWithRoom, writeBlob } from
 import type { BlobRequest } from './blob-writer.ts';
 import type { ChunkCopies } from './chunk-copies.ts';
 import { ObjectsError } from './object-space.ts';
+import { INLINE_BYTES_MAX } from '../objects/records.ts';
 
 /** How many shards an upload tries before it falls back to shard 0. */
 const SHARDS_TRIED_MAX = 16;
 
 /** Reads the body, and commits the blob. */
 type PreparedWrite = () => Promise<OperationReply>;
+
+/** Earlier releases accept no more in an operation (rule S16). */
+const ALWAYS_INLINE_BYTES_MAX = 1024;
+const INLINE_LEVEL = 4;
+/** Of the limit for data. Beyond it, content goes to chunks, which can fill the volume and take no room from keys. */
+const INLINE_SHARE_MAX = 1 / 4;
+
+/** Whether the content goes through the log into the object's row, so that many uploads share one sync. */
+export function isStoredInline({ node, shards }: ChunkCopies, size: number): boolean {
+  if (size <= ALWAYS_INLINE_BYTES_MAX) return true;
+  // Shard 0 has all rows, and must not get all content, too.
+  if (size > INLINE_BYTES_MAX || !node.serving || shards.directory.length > 1) return false;
+  const { replica, commands } = node.serving;
+  return replica.state.featureLevel >= INLINE_LEVEL && replica.state.dataBytes < INLINE_SHARE_MAX * commands.dataBytesMax;
+}
 
 /** @throws ObjectsError, or the error of the body */
 export async function placeBlob(copies: ChunkCopies, request: BlobRequest): Promise<OperationReply> {

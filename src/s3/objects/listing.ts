@@ -1,9 +1,12 @@
 /** Lists the objects, versions or uploads of a bucket in byte order, and folds keys with a delimiter into common prefixes. */
-import type { Row, SpaceView } from '../../base/space.ts';
-import { endOf, headIn, SEPARATOR } from './records.ts';
+import type { Row, SpaceView, TableView } from '../../base/space.ts';
+import { endOf, firstOf, headIn, SEPARATOR, withoutInlineContent } from './records.ts';
 import { positionOf } from './versions.ts';
 
 export const LISTED_MAX = 1000;
+
+/** Most heads of objects are shorter. */
+const FIRST_BYTES = 2048;
 
 export type Listed = 'objects' | 'versions' | 'uploads';
 
@@ -21,6 +24,7 @@ export interface ListedRow {
   readonly key: string;
   /** The ID of an upload, or the position of a version; empty for objects. */
   readonly id: string;
+  /** Long inline content is left out. */
   readonly value: Buffer;
 }
 
@@ -39,6 +43,8 @@ export function listPage(view: SpaceView, listed: Listed, request: ListRequest):
   const [rows, prefixes]: [ListedRow[], string[]] = [[], []];
   const [start, resumed, end] = [keyOf(prefix), keyOf(`${after}\0`), endOf(keyOf(prefix))];
   let from = start.compare(resumed) > 0 ? start : resumed;
+  // One walk finds cold pages in a few attempts (pages/attempts.ts). The lookups below would need one for each page.
+  if (listed === 'objects') firstOf(view.table(listed).range(from, end, 1), countMax);
   let last: ListPage['next'] = null;
   for (let row = rowFrom(from); row && row.key.compare(end) < 0; row = rowFrom(from)) {
     const [, key = '', id = ''] = row.key.toString().split(SEPARATOR);
@@ -55,15 +61,27 @@ export function listPage(view: SpaceView, listed: Listed, request: ListRequest):
 }
 
 function firstFrom(view: SpaceView, name: Listed, from: Buffer): Row | undefined {
-  const table = view.table(name);
-  return table.at(table.rankOf(from));
+  const [row] = rowsFrom(view.table(name), from);
+  return row;
+}
+
+/** Otherwise a page of small objects would read all their content, and keep it in memory. */
+function* rowsFrom(table: TableView, from: Buffer): Generator<Row, void, undefined> {
+  for (const { key, value } of table.range(from, null, FIRST_BYTES)) {
+    if (value.length < FIRST_BYTES) yield { key, value };
+    else yield { key, value: withoutInlineContent(value) ?? shortened(table.get(key) ?? value) };
+  }
+}
+
+function shortened(row: Buffer): Buffer {
+  return withoutInlineContent(row) ?? row;
 }
 
 /** Merges the current objects into the table `versions`, under the keys that they would have there. */
 function versionFrom(view: SpaceView, from: Buffer): Row | undefined {
   const older = firstFrom(view, 'versions', from);
   const keyEnd = from.indexOf(SEPARATOR, from.indexOf(SEPARATOR) + 1);
-  for (const { key, value } of view.table('objects').range(keyEnd === -1 ? from : from.subarray(0, keyEnd), null)) {
+  for (const { key, value } of rowsFrom(view.table('objects'), keyEnd === -1 ? from : from.subarray(0, keyEnd))) {
     const current = { key: Buffer.concat([key, Buffer.from(SEPARATOR + positionOf(headIn(value)))]), value };
     if (current.key.compare(from) >= 0) return older && older.key.compare(current.key) < 0 ? older : current;
   }

@@ -7,8 +7,8 @@ import type { SpaceTables, SpaceView, SpaceWriter, TableView } from '../../base/
 import { CHECKSUM_ALGORITHMS } from '../../base/checksum-algorithms.ts';
 
 export const CHUNK_BYTES = 4 * 1024 * 1024;
-/** Shorter objects are stored in their row, and so in the memory of every member. */
-export const INLINE_BYTES_MAX = 1024;
+/** Objects up to this size can be stored in their row (content/placement.ts). */
+export const INLINE_BYTES_MAX = 64 * 1024;
 /** As in Amazon S3. */
 export const BLOB_BYTES_MAX = 5 * 1024 ** 3;
 export const KEY_BYTES_MAX = 1024;
@@ -267,6 +267,12 @@ export function headIn(row: Buffer): ObjectHead {
 
 export function contentIn(row: Buffer): Content {
   return JSON.parse(row.toString('utf8', row.indexOf('\n'))) as Content;
+}
+
+/** The row with empty content; null unless these first bytes of it show that its content is inline. */
+export function withoutInlineContent(start: Buffer): Buffer | null {
+  const headEnd = start.indexOf('\n"');
+  return headEnd < 0 ? null : Buffer.concat([start.subarray(0, headEnd), Buffer.from('\n""')]);
 }
 
 export function blobsIn(content: Content | undefined): readonly Blob[] {

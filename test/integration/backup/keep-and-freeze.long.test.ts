@@ -37,7 +37,7 @@ test('a kept backup outlasts the window with exactly its chunks, until it is rel
   const first = archiverOf(cluster);
   await first.round('empty');
   for (const name of ['yearly', 'daily']) {
-    await s3.ask(`PUT /files/${name}`, randomBytes(5000));
+    await s3.ask(`PUT /files/${name}`, randomBytes(70_000));
     await first.round(name);
     await s3.ask(`DELETE /files/${name}`);
   }

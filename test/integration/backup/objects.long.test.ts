@@ -111,19 +111,19 @@ afterAll(async () => {
 
 test('a restore to a time has the objects, uploads, etcd keys and leases of that time, on every member', async () => {
   const etcd = await etcdOf(source.members[0]!);
-  const digests: Record<string, string> = { large: await put('large', 4_300_000), inline: await put('inline', 10) };
+  const digests: Record<string, string> = { large: await put('large', 4_300_000), inline: await put('inline', 60_000) };
   await etcd.call('Lease/LeaseGrant', [api.LeaseGrantRequest, api.LeaseResponse], { id: 7n, ttl: 3600 });
   await etcd.put('leased', 'a', { lease: 7n });
   await archiver.round();
-  digests['brief'] = await put('brief', 5000);
-  digests['replaced'] = await put('replaced', 5000);
+  digests['brief'] = await put('brief', 70_000);
+  digests['replaced'] = await put('replaced', 70_000);
   const [uploadId] = (await s3.ask('POST /files/parts?uploads')).all('UploadId');
-  const part = await put('parts', 5000, `?partNumber=1&uploadId=${uploadId}`);
+  const part = await put('parts', 70_000, `?partNumber=1&uploadId=${uploadId}`);
   const { header: kept } = await etcd.put('changed', 'before');
   // Both objects are gone before the archiver copies a chunk of them.
   const timeMs = await archiver.ship();
   await s3.ask('DELETE /files/brief');
-  await put('replaced', 6000);
+  await put('replaced', 80_000);
   const { header: seen } = await etcd.put('changed', 'after');
   await archiver.round('second');
   expect([writtenChunks.length, new Set(writtenChunks).size]).toEqual([6, 6]);
@@ -162,7 +162,7 @@ test('a restore to a time has the objects, uploads, etcd keys and leases of that
 test('S20: a time is restorable only after its chunks were written and read back', async () => {
   const { verifier, ship, round } = archiver;
   const before = await objectsAt();
-  await put('waiting', 5000);
+  await put('waiting', 70_000);
   const timeMs = await ship();
   for (const [failure, message] of [
     ['fail', 'no space'],
@@ -184,10 +184,10 @@ test('members keep the garbage that the archiver may need; content that is gone 
   const member = source.members[0]!;
   const garbage = async () => (await source.status(member))!.objects!.garbageBlobs;
   expect(Object.fromEntries(rowsOf(verifier.replay!.objects, 'counters'))['kept-until']).toBeGreaterThan(Date.now());
-  await put('gone', 5000);
+  await put('gone', 70_000);
   const inGap = await ship();
   await s3.ask('DELETE /files/gone');
-  await put('kept', 5000);
+  await put('kept', 70_000);
   const sinceMs = await ship();
   await s3.ask('DELETE /files/kept');
   await source.admin(member, ADMIN_PATHS.keepGarbage, { sinceMs });
@@ -208,9 +208,9 @@ test('members keep the garbage that the archiver may need; content that is gone 
 
 test('retention deletes exactly the chunks that no time in the window needs', async () => {
   const { archive, round, timeline } = archiver;
-  await put('early', 5000);
+  await put('early', 70_000);
   await round('base');
-  await put('late', 5000);
+  await put('late', 70_000);
   const timeMs = await round();
   for (const key of ['early', 'late']) await s3.ask(`DELETE /files/${key}`);
   await round('newest');
@@ -289,7 +289,7 @@ test('a member without the S3 API also rejects objects that are too small to hav
 
 test('no backup is taken while the members have lost the content of an object, and the error names it', async () => {
   const before = new Set(chunkFiles(source.members[0]!));
-  await put('lost', 5000);
+  await put('lost', 70_000);
   for (const file of chunkFiles(source.members[0]!)) if (!before.has(file)) rmSync(file);
   await expect(archiver.round()).rejects.toThrow('cannot archive "s3://files/lost"');
   await s3.ask('DELETE /files/lost');

@@ -33,7 +33,7 @@ async function siteNamed(name: string, options: Partial<LocalClusterOptions>) {
 }
 type Site = Awaited<ReturnType<typeof siteNamed>>;
 
-async function write({ s3, redis }: Site, prefix: string, count: number, size = 20_000): Promise<void> {
+async function write({ s3, redis }: Site, prefix: string, count: number, size = 70_000): Promise<void> {
   for (let at = 0; at < count; at += 1) {
     const [key, content] = [`${prefix}-${at}`, randomBytes(size)];
     expect((await s3.ask(`PUT /files/${key}`, content)).outcome).toBe(200);
@@ -72,7 +72,7 @@ test('two shards with objects are copied, followed, switched over and back, and 
   expect(west.cluster.members.map((member) => chunkFiles(member).length)).toEqual(
     east.cluster.members.map((member) => chunkFiles(member).length),
   );
-  const refused = await west.s3.ask('PUT /files/refused', randomBytes(20_000));
+  const refused = await west.s3.ask('PUT /files/refused', randomBytes(70_000));
   expect([refused.outcome, refused.bytes.toString()]).toEqual(['ServiceUnavailable', expect.stringContaining('not the primary')]);
 
   for (const [primary, standby] of [

@@ -39,7 +39,7 @@ afterAll(async () => {
 test('S3 requests are counted by operation and status, and clients cannot invent labels', async () => {
   const s3 = new S3Client(member);
   await s3.ask('PUT /photos');
-  for (const key of ['cat', 'dog']) await s3.ask(`PUT /photos/${key}`, Buffer.alloc(2000));
+  for (const key of ['cat', 'dog']) await s3.ask(`PUT /photos/${key}`, Buffer.alloc(70_000));
   for (const line of ['GET /photos/cat', 'GET /photos/bird', 'GET /photos?invented']) await s3.ask(line);
   await fetch(`${s3.endpoint}/photos/cat`);
   await expectSeries('quorate_s3_requests_total', [
@@ -81,7 +81,7 @@ test('the status of the member counts what both APIs store', async () => {
       objects: {
         buckets: 1,
         objects: 2,
-        chunkBytes: 4000,
+        chunkBytes: 140_000,
         memoryBytes: await cluster.metric(member, 'quorate_object_memory_bytes'),
       },
       etcd: { keys: 1, revision: 3, compactedRevision: 0, leases: 0, watches: 1 },

@@ -117,7 +117,7 @@ test('an archive restores objects, and the commands for snapshot files leave the
   open.push(cluster, fresh);
   const reading = new Reading('archive by hand');
   const [old, first] = [numbered(cluster, 1), numbered(fresh, 1)];
-  const content = 'a photo'.repeat(1000);
+  const content = 'a photo'.repeat(10_000);
   await new S3Client(old).ask('PUT /files');
   await new S3Client(old).ask('PUT /files/photo', content);
   const shell = shellIn(cluster, [

@@ -32,14 +32,19 @@ beforeAll(async () => {
 
 afterAll(() => cluster.stop());
 
-test.each([0, 1024, 1025, 256 * 1024, 4 * MIB + 1])('an object of %i bytes is returned with its metadata', async (size) => {
-  const content = randomBytes(size);
-  const headers = { 'content-type': 'image/png', 'x-amz-meta-colour': 'red' };
-  expect((await writer.ask(`PUT /files/a%20%2B%C3%A4/${size}`, content, headers)).headers.get('etag')).toBe(`"${md5(content)}"`);
-  const read = await reader.ask(`GET /files/a%20%2B%C3%A4/${size}`);
-  expect(md5(read.bytes)).toBe(md5(content));
-  expect(Object.fromEntries(read.headers)).toMatchObject(headers);
-});
+test.each([0, 1024, 1025, 65_536, 65_537, 256 * 1024, 4 * MIB + 1])(
+  'an object of %i bytes is returned with its metadata',
+  async (size) => {
+    const content = randomBytes(size);
+    const headers = { 'content-type': 'image/png', 'x-amz-meta-colour': 'red' };
+    expect((await writer.ask(`PUT /files/a%20%2B%C3%A4/${size}`, content, headers)).headers.get('etag')).toBe(
+      `"${md5(content)}"`,
+    );
+    const read = await reader.ask(`GET /files/a%20%2B%C3%A4/${size}`);
+    expect(md5(read.bytes)).toBe(md5(content));
+    expect(Object.fromEntries(read.headers)).toMatchObject(headers);
+  },
+);
 
 test('metadata of up to 2 KiB is stored, however many headers it has', async () => {
   const headers = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [`x-amz-meta-${at}`, 'v']));
@@ -80,7 +85,7 @@ test('a multipart upload joins its parts, and ranges may span parts, chunks and 
 
 test('of concurrent conditional writes on all members, exactly one succeeds', async () => {
   const race = async (condition: Record<string, string>) => {
-    const contents = Array.from({ length: 9 }, () => randomBytes(2000));
+    const contents = Array.from({ length: 9 }, (_, at) => randomBytes(at % 2 === 0 ? 70_000 : 2000));
     const clients = contents.map((_, at) => new S3Client(cluster.members[at % 3]!));
     const answers = await Promise.all(clients.map((client, at) => client.ask('PUT /files/lock', contents[at], condition)));
     expect(answers.map(({ status }) => status).sort()).toEqual([200, ...Array<number>(8).fill(412)]);

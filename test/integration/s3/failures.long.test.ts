@@ -82,7 +82,7 @@ test('deleted, overwritten and rejected content is removed from every disk, even
   await put(first, 'large', 5_000_000);
   await client.ask('DELETE /files/deleted');
   stored.delete('deleted');
-  expect((await client.ask('PUT /files/large', randomBytes(9000), { 'if-none-match': '*' })).status).toBe(412);
+  expect((await client.ask('PUT /files/large', randomBytes(90_000), { 'if-none-match': '*' })).status).toBe(412);
   await eventually('the others have deleted the garbage', () => chunkFiles(leader).length + chunkFiles(first).length === 4);
   await cluster.start(second);
   await untilAllHoldAll();
@@ -96,7 +96,7 @@ test('every acknowledged object survives a kill of the leader during uploads', a
   const state = { isOver: false };
   const writers = cluster.members.map(async (member) => {
     for (let count = 0; !state.isOver && cluster.isRunning(member); count += 1)
-      await put(member, `${member.name}-${count}`, 50_000).catch(() => null);
+      await put(member, `${member.name}-${count}`, count % 2 === 0 ? 70_000 : 50_000).catch(() => null);
   });
   await eventually('objects are stored', () => stored.size > 10);
   await cluster.kill(leader);
@@ -139,7 +139,7 @@ test('a file that cannot be written does not keep a member from copying the othe
   const [leader, first] = await roles();
   const [before, folder] = [chunkFiles(leader), dirname(dirname(chunkFiles(first)[0]!))];
   await cluster.kill(first);
-  for (const number of [1, 2, 3, 4]) await put(leader, `missed-${number}`, 9000);
+  for (const number of [1, 2, 3, 4]) await put(leader, `missed-${number}`, 90_000);
   const name = basename(chunkFiles(leader).find((path) => !before.includes(path))!);
   const obstacle = join(folder, name.slice(0, 2), name);
   mkdirSync(obstacle, { recursive: true });
@@ -154,7 +154,7 @@ test('a halted member serves its chunks; lost objects are listed, and block a re
   const [leader, first, second] = await roles();
   const [client, before] = [new S3Client(leader), chunkFiles(leader).map((path) => basename(path))];
   const { memberId } = (await cluster.status(first))!;
-  for (const key of ['z-saved', 'z-lost']) await put(leader, key, key === 'z-lost' ? 9000 : 8000);
+  for (const key of ['z-saved', 'z-lost']) await put(leader, key, key === 'z-lost' ? 90_000 : 80_000);
   await untilAllHoldAll();
   // An outdated copy of its volume makes a member halt (S12).
   await cluster.kill(first, 'SIGTERM');
@@ -169,7 +169,7 @@ test('a halted member serves its chunks; lost objects are listed, and block a re
   renameSync(`${first.folder}-copy`, first.folder);
   for (const member of cluster.members)
     for (const path of chunkFiles(member).filter((each) => !before.includes(basename(each))))
-      if (member !== first || readFileSync(path).length > 9000) rmSync(path);
+      if (member !== first || readFileSync(path).length > 90_000) rmSync(path);
   await cluster.start(first);
   await eventually('the member halts', async () => (await cluster.status(first))?.halt?.reason === 'OutdatedVolume');
   for (const member of [leader, second]) {
@@ -198,12 +198,12 @@ test('a halted member serves its chunks; lost objects are listed, and block a re
 test('a member is kept while another has no room for its chunks, and a lost disk is rebuilt', async () => {
   const [leader, first, second] = await roles();
   await restart(second, 'full');
-  expect(await put(second, 'rejected', 9000)).toBe('InsufficientStorage');
+  expect(await put(second, 'rejected', 90_000)).toBe('InsufficientStorage');
   expect(await put(second, 'inline', 9)).toBe(200);
-  expect(await put(leader, 'two-copies', 9000)).toBe(200);
+  expect(await put(leader, 'two-copies', 90_000)).toBe(200);
   await expectAllOn(second);
   await restart(first, 'full');
-  expect(await put(leader, 'one-copy', 9000)).toBe('InsufficientStorage');
+  expect(await put(leader, 'one-copy', 90_000)).toBe('InsufficientStorage');
   await restart(first, 'free');
   const { memberId } = (await cluster.status(first))!;
   await cluster.kill(first);

@@ -36,7 +36,7 @@ test('neither an empty member nor a damaged copy prevents a recovery, and intact
   const s3 = new S3Client(best);
   await s3.ask('PUT /files');
   await s3.ask('PUT /files/large', Buffer.alloc(4 * BLOCK_BYTES));
-  for (let count = 0; count < INTACT_OBJECTS; count += 1) await s3.ask(`PUT /files/${count}`, Buffer.alloc(5000));
+  for (let count = 0; count < INTACT_OBJECTS; count += 1) await s3.ask(`PUT /files/${count}`, Buffer.alloc(70_000));
   await eventually('all members have everything', async () => {
     const all = await Promise.all(cluster.members.map((member) => cluster.status(member)));
     return all.every((each) => each?.objects?.missingChunks === 0 && each.objects.objects === INTACT_OBJECTS + 1);

@@ -16,7 +16,7 @@ import { chunkFiles, S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
 
 const program = buildProgram();
-const contentOf = (key: string) => `${key}!`.repeat(1000);
+const contentOf = (key: string) => `${key}!`.repeat(14_000);
 let cluster: LocalCluster;
 let [first, second]: LocalMember[] = [];
 let revision = 0;

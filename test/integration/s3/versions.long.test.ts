@@ -167,11 +167,11 @@ test('a user that may not delete objects cannot set a rule that does', async () 
 });
 
 test('an old version keeps its content through garbage collection, an archive and a restore', async () => {
-  const [source, content] = [clusters[0]!, randomBytes(5000)];
+  const [source, content] = [clusters[0]!, randomBytes(70_000)];
   await createVersioned('kept');
   const id = idOf(await s3.ask('PUT /kept/a', content));
   const files = chunkFiles(source.members[0]!).length;
-  const brief = idOf(await s3.ask('PUT /kept/a', randomBytes(5000)));
+  const brief = idOf(await s3.ask('PUT /kept/a', randomBytes(70_000)));
   await s3.ask('DELETE /kept/a');
   await s3.ask(`DELETE /kept/a?versionId=${brief}`);
   await eventually('the deleted version is swept', () => chunkFiles(source.members[0]!).length === files);
