@@ -13,7 +13,7 @@ export class Expiry {
   mayBeBehind = false;
   /** Whether a member sends further ticks while keys are due, and reads their pages ahead. */
   isSliced = false;
-  /** Since the last tick. */
+  /** Since the last tick, or the last entry that left no expired key. */
   #newDeadlines = 0;
   readonly #keyspace: Keyspace;
   /** Null until it is needed. */
@@ -103,7 +103,7 @@ export class Expiry {
     if (!hasTick) this.removeExpired(EXPIRIES_PER_ENTRY_MAX, isSliced ? 0 : Infinity);
     else if (isSliced) this.removeExpired(this.sliceCount, COLD_KEYS_PER_TICK);
     else this.removeExpired(EXPIRIES_PER_TICK_MAX);
-    if (hasTick) this.#newDeadlines = 0;
+    if (hasTick || !this.mayBeBehind) this.#newDeadlines = 0;
   }
 
   /**
