@@ -45,6 +45,16 @@ export const configuration = z.object({
   removed: list(z.object({ id: memberId(), index })),
 });
 
+/** A member that is far behind gets the log from the leader's disk, if necessary after a snapshot. `totalBytes` is an estimate. */
+const catchUp = z.object({
+  source: z.enum(['snapshot', 'log']),
+  doneBytes: count,
+  totalBytes: count,
+  /** Of this source. Absent while the member isn't getting closer. */
+  secondsLeft: count.optional(),
+});
+export type CatchUpProgress = Readonly<z.output<typeof catchUp>>;
+
 const replication = z.object({
   role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']),
   term: index,
@@ -67,6 +77,7 @@ const replication = z.object({
       active: z.boolean(),
       caughtUp: z.boolean(),
       state: z.enum(['probe', 'replicate', 'snapshot']),
+      catchUp: catchUp.optional(),
     }),
   ),
   /** Set while the leader limits writes so that this member can catch up. */
@@ -174,6 +185,8 @@ const nodeStatus = z.object({
   keys: count,
   dataBytes: count,
   dataBytesMax: count,
+  /** Set while this member is far behind. */
+  catchUp: catchUp.optional(),
   /** The part of `dataBytes` that may be evicted. Missing unless eviction is in force. */
   evictableBytes: count.optional(),
   /** The memory budget (S17), in bytes: its two shares, what each part holds, and what may still be taken. Since release 0.4.0. */

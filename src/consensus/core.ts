@@ -173,6 +173,10 @@ export type Event<Message = unknown> =
    * index.
    */
   | { readonly type: 'compact'; readonly through: number }
+  /** The host can read the entries after this index from its disk, also once they have left memory. Infinity if it can read none. */
+  | { readonly type: 'log-kept'; readonly after: number }
+  /** The answer to `entriesToRead`: any number of consecutive entries, or none if the first one is unreadable. */
+  | ({ readonly type: 'entries-read'; readonly entries: readonly Entry[] } & EntriesToRead)
   /** The host has finished sending a snapshot that `snapshotsToSend` requested, or has failed. */
   | { readonly type: 'snapshot-sent'; readonly to: MemberId; readonly index: number; readonly delivered: boolean }
   /** The host has a complete, verified and durable snapshot from another member. The core decides whether it may replace the state. */
@@ -225,8 +229,14 @@ export interface SnapshotToSend {
   readonly to: Member;
   /** The sender's term. If it is newer than the receiver's, the sender must be its leader. */
   readonly term: number;
-  /** An older snapshot is not enough, because the entries after it may be dropped from memory before it arrives. */
+  /** An older snapshot is not enough, because the entries after it may be gone before it arrives. */
   readonly indexMin: number;
+}
+
+/** A member lacks the entries from this index on, which have left memory. */
+export interface EntriesToRead {
+  readonly to: MemberId;
+  readonly from: number;
 }
 
 export interface Effects<Message = unknown> {
@@ -240,6 +250,7 @@ export interface Effects<Message = unknown> {
   readonly committed: readonly Entry[];
   readonly answers: readonly Answer[];
   readonly snapshotsToSend: readonly SnapshotToSend[];
+  readonly entriesToRead: readonly EntriesToRead[];
   /** The received snapshot with this base replaces the applied state; `committed` continues after it. */
   readonly install: LogBase | null;
   /**
@@ -250,13 +261,6 @@ export interface Effects<Message = unknown> {
 }
 
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
-
-/** How fast clients should write so that a member can catch up. */
-export interface WriteThrottle {
-  readonly member: MemberId;
-  /** Counts payloads, plus ENTRY_MEMORY_BYTES for each entry. */
-  readonly bytesPerTick: number;
-}
 
 /** What a leader knows about another member. */
 export interface Progress {
@@ -299,11 +303,6 @@ export interface CoreStatus {
   readonly uncommittedBytes: number;
   /** The memory of the entries that the log holds. */
   readonly logMemoryBytes: number;
-  /**
-   * Null unless clients write faster than a member can catch up. The host applies the limit, because it knows which writes are
-   * waiting.
-   */
-  readonly writeThrottle: WriteThrottle | null;
   readonly transferTarget: MemberId | null;
   /** Number of commands in this log that were discarded since the start, because a new leader didn't have them. */
   readonly discardedCommands: number;

@@ -28,12 +28,10 @@ export interface CoreOptions {
    */
   readonly uncommittedBytesMax: number;
   /**
-   * Above this many bytes, committed entries that are on disk are dropped from memory. Members that still lack them need a
-   * snapshot.
+   * Above this many bytes, committed entries that are on disk are dropped from memory. Members that still lack them get them
+   * from the disk, or need a snapshot.
    */
   readonly logBytesMax: number;
-  /** The lowest rate to which writes are throttled while a member catches up. */
-  readonly throttledBytesPerTickMin: number;
   /** A member counts as caught up if it is at most this many entries behind (trap: an empty learner as voter). */
   readonly caughtUpEntries: number;
   /** A leader steps down if it has work but commits nothing for this long, or if its disk is this far behind (rule S18). */
@@ -65,7 +63,6 @@ export const CORE_OPTIONS_DEFAULT: Omit<CoreOptions, 'id' | 'name'> = {
   inflightAppendsMax: 64,
   uncommittedBytesMax: 64 * 1024 * 1024,
   logBytesMax: 64 * 1024 * 1024,
-  throttledBytesPerTickMin: 50 * 1024,
   caughtUpEntries: 64,
   stallTicks: 100,
   transferTicks: 40,

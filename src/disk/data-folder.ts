@@ -5,7 +5,6 @@
  *     current/wal/…           its log
  *     current/snapshots/…     snapshots and checkpoints
  *     current/pages           its data
- *     current/exports/…       snapshots that others have asked for
  *     aside-<member id>/      an earlier `current` (rule S3)
  *     next/                   only while `current` is being replaced
  *
@@ -34,7 +33,6 @@ export const CURRENT_FOLDER = 'current';
 export const WAL_FOLDER = 'current/wal';
 export const SNAPSHOTS_FOLDER = 'current/snapshots';
 export const PAGES_FILE = 'current/pages';
-export const EXPORTS_FOLDER = 'current/exports';
 export const NEXT_FOLDER = 'next';
 const IDENTITY_FILE = 'identity';
 const ASIDE_PREFIX = 'aside-';

@@ -12,6 +12,8 @@ import { rememberPeers } from './replay.ts';
 import { NoSpaceError } from './segment-files.ts';
 import type { OpenSegment, SegmentFiles, SegmentPlan } from './segment-files.ts';
 import type { ColdSegment, PeerRecord, WriteAheadLog } from './types.ts';
+import { KeptLog } from './kept-log.ts';
+import { SEGMENT_HEADER_BYTES } from './segment.ts';
 
 /** A batch takes waiting entries until it has at least this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
@@ -54,6 +56,7 @@ interface Waiting {
 
 export class LogWriter implements WriteAheadLog {
   readonly syncs = new Durations();
+  readonly kept: KeptLog;
   readonly #parts: LogWriterParts;
   readonly #memory: Map<MemberId, PeerRecord>;
   #isGapless: boolean;
@@ -82,6 +85,7 @@ export class LogWriter implements WriteAheadLog {
 
   constructor(parts: LogWriterParts) {
     this.#parts = parts;
+    this.kept = new KeptLog(parts.disk, parts.lastIndex);
     this.#memory = parts.memory;
     this.#isGapless = parts.isGapless;
     this.#segments = [...parts.segments];
@@ -149,6 +153,7 @@ export class LogWriter implements WriteAheadLog {
     await this.#compacting;
     await this.#guard(async () => {
       if (this.#storedSyncedThrough < this.#lastContent) await this.#writeBatch([]);
+      await this.kept.keep(Number.POSITIVE_INFINITY, 0);
     });
     await this.#segment.file.close();
     await this.#parts.files.close();
@@ -237,12 +242,14 @@ export class LogWriter implements WriteAheadLog {
     const records: LogRecord[] = [];
     const changed: PeerRecord[] = [];
     let bytes = 0;
+    let lowestIndex = Number.POSITIVE_INFINITY;
     let highestIndex = 0;
     for (const each of batch) {
       rememberPeers(this.#memory, each.memory);
       for (const record of each.memory) changed.push(record);
       this.#writtenIndex = endAfter(this.#writtenIndex, each.persist, this.#isGapless);
       addRecords(records, each.persist);
+      lowestIndex = Math.min(lowestIndex, each.persist.entries[0]?.index ?? lowestIndex);
       highestIndex = Math.max(highestIndex, each.persist.entries.at(-1)?.index ?? 0);
       bytes += each.bytes;
     }
@@ -264,6 +271,8 @@ export class LogWriter implements WriteAheadLog {
     this.#storedSyncedThrough = inPlace ? header.syncedThrough : header.sequence;
     if (newest) this.#lastContent = header.sequence;
     this.#trackEntries(highestIndex, startsNewLog);
+    const start = inPlace ? this.#end - inPlace.bytes : SEGMENT_HEADER_BYTES;
+    if (highestIndex > 0) this.kept.add(this.#segment, { start, end: this.#end, lowestIndex, highestIndex });
     this.#pendingBytes -= bytes;
     if (newest) this.#parts.persisted(newest.sequence);
   }
@@ -333,7 +342,7 @@ export class LogWriter implements WriteAheadLog {
     for (;;) {
       const oldest = this.#segments[0];
       if (!oldest || this.#segments.length === 1 || oldest.highestIndex > through) return;
-      await this.#parts.disk.remove(oldest.path);
+      await this.kept.retire(oldest.path);
       // One at a time: if a later removal survived a crash but an earlier one did not, a segment would seem to be missing.
       await this.#parts.disk.syncFolder(this.#parts.folder);
       this.#segments.shift();

@@ -12,11 +12,14 @@ export const CHECKPOINT_LEVEL = 4;
 export class SavedStates {
   readonly snapshots: SnapshotFiles;
   readonly checkpoints: SnapshotFiles;
+  /** Only the header of a state that was deleted to make room for a copy, until that has arrived. */
+  readonly discarded: SnapshotFiles;
 
   /** This changes nothing on disk. */
   constructor(disk: Disk, damaged: NonNullable<SnapshotFilesOptions['damaged']>) {
     this.snapshots = new SnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER, damaged });
     this.checkpoints = new SnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER, damaged, suffix: CHECKPOINT_SUFFIX });
+    this.discarded = new SnapshotFiles({ disk, folder: SNAPSHOTS_FOLDER, damaged, suffix: '.discarded' });
   }
 
   /** For the member itself: it first deletes what a crash has left. */

@@ -1,5 +1,5 @@
 /** The types that src/disk and src/member share: what the log on disk accepts and returns. */
-import type { Configuration, DurableState, LogBase, LogPosition, Persist } from '../consensus/core.ts';
+import type { Configuration, DurableState, Entry, LogBase, LogPosition, Persist } from '../consensus/core.ts';
 import type { ProtocolName } from '../base/protocol-name.ts';
 import type { Durations } from '../base/durations.ts';
 import type { ClusterId, Generation, MemberId } from '../base/ids.ts';
@@ -109,7 +109,14 @@ export interface WriteAheadLog {
   readonly syncs: Durations;
   /** Oldest first. */
   readonly coldSegments: readonly ColdSegment[];
-  /** Deletes segments that only contain entries up to `through`. There must be a durable snapshot at `through` or later. */
+  /** See kept-log.ts. */
+  readonly kept: {
+    readonly floor: number;
+    readonly bytes: number;
+    keep(after: number, bytesMax: number): Promise<void>;
+    read(from: number): Promise<Entry[]>;
+  };
+  /** Gives up segments that only contain entries up to `through`. There must be a durable snapshot at `through` or later. */
   compact(through: number): Promise<void>;
   /** Another protocol continues the log (see `Protocol.isGapless`). Everything that was appended must be durable. */
   setGapless(isGapless: boolean): void;

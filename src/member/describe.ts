@@ -7,7 +7,6 @@ import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { RunningMember } from './running-member.ts';
 import { HEALING_REASON } from './readiness.ts';
 import type { StorageNode } from './storage-node.ts';
-import { writeLimit } from './writes/write-pace.ts';
 
 export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus {
   const { serving, dataFolder, config } = node;
@@ -38,6 +37,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     dataBytesMax: serving?.commands.dataBytesMax ?? config.limits.dataBytesMax,
     ...(serving?.replica.state.eviction.isEnabled && { evictableBytes: serving.replica.state.evictableBytes }),
     ...(serving?.replica.state.isStandby && { isStandby: true }),
+    catchUp: node.ownCatchUp.progress ?? undefined,
     memory: node.memory.report(),
     diskFreeBytes: serving?.diskWatch.freeBytes ?? null,
     diskTotalBytes: serving?.diskWatch.totalBytes ?? null,
@@ -73,8 +73,15 @@ function describeReplication(serving: RunningMember): NodeReplication {
     settled: status.settled,
     configuration: describeConfiguration(status.configuration),
     committedConfiguration: describeConfiguration(status.committedConfiguration),
-    progress: status.progress.map(({ id, matchIndex, active, caughtUp, state }) => ({ id, matchIndex, active, caughtUp, state })),
-    writeLimit: writeLimit(status),
+    progress: status.progress.map(({ id, matchIndex, active, caughtUp, state }) => ({
+      id,
+      matchIndex,
+      active,
+      caughtUp,
+      state,
+      catchUp: serving.catchUp.progressOf(id),
+    })),
+    writeLimit: serving.catchUp.writeLimit,
     electionsStarted: serving.electionsStarted,
     leadershipsWon: serving.leadershipsWon,
     discardedCommands: status.discardedCommands,

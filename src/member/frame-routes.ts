@@ -17,6 +17,7 @@ import type { CommandHandler } from './writes/command-handler.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
 import { NO_SNAPSHOT } from './integrity/page-repair.ts';
+import type { OwnCatchUp } from './snapshots/catch-up.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -29,6 +30,7 @@ export interface FrameTargets {
   readonly hashes: StateHashes;
   readonly receiver: SnapshotReceiver;
   readonly sender: SnapshotSender;
+  readonly ownCatchUp: OwnCatchUp;
   readonly scripts: StandbyScripts;
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
@@ -51,6 +53,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'snapshot-request':
       void sendForRepair(targets, from, frame.indexMin);
+      return;
+    case 'catch-up':
+      targets.ownCatchUp.onReport(frame.progress);
       return;
     case 'snapshot-receipt':
       targets.sender.onReceipt(from.id, frame);

@@ -20,6 +20,7 @@ export type LogEvent =
   | 'leadership-handed-over'
   | 'listening'
   | 'log-healed'
+  | 'log-not-kept'
   | 'log-opened'
   | 'log-rebuilt'
   | 'log-replaying'

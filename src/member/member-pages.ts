@@ -1,8 +1,8 @@
-/** The file of pages in a member's folder, and the state that a start finds in it (docs/how-it-works/pages.md#checkpoints). */
+/** The file of pages in a member's folder, its checkpoints, and the state that a start finds in it (docs/how-it-works/pages.md#checkpoints). */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { Disk, OpenPageFile } from '../disk/disk.ts';
-import { PAGES_FILE } from '../disk/data-folder.ts';
+import { CURRENT_FOLDER, PAGES_FILE } from '../disk/data-folder.ts';
 import type { SavedStates } from '../disk/saved-states.ts';
 import type { StoredSnapshot } from '../disk/snapshot-files.ts';
 import type { CacheOptions } from '../pages/cache.ts';
@@ -13,6 +13,10 @@ import type { Catalog } from '../store/catalog.ts';
 import { openCheckpoint } from '../store/checkpoint.ts';
 import { StateMachine } from '../store/state-machine.ts';
 import { restoreState } from './snapshots/state.ts';
+import { Semaphore } from '../base/semaphore.ts';
+import { errorMessage } from '../base/error-message.ts';
+import type { LogBase } from '../consensus/core.ts';
+import type { Checkpoint } from '../store/checkpoint.ts';
 
 export interface MemberPagesParts {
   readonly disk: Disk;
@@ -21,6 +25,8 @@ export interface MemberPagesParts {
   readonly catalog: Catalog;
   readonly saved: SavedStates;
   readonly cache: CacheOptions;
+  /** The pages can't be synced, so the process must exit (rule S10). */
+  readonly failed: (error: Error) => void;
 }
 
 export interface OpenedState {
@@ -37,11 +43,19 @@ export class MemberPages {
   readonly #disk: Disk;
   readonly #saved: SavedStates;
   readonly #file: OpenPageFile;
+  readonly #failed: MemberPagesParts['failed'];
+  /** A received snapshot may become a checkpoint while the member writes its own. */
+  readonly #turns = new Semaphore(1);
+  /** The highest index of a checkpoint that may be on disk, and that of one that certainly is. */
+  #attemptedIndex = 0;
+  #durableIndex = 0;
+  #isFileDurable = false;
 
-  private constructor({ disk, saved, random, cache }: MemberPagesParts, file: OpenPageFile) {
+  private constructor({ disk, saved, random, cache, failed }: MemberPagesParts, file: OpenPageFile) {
     this.#disk = disk;
     this.#saved = saved;
     this.#file = file;
+    this.#failed = failed;
     this.store = new PageStore(file, { ...cache, fileBytes: file.bytes, skippedStamps: random.uint32() });
   }
 
@@ -58,14 +72,72 @@ export class MemberPages {
     try {
       if (!source) return { pages, state: StateMachine.empty(catalog, new Pages(pages.store)), source };
       if (!isCheckpoint)
-        return { pages, state: await restoreState(saved.snapshots, source, clock, catalog, pages.store), source };
+        return { pages, state: await restoreState(saved.snapshots.chunks(source), clock, catalog, pages.store), source };
       const { keyspace, pin } = openCheckpoint(catalog, pages.store, await saved.checkpoints.whole(source));
       pages.checkpointPin = pin;
+      pages.#attemptedIndex = pages.#durableIndex = source.header.base.index;
       return { pages, state: new StateMachine(keyspace), source };
     } catch (error) {
       await pages.#closeFile();
       throw error;
     }
+  }
+
+  /**
+   * Makes a checkpoint durable, and takes over its pin. Its entry must be on a majority. Afterwards, the log up to there may go.
+   *
+   * @returns null if a later one is durable
+   * @throws DiskError, and the earlier checkpoint is intact
+   */
+  save(checkpoint: Checkpoint, base: LogBase): Promise<StoredSnapshot | null> {
+    return this.#turns.run(async () => {
+      const { pin, featureLevel } = checkpoint;
+      const { checkpoints, snapshots } = this.#saved;
+      if (base.index < this.#durableIndex) {
+        pin.release();
+        return null;
+      }
+      await this.#flush(checkpoint).catch((error: unknown) => {
+        pin.release();
+        throw error;
+      });
+      // Even after an error, the file may be there. So both checkpoints stay intact until a later one has replaced them.
+      const earlier = this.checkpointPin;
+      const release = (): void => [earlier, pin].forEach((each) => each?.release());
+      this.checkpointPin = { stamp: pin.stamp, hasEnded: false, release };
+      this.#attemptedIndex = Math.max(this.#attemptedIndex, base.index);
+      const stored = await checkpoints.write({ base, featureLevel }, checkpoint.chunks());
+      this.#durableIndex = base.index;
+      await checkpoints.retainNewest();
+      await snapshots.removeThrough(base.index);
+      if (base.index < this.#attemptedIndex) return stored;
+      this.checkpointPin = pin;
+      earlier?.release();
+      return stored;
+    });
+  }
+
+  async #flush(checkpoint: Checkpoint): Promise<void> {
+    const unwritten = await this.store.background
+      .flush(checkpoint.pin.stamp, (number) => checkpoint.needs(number))
+      .catch((error: unknown) => {
+        this.#failed(error instanceof Error ? error : new Error(errorMessage(error)));
+        // The pages that the sync has lost count as written, so no later checkpoint may refer to them.
+        return new Promise<never>(() => undefined);
+      });
+    if (unwritten) throw unwritten;
+    if (!this.#isFileDurable) await this.#disk.syncFolder(CURRENT_FOLDER);
+    this.#isFileDurable = true;
+  }
+
+  /** A snapshot with this index is durable. The level of a standby falls if it copies a site with a lower one. */
+  dropCheckpointsThrough(index: number): Promise<void> {
+    return this.#turns.run(async () => {
+      if (!this.checkpointPin || index < this.#attemptedIndex) return;
+      await this.#saved.checkpoints.removeThrough(index);
+      this.checkpointPin.release();
+      this.checkpointPin = null;
+    });
   }
 
   /** Call this once the log has opened. Until then, a damaged checkpoint and its pages may be all that is left of the data (rule S11). */
@@ -75,7 +147,7 @@ export class MemberPages {
 
   /** Without a checkpoint, the file is deleted. An older release wouldn't know that it may do that. */
   async close(): Promise<void> {
-    await this.#closeFile();
+    await this.#turns.run(() => this.#closeFile());
     if (!(await this.#saved.checkpoints.hasAny())) await this.#disk.remove(PAGES_FILE);
   }
 

@@ -12,11 +12,9 @@ import { present } from '../base/assert.ts';
 import type { MemberId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import { EXPORTS_FOLDER } from '../disk/data-folder.ts';
 import { SavedStates } from '../disk/saved-states.ts';
 import type { LogDamage, Membership } from '../disk/types.ts';
 import { openLog } from '../disk/write-ahead-log.ts';
-import { TICK_MS } from './limits.ts';
 import { RunningMember } from './running-member.ts';
 import type { RunningMemberParts } from './running-member.ts';
 import { MemberPages } from './member-pages.ts';
@@ -39,9 +37,8 @@ export async function openMember(parts: RunningMemberParts): Promise<Result<Runn
   const saved = await SavedStates.open(ports.disk, (file, message) =>
     log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
   );
-  await ports.disk.remove(EXPORTS_FOLDER);
   const cache = { bytesMax: config.limits.cacheBytesMax, poisonsFrames: ports.poisonsFrames === true };
-  const opened = await MemberPages.open({ ...ports, catalog, saved, cache });
+  const opened = await MemberPages.open({ ...ports, catalog, saved, cache, failed: (error) => parts.events.pagesFailed(error) });
   const member = await continueLog(parts, saved, opened);
   if (!member.ok) await opened.pages.close();
   return member;
@@ -113,7 +110,6 @@ function coreFactory({ config, identity, ports }: RunningMemberParts, isStart: b
       uncommittedBytesMax: config.limits.uncommittedBytesMax,
       logBytesMax: config.limits.logMemoryBytesMax,
       minReplicasToAck: config.minReplicasToAck,
-      throttledBytesPerTickMin: (config.limits.writeBytesPerSecondMin * TICK_MS) / 1000,
       protocolSince: since,
       formerLeader,
       readsUnderLease: isSynchronous && config.reads === 'Lease',

@@ -1,6 +1,7 @@
 /** The answer of `/readyz` (rule S21). */
 import { LEADERLESS_READY_MS } from './limits.ts';
 import type { StorageNode } from './storage-node.ts';
+import { catchUpText } from '../api/catch-up-text.ts';
 
 /** Rule S11: if a majority reports this at the same time, no leader can be elected and someone has to recover the cluster. */
 export const HEALING_REASON =
@@ -13,9 +14,11 @@ export interface Readiness {
 }
 
 /** A member stays ready during an election; learners are not ready. */
-export function readinessOf({ state, halt, serving, dataFolder }: StorageNode): Readiness {
+export function readinessOf({ state, halt, serving, dataFolder, ownCatchUp: { progress } }: StorageNode): Readiness {
   if (state === 'stopping') return { ready: false, reason: 'stopping' };
   if (halt) return { ready: false, reason: `halted: ${halt.message}` };
+  if (progress?.source === 'log' || (progress && serving?.needsSnapshot !== false))
+    return { ready: false, reason: catchUpText(progress) };
   if (!serving) {
     const isMember = dataFolder.identity.membership !== null;
     return { ready: false, reason: isMember ? 'opening its data' : 'waiting to create or join a cluster' };

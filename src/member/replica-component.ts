@@ -1,5 +1,5 @@
 /** How the parts of a member, such as reads and writes, take part in the turns of its replica (replica.ts). */
-import type { Answer, CoreStatus, Entry, LogBase, SnapshotToSend } from '../consensus/core.ts';
+import type { Answer, CoreStatus, EntriesToRead, Entry, LogBase, SnapshotToSend } from '../consensus/core.ts';
 import type { PeerFrame } from '../net/peer/frame.ts';
 import type { PeerAddress } from './ports.ts';
 
@@ -14,6 +14,7 @@ export interface ReplicaEvents {
   featureLevelRaised(level: number): void;
   /** A member needs a snapshot. */
   snapshotWanted(wanted: SnapshotToSend): void;
+  entriesWanted(wanted: EntriesToRead): void;
   frame(from: PeerAddress, frame: PeerFrame): void;
   /** A peer uses the protocol of the entry `since`, which is not ours. It may ask for a snapshot because it missed the switch. */
   otherProtocol(from: PeerAddress, since: number, asksForSnapshot: boolean): void;

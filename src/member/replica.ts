@@ -392,6 +392,7 @@ export class Replica {
     }
     for (const entry of effects.committed) this.#backlog.add(entry);
     for (const wanted of effects.snapshotsToSend) this.#events.snapshotWanted(wanted);
+    for (const wanted of effects.entriesToRead) this.#events.entriesWanted(wanted);
     if (effects.mustRestart) this.#rollBack();
   }
 

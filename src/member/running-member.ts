@@ -2,7 +2,7 @@
  * A running member of a cluster with an open log: it connects the replica and its parts, the network and snapshots, and drives
  * them with a periodic tick. The storage node starts it once the cluster is known.
  */
-import type { SnapshotToSend } from '../consensus/core.ts';
+import type { EntriesToRead, SnapshotToSend } from '../consensus/core.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../base/build.ts';
 import type { MemberId } from '../base/ids.ts';
 import type { WriteAheadLog, Identity, Membership } from '../disk/types.ts';
@@ -33,11 +33,9 @@ import { RequestNumbers } from './writes/request-numbers.ts';
 import { Scrubber } from './integrity/scrubber.ts';
 import { StateHashes } from './integrity/state-hashes.ts';
 import { SnapshotReceiver } from './snapshots/receiver.ts';
-import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 import { SnapshotSaver } from './snapshots/save.ts';
 import { SnapshotSender } from './snapshots/sender.ts';
 import { SnapshotTaker } from './snapshots/taker.ts';
-import { WriteThrottleLog } from './writes/write-pace.ts';
 import { LogTail } from './snapshots/log-tail.ts';
 import { Relay } from './shards/relay.ts';
 import { ShardPart } from './shards/shard-part.ts';
@@ -67,10 +65,11 @@ import type { PageDamagedError } from '../pages/page-file.ts';
 import type { MemberPages } from './member-pages.ts';
 import { PageKeeper } from './page-keeper.ts';
 import { Checkpointer } from './snapshots/checkpointer.ts';
-import { Exports } from './snapshots/exports.ts';
-import { restoreState } from './snapshots/state.ts';
-import type { StoredSnapshot } from '../disk/snapshot-files.ts';
 import { REPAIR_RETRY_MS } from './integrity/page-repair.ts';
+import { CatchUp } from './snapshots/catch-up.ts';
+import type { OwnCatchUp } from './snapshots/catch-up.ts';
+import { LogKeeper } from './snapshots/log-keeper.ts';
+import { SnapshotInstaller } from './snapshots/installer.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -85,8 +84,8 @@ export interface RunningMemberEvents extends ProtocolEvents {
   healed(): void;
   /** A failover discarded entries that this member had applied. It must be opened again, to apply its log without them. */
   rolledBack(): void;
-  /** It must be opened again, to start from the snapshot that has just arrived. */
-  needsReopening(): void;
+  /** It must be opened again, to start from a snapshot. If that has yet to arrive, its data must make room first. */
+  needsReopening(discardsData: boolean): void;
   /** The pages can't be synced, or a change has ended halfway, so the process must exit (rules S10, S32). */
   pagesFailed(error: Error): void;
   /** A page isn't what was written, and the next start can repair that. The process must exit (rule S32). */
@@ -103,6 +102,7 @@ export interface RunningMemberParts {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
+  readonly ownCatchUp: OwnCatchUp;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;
@@ -142,6 +142,7 @@ export class RunningMember implements PeerHandler {
   readonly membership: MembershipWatch;
   readonly saver: SnapshotSaver;
   readonly tail: LogTail;
+  readonly catchUp: CatchUp;
   readonly diskWatch: DiskWatch;
   readonly scrubber: Scrubber;
   readonly memory: MemoryKeeper;
@@ -159,6 +160,7 @@ export class RunningMember implements PeerHandler {
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
   readonly #taker: SnapshotTaker;
+  readonly #logKeeper: LogKeeper;
   readonly #fullHandover: FullHandover;
   readonly #frameTargets: FrameTargets;
   readonly protocolSwitch: ProtocolSwitch;
@@ -189,6 +191,7 @@ export class RunningMember implements PeerHandler {
       pagesFailed: (error: Error) => parts.events.pagesFailed(error),
       rolledBack: () => parts.events.rolledBack(),
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
+      entriesWanted: (wanted: EntriesToRead) => void this.#logKeeper.read(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
       frame: (from: PeerAddress, frame: PeerFrame) => routeFrame(this.#frameTargets, from, frame),
     };
@@ -228,37 +231,26 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.#hashes);
     this.membership = new MembershipWatch(this.replica, this.admin, (id, removedAt) => parts.events.removed(id, removedAt));
     this.#sender = new SnapshotSender({
-      files: { newest: (indexMin) => this.#taker.newestFrom(indexMin), open: (snapshot) => this.#taker.open(snapshot) },
+      open: (indexMin) => this.#taker.open(indexMin),
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
-      suspectedDamage: () => {
-        this.#taker.dropExport();
-        this.scrubber.checkSnapshot();
-      },
+      suspectedDamage: () => this.scrubber.checkSnapshot(),
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({
-      files: saved.snapshots,
+      accept: (offer) => installer.accept(offer),
       clock,
       reply: (to, receipt) => {
         this.replica.network.send(to, 'control', receipt);
       },
-      received: async ({ stored, ...sender }) => {
-        if (await this.#lacksRoomToLoad(stored)) {
-          parts.events.needsReopening();
-          return true;
-        }
-        const state = await restoreState(saved.snapshots, stored, clock, parts.catalog, pages.store);
-        return this.#onSnapshot({ ...sender, base: stored.header.base, state });
-      },
+      received: (snapshot, from, leaderTerm) => installer.install(snapshot, from, leaderTerm),
       failed: (from, reason) =>
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
     const { memory } = parts;
-    const { disk } = parts.ports;
-    const checkpointer = new Checkpointer({ replica, disk, pages, saved, failed: (error) => parts.events.pagesFailed(error) });
-    const writers = { saved, checkpointer, exports: new Exports(disk, clock) };
+    const checkpointer = new Checkpointer(replica);
+    const writers = { saved, checkpointer, pages, random: parts.ports.random };
     this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
     this.pageKeeper = new PageKeeper({
       ...{ replica, store: pages.store, clock, memory, cacheBytesMax: limits.cacheBytesMax, watchdog: this.watchdog },
@@ -273,7 +265,6 @@ export class RunningMember implements PeerHandler {
       clock,
       membership: parts.membership,
       name: parts.config.name,
-      files: this.#taker,
       taker: this.#taker,
     });
     this.scrubber = new Scrubber({
@@ -303,14 +294,24 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-    const others = { memory: this.memory, scripts: this.#scripts };
+    const others = { memory: this.memory, scripts: this.#scripts, ownCatchUp: parts.ownCatchUp };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
-    this.replica.register(new WriteThrottleLog(parts.log), new SpaceChanges(this.replica, parts.spaceListeners));
+    this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
     this.diskWatch = new DiskWatch({
       disk: parts.ports.disk,
       segmentBytes: limits.segmentBytes,
       unwrittenBytes: () => this.#taker.unwrittenBytes,
       pages: pages.store,
+    });
+    const copying = { replica, sender: this.#sender, diskWatch: this.diskWatch, limits, log: parts.log };
+    this.#logKeeper = new LogKeeper({ ...copying, kept: opened.log.kept });
+    this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });
+    this.replica.register(this.catchUp);
+    const installer = new SnapshotInstaller({
+      ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
+      segmentBytes: limits.segmentBytes,
+      adopt: (state) => this.#adopt(state),
+      needsReopening: (discardsData) => parts.events.needsReopening(discardsData),
     });
     pages.store.roomBytes = () => this.diskWatch.pageRoomBytes;
     this.replica.lacksPageRoom = () => pages.store.cache.isStuck || this.#needsCheckpointFirst;
@@ -519,7 +520,12 @@ export class RunningMember implements PeerHandler {
     this.memory.onTick(nowMs);
     this.pageKeeper.onTick();
     if (this.#needsCheckpointFirst && this.#taker.mayRetry) void this.#taker.take();
-    this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
+    this.#logKeeper.onTick(nowMs);
+    this.catchUp.onTick(nowMs);
+    this.leader.expire(
+      nowMs,
+      Math.min(this.#parts.memory.writeBytesPerSecondMax, this.catchUp.writeLimit?.bytesPerSecond ?? Infinity),
+    );
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.#failedWaiters.expire();
@@ -569,11 +575,15 @@ export class RunningMember implements PeerHandler {
 
   async #checkDisk(): Promise<void> {
     await this.diskWatch.check();
-    if (this.diskWatch.isTight && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
+    this.#logKeeper.onDiskChecked();
+    const lacksRoom = this.#pages.checkpointPin ? this.diskWatch.isFull : this.diskWatch.isTight;
+    if (lacksRoom && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
     if (this.#stopped) return;
     const isFull = this.diskWatch.isFull || this.#pages.store.cache.isStuck;
     this.#taker.check(this.diskWatch.isTight);
     if (isFull) this.#parts.memory.holders.endReaders();
+    // A full disk takes no new data, so a copy continues until even deletes would have to wait.
+    if (this.#needsCheckpointFirst) this.#sender.endStreamsBefore(this.#taker.newestFileIndex);
     this.commands.setDiskFull(isFull);
     if (isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
   }
@@ -598,29 +608,6 @@ export class RunningMember implements PeerHandler {
     state.belongTo(membership.clusterId);
     state.workInBackground();
   }
-
-  /** Whether the pages of a snapshot only fit on the disk instead of the current ones (rule S17). */
-  async #lacksRoomToLoad({ header, fileBytes }: StoredSnapshot): Promise<boolean> {
-    await this.diskWatch.check();
-    const { store } = this.#pages;
-    const isWorthIt = header.base.index > this.replica.appliedIndex && store.usedBytes > this.#parts.config.limits.segmentBytes;
-    const freeBytes = (this.diskWatch.freeBytes ?? Infinity) + Math.max(0, store.fileBytes - store.usedBytes);
-    return isWorthIt && freeBytes - this.diskWatch.reserveBytes() < PAGE_BYTES_PER_SNAPSHOT_BYTE * fileBytes;
-  }
-
-  #onSnapshot(snapshot: ReceivedSnapshot): boolean {
-    this.#adopt(snapshot.state);
-    const earlier = this.replica.state;
-    const installed = this.replica.offerSnapshot(snapshot);
-    (installed ? earlier : snapshot.state).end();
-    const { base } = snapshot;
-    this.#parts.log.info(
-      { event: 'snapshot-received', index: base.index, term: base.term, installed, from: snapshot.from.name },
-      'received a snapshot',
-    );
-    return installed;
-  }
 }
 
-const PAGE_BYTES_PER_SNAPSHOT_BYTE = 1.5;
 const TICKS_PER_SECOND = 1000 / TICK_MS;

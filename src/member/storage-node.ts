@@ -36,7 +36,8 @@ import type { Catalog } from '../store/catalog.ts';
 import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
 import { fenceReasonOf, fenceText } from '../disk/fence.ts';
-import { recordDamagedPages, repairPages } from './integrity/page-repair.ts';
+import { discardData, recordDamagedPages, repairPages } from './integrity/page-repair.ts';
+import { OwnCatchUp } from './snapshots/catch-up.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -68,6 +69,7 @@ export class StorageNode {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly writeGaps: WriteGaps;
+  readonly ownCatchUp: OwnCatchUp;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
   readonly freeze = new Freeze();
@@ -97,6 +99,7 @@ export class StorageNode {
     const memoryBytes = parts.config.memoryLimitBytes ?? Math.max(MEMORY_BYTES_DEFAULT, memoryBytesFor(dataBytesMax));
     this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
     this.subscriptions = new Subscriptions(this.memory.dataBytesMax, this.memory);
+    this.ownCatchUp = new OwnCatchUp(this.ports.clock);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
@@ -312,11 +315,24 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
-    const { config, ports, admission, subscriptions, spaceListeners, freeze } = this;
+    const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp } = this;
     const isStopping = (): boolean => this.#stopping;
-    const isRepaired = await repairPages({ name: config.name, identity, membership, ports, log: this.#log, isStopping });
+    const failed = (error: Error): void => this.#events().pagesFailed(error);
+    const isRepaired = await repairPages({
+      config,
+      catalog,
+      identity,
+      membership,
+      ports,
+      ownCatchUp,
+      log: this.#log,
+      isStopping,
+      failed,
+    });
+    // Without its data, the log would count as damaged.
+    if (!isRepaired && isStopping()) return;
     const target = new NodeService(this, 0);
-    const clients = { admission, memory: this.memory, subscriptions, spaceListeners, freeze, target };
+    const clients = { admission, memory: this.memory, subscriptions, spaceListeners, freeze, ownCatchUp, target };
     const parts = {
       config,
       catalog: this.catalog,
@@ -383,7 +399,10 @@ export class StorageNode {
       healed: () => this.#begin(async () => this.#onHealed()),
       protocolSwitched: async (choice) => this.#dataFolder.switchProtocol(choice),
       rolledBack: () => this.#begin(async () => this.#reopen()),
-      needsReopening: () => this.#begin(async () => this.#reload()),
+      needsReopening: (discardsData) => {
+        const serving = this.#serving;
+        this.#begin(async () => (serving === this.#serving ? this.#reload(discardsData) : undefined));
+      },
       pagesFailed: (error) => this.#exitFor(error, async () => undefined),
       pagesDamaged: (error) => this.#exitFor(error, () => recordDamagedPages(this.ports.disk, error.message)),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
@@ -429,12 +448,13 @@ export class StorageNode {
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
   }
 
-  /** Starts from the snapshot that has just arrived, as after a restart. */
-  async #reload(): Promise<void> {
+  /** Starts from a snapshot, as after a restart. */
+  async #reload(discardsData: boolean): Promise<void> {
     if (this.#stopping || !this.#serving) return;
     this.#log.info({ event: 'snapshot-reloading' }, 'the disk has no room for a second copy of the data; opening the data again');
     const { appliedIndex } = this.#serving.replica;
     await this.#close();
+    if (discardsData) await discardData(this.ports.disk);
     await this.#open();
     // The log may have overtaken the snapshot during its transfer.
     this.subscriptions.publishedThrough = appliedIndex;

@@ -320,7 +320,8 @@ async function sendSnapshot(response: Response, outcome: SnapshotOutcome): Promi
   response.type('application/octet-stream').set(outcome.headers ?? {});
   try {
     // The next piece is requested only once the socket no longer needs this one, whose memory may then be freed.
-    const socket = new Writable({ highWaterMark: 0, write: (piece: Uint8Array, _, written) => response.write(piece, written) });
+    // Commands get their turn in between, however fast the client is.
+const socket = new Writable({ highWaterMark: 0, write: (piece: Uint8Array, _, written) => response.write(piece, (error) => setImmediate(written, error)) });
     response.once('close', () => socket.destroy());
     await pipeline(outcome.bytes, socket);
     response.end();

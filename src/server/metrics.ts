@@ -5,7 +5,6 @@ import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { countSlots, SLOTS } from '../base/slots.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import type { StorageNode } from '../member/storage-node.ts';
-import { writeLimit } from '../member/writes/write-pace.ts';
 import type { NodeTls } from '../api/tls.ts';
 import type { Measurements, Metrics } from '../member/metric.ts';
 import { registerScraped } from '../system/metrics.ts';
@@ -38,7 +37,7 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_raft_write_limit_bytes: { kind: 'gauge',
     help: 'Limit for client writes in bytes per second while a slower member catches up; 0 if there is no limit.',
     check: 'above 0 repeatedly: a member is too slow for what clients write',
-    read: ({ replica }) => writeLimit(replica.status)?.bytesPerSecond ?? 0 },
+    read: ({ catchUp }) => catchUp.writeLimit?.bytesPerSecond ?? 0 },
   quorate_raft_elections_started: { kind: 'counter', help: 'Elections started by this member since its last restart.',
     check: 'it rises', read: (serving) => serving.electionsStarted },
   quorate_raft_leaderships_won: { kind: 'counter', help: 'Elections won by this member since its last restart.',

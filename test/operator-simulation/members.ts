@@ -40,6 +40,7 @@ const LIMITS: NodeConfig['limits'] = {
   snapshotLogBytes: 32 * 1024,
   logMemoryBytesMax: MIB,
   writeBytesPerSecondMin: MIB,
+  keptLogBytesMax: MIB / 4,
   trailingEntries: 50,
   trailingBytesMax: 64 * 1024,
   snapshotBytesPerSecond: 16 * MIB,

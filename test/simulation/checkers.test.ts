@@ -46,7 +46,6 @@ function statusOf(changes: Partial<CoreStatus> = {}): CoreStatus {
     progress: [],
     uncommittedBytes: 0,
     logMemoryBytes: 0,
-    writeThrottle: null,
     transferTarget: null,
     healing: false,
     discardedCommands: 0,

@@ -50,6 +50,7 @@ const LIMITS: NodeConfig['limits'] = {
   snapshotLogBytes: 8192,
   logMemoryBytesMax: 64 * 1024,
   writeBytesPerSecondMin: 1024,
+  keptLogBytesMax: 16 * 1024,
   trailingEntries: 20,
   trailingBytesMax: 64 * 1024,
   snapshotBytesPerSecond: 256 * 1024,

@@ -58,7 +58,6 @@ export const CLUSTER_OPTIONS: Omit<CoreOptions, 'id' | 'name'> = {
   uncommittedBytesMax: 4096,
   // Never reached: the simulated host compacts at random and takes no snapshots on request.
   logBytesMax: 64 * 1024 * 1024,
-  throttledBytesPerTickMin: 1,
   caughtUpEntries: 8,
   stallTicks: 40,
   transferTicks: 20,

@@ -26,7 +26,6 @@ export const OPTIONS: Omit<CoreOptions, 'id' | 'name'> = {
   inflightAppendsMax: 4,
   uncommittedBytesMax: 1000,
   logBytesMax: 1_000_000,
-  throttledBytesPerTickMin: 100,
   caughtUpEntries: 2,
   stallTicks: 30,
   transferTicks: 12,

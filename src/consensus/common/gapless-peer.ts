@@ -2,7 +2,7 @@
  * What a leader knows about a member whose log has no gaps, and how much it may send.
  *
  * `probe`: it is unknown where the logs agree. `replicate`: entries are pipelined up to a window. `snapshot`: the next entry is
- * no longer in memory, so nothing is sent until the member has a snapshot.
+ * no longer kept, so nothing is sent until the member has a snapshot.
  */
 import { Peer } from './peer.ts';
 

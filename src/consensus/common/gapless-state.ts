@@ -42,6 +42,16 @@ export abstract class GaplessState<Message = unknown, PeerType extends GaplessPe
     return this.lostThroughTerm !== null && this.log.lastTerm <= this.lostThroughTerm;
   }
 
+  /** These two are like the methods of the log, but include the entries that are only on disk. */
+  termAt(index: number): number | null {
+    return this.log.termAt(index) ?? this.past.termAt(index);
+  }
+
+  lastIndexWithTermAtMost(index: number, term: number): number {
+    const found = this.log.lastIndexWithTermAtMost(index, term);
+    return found >= this.log.base.index || found < this.past.floor ? found : this.past.lastIndexWithTermAtMost(found, term);
+  }
+
   store(entries: readonly Entry[]): void {
     this.log.append(entries);
     for (const entry of entries) this.write(entry);
@@ -54,7 +64,7 @@ export abstract class GaplessState<Message = unknown, PeerType extends GaplessPe
   }
 
   progressOf({ matchIndex, state }: PeerType): Pick<Progress, 'position' | 'state'> {
-    const term = matchIndex === 0 ? null : this.log.termAt(matchIndex);
+    const term = matchIndex === 0 ? null : this.termAt(matchIndex);
     return { position: term === null ? null : { term, index: matchIndex }, state };
   }
 

@@ -1,6 +1,5 @@
 /** A member as its host sees it: `handle` changes the state, and the state collects the effects. */
 import type { Configuration, CoreStatus, Effects, Event, Progress, ReplicationCore } from '../core.ts';
-import { writeThrottle } from './catch-up.ts';
 import { isCaughtUp } from './membership.ts';
 import { hasCommittedInTerm } from './reads.ts';
 import type { MemberState } from './state.ts';
@@ -53,7 +52,6 @@ export class MemberCore<Message, State extends MemberState<Message>> implements 
       progress: progress(state),
       uncommittedBytes: leadership?.uncommittedBytes ?? 0,
       logMemoryBytes: log.memoryBytes,
-      writeThrottle: leadership && writeThrottle(leadership.peers),
       transferTarget: leadership ? (state.transfer?.target.id ?? null) : null,
       discardedCommands: state.discardedCommands,
       healing: state.isHealing,

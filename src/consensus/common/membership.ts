@@ -13,7 +13,6 @@ import type { Result } from '../../base/result.ts';
 import { changeConfiguration, encodeConfiguration, findMember } from '../configuration.ts';
 import type { Configuration, ConfigurationChange, RefusalReason } from '../core.ts';
 import { isQuorum } from '../quorum.ts';
-import { SILENT_TIMEOUTS_MAX } from './catch-up.ts';
 import type { Leadership, Peer } from './peer.ts';
 import { hasCommittedInTerm } from './reads.ts';
 import type { MemberState } from './state.ts';
@@ -95,8 +94,7 @@ function updatePeers(state: MemberState, { peers }: Leadership): void {
 export function tickPeers(state: MemberState, { peers }: Leadership): void {
   const { now, options, commitIndex } = state;
   for (const [id, peer] of peers) {
-    const isSilent = !peer.answeredWithin(SILENT_TIMEOUTS_MAX * options.electionTicks, now);
-    peer.catchUp.tick(now, isSilent || peer.removalIndex !== null || isCaughtUp(state, peer));
+    if (peer.matchIndex >= state.log.base.index || !peer.answeredWithin(options.electionTicks, now)) peer.pastEntries = [];
     if (peer.removalIndex === null || peer.removalIndex > commitIndex) continue;
     peer.ticksSinceRemoval += 1;
     if (peer.ticksSinceRemoval >= options.electionTicks) peers.delete(id);

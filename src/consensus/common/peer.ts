@@ -1,7 +1,6 @@
 /** What a leader knows about the other members, and its own state while it leads. */
 import type { MemberId } from '../../base/ids.ts';
-import type { Member } from '../core.ts';
-import { CatchUp } from './catch-up.ts';
+import type { Entry, Member } from '../core.ts';
 
 export abstract class Peer {
   member: Member;
@@ -9,7 +8,11 @@ export abstract class Peer {
   abstract readonly matchIndex: number;
   /** The host is sending a snapshot, at most one per member. */
   snapshotInFlight = false;
-  readonly catchUp = new CatchUp();
+  /** Messages with entries that have no answer yet. */
+  abstract readonly inflightCount: number;
+  /** The entries that the host has last read from its disk for this member, and whether it is reading more. */
+  pastEntries: readonly Entry[] = [];
+  isReading = false;
   /** Tick of the last answer in this term. */
   answeredAt: number | null = null;
   /** Tick of the last progress. Detects lost messages. */

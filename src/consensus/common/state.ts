@@ -11,9 +11,11 @@ import type {
   Configuration,
   DurableState,
   Effects,
+  EntriesToRead,
   Entry,
   EntryKind,
   Envelope,
+  Event,
   HardState,
   LogBase,
   LogPosition,
@@ -30,12 +32,15 @@ import { voterIds } from '../quorum.ts';
 import { DiskLedger } from './disk-ledger.ts';
 import { LeaderSilence } from './leader-silence.ts';
 import { promiseTicks } from './lease.ts';
-import { entryBytes, totalBytes } from './log.ts';
+import { ENTRIES_PER_APPEND_MAX, entryBytes, totalBytes } from './log.ts';
 import type { Log } from './log.ts';
 import type { LeadershipTransfer, Leadership, Peer } from './peer.ts';
 import { settleTransfer } from './transfer.ts';
+import { PastLog } from './past-log.ts';
 
 const NO_PAYLOAD = new Uint8Array(0);
+/** Entries from the disk take memory of their own until they have arrived, so their window is smaller. */
+const PAST_MESSAGES_IN_FLIGHT_MAX = 8;
 
 /** Most lists of most steps are empty. They share this one, and the state keeps its own. */
 const NONE: readonly never[] = [];
@@ -48,6 +53,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   readonly options: CoreOptions;
   readonly random: Random;
   readonly disk: DiskLedger;
+  readonly past: PastLog;
   /** A damaged disk lost entries of terms up to this one; null if nothing was lost (rule S11). */
   protected readonly lostThroughTerm: number | null;
   /** The newest known term, and the member that got our vote. */
@@ -80,6 +86,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   #messagesAfterPersist: Envelope<Message>[] = [];
   #answers: Answer[] = [];
   #snapshotsToSend: SnapshotToSend[] = [];
+  #entriesToRead: EntriesToRead[] = [];
   #install: LogBase | null = null;
   #mustRestart = false;
   #truncateFrom: number | null = null;
@@ -91,6 +98,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     this.options = options;
     this.random = random;
     this.disk = new DiskLedger(durable.hardState);
+    this.past = new PastLog(durable.base);
     this.lostThroughTerm = durable.lostThroughTerm ?? null;
     this.hardState = durable.hardState;
     this.commitIndex = durable.base.index;
@@ -328,10 +336,36 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     this.answer({ type: 'refused', request, reason, leader: this.leader });
   }
 
-  /** The snapshot must be recent enough that the entries after it stay in memory until it arrives. */
+  /** The snapshot must be recent enough that the entries after it are kept until it arrives. */
   requestSnapshot(to: Member): void {
-    const indexMin = Math.min(this.commitIndex, this.log.excessThrough(this.options.logBytesMax / 8));
+    const { log, past, commitIndex, options } = this;
+    const indexMin = past.floor < log.base.index ? past.floor : Math.min(commitIndex, log.excessThrough(options.logBytesMax / 8));
     this.#snapshotsToSend.push({ to, term: this.term, indexMin });
+  }
+
+  /** The entries of the next message to a member, at most up to `through`. There are none while the host reads them from its disk. */
+  entriesFor(peer: PeerType, from: number, through = this.lastIndex): readonly Entry[] {
+    const last = Math.min(through, from + ENTRIES_PER_APPEND_MAX - 1);
+    const entries = from > this.log.base.index ? this.log.slice(from, last) : this.#pastEntries(peer, from, last);
+    let bytes = 0;
+    const excess = entries.findIndex((entry) => (bytes += entryBytes(entry)) > this.options.appendBytesMax);
+    return excess === -1 ? entries : entries.slice(0, Math.max(1, excess));
+  }
+
+  #pastEntries(peer: PeerType, from: number, through: number): readonly Entry[] {
+    const start = from - (peer.pastEntries[0]?.index ?? 0);
+    if (peer.pastEntries[start]) return peer.pastEntries.slice(start, start + through - from + 1);
+    if (peer.isReading || peer.inflightCount >= PAST_MESSAGES_IN_FLIGHT_MAX) return NONE;
+    peer.isReading = true;
+    this.#entriesToRead.push({ to: peer.member.id, from });
+    return NONE;
+  }
+
+  onEntriesRead({ to, from, entries }: Extract<Event, { type: 'entries-read' }>): void {
+    const peer = this.leadership?.peers.get(to);
+    if (!peer?.isReading) return;
+    peer.isReading = false;
+    peer.pastEntries = this.past.verified(from, entries);
   }
 
   /** Appends an entry of the current term, as leader. */
@@ -370,6 +404,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     assert(base.index > this.commitIndex, 'a snapshot never reverts applied state');
     this.disk.expect(this.commitIndex + 1);
     this.log.restore(base);
+    this.past.reset(base);
     this.commitIndex = base.index;
     this.#emittedIndex = base.index;
     this.#install = base;
@@ -382,6 +417,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     if (until <= this.log.base.index) return;
     // After a restart, some of them may still have to be returned in `committed`.
     this.#emit();
+    this.past.extend(this.log, until);
     this.log.compact(until);
   }
 
@@ -419,6 +455,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       committed: orNone(this.#committed),
       answers: orNone(this.#answers),
       snapshotsToSend: orNone(this.#snapshotsToSend),
+      entriesToRead: orNone(this.#entriesToRead),
       install: this.#install,
       mustRestart: this.#mustRestart,
     };
@@ -426,6 +463,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     if (immediate.length > 0) this.#messages = [];
     if (afterPersist.length > 0) this.#messagesAfterPersist = [];
     if (this.#answers.length > 0) this.#answers = [];
+    if (this.#entriesToRead.length > 0) this.#entriesToRead = [];
     if (this.#snapshotsToSend.length > 0) this.#snapshotsToSend = [];
     this.#install = null;
     return effects;

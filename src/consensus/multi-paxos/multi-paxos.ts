@@ -97,6 +97,12 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
     case 'compact':
       state.compact(event.through);
       return;
+    case 'log-kept':
+      state.past.keepAfter(event.after);
+      return;
+    case 'entries-read':
+      state.onEntriesRead(event);
+      return;
     case 'snapshot-sent':
       onCandidateSnapshotEnded(state, event.to, event.delivered);
       if (state.leadership) onSnapshotSent(state.leadership, event.to, event.index, event.delivered);

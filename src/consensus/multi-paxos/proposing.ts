@@ -3,8 +3,7 @@
  * majority, so a member that lacks one slot still counts for all others.
  */
 import { recordRound } from '../common/lease.ts';
-import { ENTRIES_PER_APPEND_MAX, entryBytes } from '../common/log.ts';
-import type { Entry, Member } from '../core.ts';
+import type { Member } from '../core.ts';
 import { isQuorum, quorumSize, voterIds } from '../quorum.ts';
 import type { Accepted, HeartbeatAnswer } from './messages.ts';
 import type { PaxosPeer } from './peer.ts';
@@ -53,7 +52,6 @@ export function onSnapshotSent(leadership: PaxosLeadership, to: Member['id'], in
   const peer = leadership.peers.get(to);
   if (!peer?.snapshotInFlight) return;
   peer.snapshotInFlight = false;
-  peer.catchUp.snapshotSent(delivered);
   if (delivered) peer.snapshotIndex = index;
   peer.restartAt(Math.max(peer.confirmed.through, peer.snapshotIndex) + 1);
   // Wait for its next answer, so that a failed snapshot isn't retried in a tight loop.
@@ -115,19 +113,14 @@ function sendAccept(state: PaxosState, peer: PaxosPeer): boolean {
   if (peer.isPaused || peer.inflightCount >= options.inflightAppendsMax) return false;
   const range = peer.nextRange(lastIndex);
   if (!range) return false;
-  if (range.from <= log.base.index) {
+  if (range.from <= (peer.snapshotInFlight ? log.base.index : state.past.floor)) {
     if (!startSnapshot(state, peer)) return false;
     // New values don't have to wait for the snapshot.
     peer.restartAt(log.base.index + 1);
     return true;
   }
-  const entries: Entry[] = [];
-  let bytes = 0;
-  for (const entry of log.slice(range.from, Math.min(range.through, range.from + ENTRIES_PER_APPEND_MAX - 1))) {
-    bytes += entryBytes(entry);
-    if (bytes > options.appendBytesMax && entries.length > 0) break;
-    entries.push(withBallot(entry, term));
-  }
+  const entries = state.entriesFor(peer, range.from, range.through).map((entry) => withBallot(entry, term));
+  if (entries.length === 0) return false;
   peer.recordSent(range.from + entries.length - 1, state.now);
   peer.sentAt = state.now;
   peer.sentCommitIndex = commitIndex;
@@ -135,14 +128,13 @@ function sendAccept(state: PaxosState, peer: PaxosPeer): boolean {
   return true;
 }
 
-/** The next values are no longer in memory. Unresponsive and removed members get no snapshot. */
+/** The next values are no longer kept. Unresponsive and removed members get no snapshot. */
 function startSnapshot(state: PaxosState, peer: PaxosPeer): boolean {
   const answers = peer.answeredWithin(state.options.electionTicks, state.now);
   if (peer.snapshotInFlight || !answers || peer.removalIndex !== null) {
     peer.isPaused = true;
     return false;
   }
-  peer.catchUp.snapshotNeeded(state.now, state.options);
   peer.snapshotInFlight = true;
   state.requestSnapshot(peer.member);
   return true;

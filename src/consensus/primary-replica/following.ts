@@ -1,7 +1,7 @@
 /**
  * The replica's part of replication. If its log is part of the primary's history, the stream continues where it stopped (partial
  * resynchronization). If not, the replica discards what the primary doesn't have. The replica needs a snapshot (full resynchronization)
- * only if the primary no longer has the next entry in memory.
+ * only if the primary no longer has the next entry.
  */
 import { assert } from '../../base/assert.ts';
 import type { Event, Member } from '../core.ts';

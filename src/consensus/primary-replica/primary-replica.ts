@@ -88,8 +88,14 @@ function handle(state: ReplicationState, event: Event<ReplicationMessage>): void
     case 'compact':
       state.compact(event.through);
       return;
+    case 'log-kept':
+      state.past.keepAfter(event.after);
+      return;
+    case 'entries-read':
+      state.onEntriesRead(event);
+      return;
     case 'snapshot-sent':
-      if (state.leadership) onSnapshotSent(state.leadership, event.to, event.delivered);
+      if (state.leadership) onSnapshotSent(state.leadership, event.to);
       return;
     case 'snapshot-received':
       onSnapshotReceived(state, event);

@@ -1,5 +1,4 @@
 /** The primary's part of replication: it streams its log to every replica, and decides when an entry is acknowledged. */
-import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { findMember } from '../configuration.ts';
 import { hasCommittedInTerm } from '../common/reads.ts';
@@ -25,7 +24,7 @@ export function onReceived(state: ReplicationState, primary: PrimaryRole, from: 
   peer.answeredAt = state.now;
   peer.recordMatch(through, state.now);
   if (peer.state === 'replicate') return;
-  if (peer.matchIndex >= state.log.base.index) peer.becomeReplicate(state.now);
+  if (peer.matchIndex >= state.past.floor) peer.becomeReplicate(state.now);
   else if (peer.state === 'probe') sendSnapshot(state, peer);
 }
 
@@ -37,19 +36,17 @@ export function onResync(state: ReplicationState, primary: PrimaryRole, from: Me
   state.sendHeartbeat(peer);
 }
 
-export function onSnapshotSent(primary: PrimaryRole, to: Member['id'], delivered: boolean): void {
+export function onSnapshotSent(primary: PrimaryRole, to: Member['id']): void {
   const peer = primary.peers.get(to);
   if (!peer) return;
   peer.snapshotInFlight = false;
-  peer.catchUp.snapshotSent(delivered);
   if (peer.state === 'snapshot') peer.becomeProbe(peer.matchIndex + 1);
 }
 
-/** The next entry is no longer in memory. Unresponsive and removed members get no snapshot. */
+/** The next entry is no longer kept. Unresponsive and removed members get no snapshot. */
 function sendSnapshot(state: ReplicationState, peer: ReplicaPeer): void {
   const answers = peer.answeredWithin(state.options.electionTicks, state.now);
   if (!answers || peer.snapshotInFlight || peer.removalIndex !== null) return;
-  peer.catchUp.snapshotNeeded(state.now, state.options);
   peer.becomeSnapshot();
   state.requestSnapshot(findMember(state.configuration, peer.member.id) ?? peer.member);
 }
@@ -100,16 +97,17 @@ export function stream(state: ReplicationState, primary: PrimaryRole): void {
 
 /** True if something was sent and there may be more to send. */
 function sendEntries(state: ReplicationState, peer: ReplicaPeer): boolean {
-  const { log, options, term, commitIndex: commit, applyThrough: acknowledged } = state;
+  const { options, term, commitIndex: commit, applyThrough: acknowledged } = state;
   if (peer.state !== 'replicate' || peer.nextIndex > state.lastIndex || peer.inflightCount >= options.inflightAppendsMax)
     return false;
-  const previousTerm = log.termAt(peer.nextIndex - 1);
+  const previousTerm = state.termAt(peer.nextIndex - 1);
   if (previousTerm === null) {
     sendSnapshot(state, peer);
     return false;
   }
   const previous = { term: previousTerm, index: peer.nextIndex - 1 };
-  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true, ENTRIES_PER_APPEND_MAX);
+  const entries = state.entriesFor(peer, peer.nextIndex);
+  if (entries.length === 0) return false;
   peer.sentCommitIndex = acknowledged;
   peer.recordSent(previous.index + entries.length, state.now);
   state.send(peer.member, { type: 'stream', term, previous, commit, acknowledged, entries });

@@ -86,6 +86,12 @@ function handle(state: RaftState, event: Event<RaftMessage>): void {
     case 'compact':
       state.compact(event.through);
       return;
+    case 'log-kept':
+      state.past.keepAfter(event.after);
+      return;
+    case 'entries-read':
+      state.onEntriesRead(event);
+      return;
     case 'snapshot-sent':
       if (state.leadership) onSnapshotSent(state.leadership, event.to, event.index, event.delivered);
       return;

@@ -4,7 +4,7 @@
  */
 import { recordRound } from '../common/lease.ts';
 import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
-import type { Member } from '../core.ts';
+import type { Entry, Member } from '../core.ts';
 import { findMember } from '../configuration.ts';
 import { quorumValue, voterIds } from '../quorum.ts';
 import type { AppendRequest, AppendResponse, HeartbeatResponse } from './messages.ts';
@@ -25,15 +25,15 @@ export function onAppendResponse(state: RaftState, leadership: RaftLeadership, f
   }
   if (message.matchIndex < peer.matchIndex || message.matchIndex > state.log.lastIndex) return;
   peer.recordMatch(message.matchIndex, state.now);
-  // If the member's next entry is no longer in memory, it still needs the snapshot.
-  if (peer.state !== 'replicate' && peer.matchIndex >= state.log.base.index) peer.becomeReplicate(state.now);
+  // If the member's next entry is no longer kept, it still needs the snapshot.
+  if (peer.state !== 'replicate' && peer.matchIndex >= state.past.floor) peer.becomeReplicate(state.now);
 }
 
 function onRejection(state: RaftState, peer: RaftPeer, rejected: number, hintIndex: number, hintTerm: number): void {
   // The member has everything that it acknowledged, so this answer is outdated. It may also belong to an earlier probe.
   if (rejected <= peer.matchIndex || peer.state === 'snapshot') return;
   if (peer.state === 'probe' && rejected !== peer.nextIndex - 1) return;
-  const agreed = state.log.lastIndexWithTermAtMost(Math.min(hintIndex, rejected - 1), hintTerm);
+  const agreed = state.lastIndexWithTermAtMost(Math.min(hintIndex, rejected - 1), hintTerm);
   peer.becomeProbe(agreed + 1);
 }
 
@@ -55,7 +55,6 @@ export function onSnapshotSent(leadership: RaftLeadership, to: Member['id'], ind
   const peer = leadership.peers.get(to);
   if (!peer) return;
   peer.snapshotInFlight = false;
-  peer.catchUp.snapshotSent(delivered);
   if (peer.state !== 'snapshot') return;
   peer.becomeProbe(delivered ? index + 1 : peer.matchIndex + 1);
   // Wait for the member's next answer, so that a failed snapshot isn't retried in a tight loop.
@@ -109,16 +108,16 @@ export function replicate(state: RaftState, leadership: RaftLeadership): void {
 function sendAppend(state: RaftState, peer: RaftPeer): boolean {
   const { log, options } = state;
   if (peer.state === 'snapshot' || (peer.state === 'probe' && peer.probeSent)) return false;
-  const previousTerm = log.termAt(peer.nextIndex - 1);
+  const previousTerm = state.termAt(peer.nextIndex - 1);
   if (previousTerm === null) {
     startSnapshot(state, peer);
     return false;
   }
   const isProbe = peer.state === 'probe';
   if (!isProbe && (peer.nextIndex > log.lastIndex || peer.inflightCount >= options.inflightAppendsMax)) return false;
-  const bytesMax = isProbe ? Math.min(PROBE_BYTES_MAX, options.appendBytesMax) : options.appendBytesMax;
   const previous = { term: previousTerm, index: peer.nextIndex - 1 };
-  const entries = log.sliceBytes(peer.nextIndex, bytesMax, !isProbe, ENTRIES_PER_APPEND_MAX);
+  const entries = isProbe ? probeEntries(state, peer.nextIndex) : state.entriesFor(peer, peer.nextIndex);
+  if (!isProbe && entries.length === 0) return false;
   const lastIndex = previous.index + entries.length;
   const message: AppendRequest = { type: 'append-request', term: state.term, previous, commit: state.commitIndex, entries };
   peer.sentCommitIndex = Math.max(peer.sentCommitIndex, Math.min(state.commitIndex, lastIndex));
@@ -127,11 +126,15 @@ function sendAppend(state: RaftState, peer: RaftPeer): boolean {
   return !isProbe;
 }
 
-/** The next entry is no longer in memory. Unresponsive and removed members get no snapshot. */
+function probeEntries({ log, options }: RaftState, from: number): readonly Entry[] {
+  const bytesMax = Math.min(PROBE_BYTES_MAX, options.appendBytesMax);
+  return from > log.base.index ? log.sliceBytes(from, bytesMax, false, ENTRIES_PER_APPEND_MAX) : [];
+}
+
+/** The next entry is no longer kept. Unresponsive and removed members get no snapshot. */
 function startSnapshot(state: RaftState, peer: RaftPeer): void {
   const answers = peer.answeredWithin(state.options.electionTicks, state.now);
   if (!answers || peer.snapshotInFlight || peer.removalIndex !== null) return;
-  peer.catchUp.snapshotNeeded(state.now, state.options);
   peer.becomeSnapshot();
   state.requestSnapshot(findMember(state.configuration, peer.member.id) ?? peer.member);
 }

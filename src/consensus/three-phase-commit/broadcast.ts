@@ -3,7 +3,6 @@
  * in order, up to a window, without waiting for earlier ones.
  */
 import { answerRound, recordRound } from '../common/lease.ts';
-import { ENTRIES_PER_APPEND_MAX } from '../common/log.ts';
 import type { Member } from '../core.ts';
 import { quorumValue, voterIds } from '../quorum.ts';
 import type { Ping, Pong, Proposal } from './messages.ts';
@@ -18,7 +17,7 @@ export function onAcknowledgement(state: ZabState, leadership: ZabLeadership, fr
   peer.answeredAt = state.now;
   if (index > state.lastIndex) return;
   peer.recordMatch(index, state.now);
-  if (peer.state === 'replicate' || (peer.state === 'snapshot' && index < state.log.base.index)) return;
+  if (peer.state === 'replicate' || (peer.state === 'snapshot' && index < state.past.floor)) return;
   // Ignore acknowledgements that are older than a synchronization in transit.
   const sent = peer.synchronizationWithin(state.options.electionTicks / 2, state.now);
   if (sent === null || index >= sent.through) peer.becomeReplicate(state.now);
@@ -65,11 +64,12 @@ function sendProposal(state: ZabState, peer: ZabPeer): boolean {
   const { log, options, term, commitIndex: commit } = state;
   if (peer.state !== 'replicate' || peer.nextIndex > log.lastIndex || peer.inflightCount >= options.inflightAppendsMax)
     return false;
-  if (peer.nextIndex <= log.base.index) {
+  if (peer.nextIndex <= state.past.floor) {
     startSnapshot(state, peer);
     return false;
   }
-  const entries = log.sliceBytes(peer.nextIndex, options.appendBytesMax, true, ENTRIES_PER_APPEND_MAX);
+  const entries = state.entriesFor(peer, peer.nextIndex);
+  if (entries.length === 0) return false;
   peer.recordSent(peer.nextIndex + entries.length - 1, state.now);
   peer.sentCommitIndex = commit;
   state.send(peer.member, { type: 'proposal', term, commit, entries });

@@ -28,8 +28,8 @@ export function isSame(left: LogPosition, right: LogPosition): boolean {
   return left.term === right.term && left.index === right.index;
 }
 
-/** The last entry that the history has in common with our log. If it is no longer in memory, the member needs a snapshot. */
-export function agreementWith(log: GaplessLog, history: History): LogPosition {
+/** The last entry that the history has in common with our log. If it is no longer kept, the member needs a snapshot. */
+export function agreementWith(log: Pick<GaplessLog, 'termAt' | 'lastIndexWithTermAtMost'>, history: History): LogPosition {
   let last = endOf(history);
   for (const before of history.slice(0, -1).reverse()) {
     const index = log.lastIndexWithTermAtMost(last.index, last.term);

@@ -27,33 +27,31 @@ export function onHistory(state: ZabState, leadership: ZabLeadership, from: Memb
 
 export function synchronize(state: ZabState, peer: ZabPeer, history: History): void {
   const { log, options, term, commitIndex: commit, now } = state;
-  const keep = agreementWith(log, history);
+  const keep = agreementWith(state, history);
   peer.history = null;
-  if (log.termAt(keep.index) !== keep.term) {
+  if (state.termAt(keep.index) !== keep.term) {
     startSnapshot(state, peer);
     return;
   }
-  const entries = log.sliceBytes(keep.index + 1, options.appendBytesMax, true);
+  const entries = keep.index < log.base.index ? [] : log.sliceBytes(keep.index + 1, options.appendBytesMax, true);
   const end = endOf(history);
   peer.recordSynchronization(end, keep.index + entries.length, now);
   peer.sentCommitIndex = commit;
   state.send(peer.member, { type: 'synchronize', term, end, keep, commit, entries });
 }
 
-/** The next entry is no longer in memory. Unresponsive and removed members get no snapshot. */
+/** The next entry is no longer kept. Unresponsive and removed members get no snapshot. */
 export function startSnapshot(state: ZabState, peer: ZabPeer): void {
   const answers = peer.answeredWithin(state.options.electionTicks, state.now);
   if (!answers || peer.snapshotInFlight || peer.removalIndex !== null) return;
-  peer.catchUp.snapshotNeeded(state.now, state.options);
   peer.becomeSnapshot();
   state.requestSnapshot(findMember(state.configuration, peer.member.id) ?? peer.member);
 }
 
-export function onSnapshotSent(leadership: ZabLeadership, to: Member['id'], delivered: boolean): void {
+export function onSnapshotSent(leadership: ZabLeadership, to: Member['id']): void {
   const peer = leadership.peers.get(to);
   if (!peer) return;
   peer.snapshotInFlight = false;
-  peer.catchUp.snapshotSent(delivered);
   // Wait for the member's next answer, so that a failed snapshot isn't retried in a tight loop.
   if (peer.state === 'snapshot') peer.becomeProbe(peer.nextIndex);
 }

@@ -73,8 +73,14 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
     case 'compact':
       state.compact(event.through);
       return;
+    case 'log-kept':
+      state.past.keepAfter(event.after);
+      return;
+    case 'entries-read':
+      state.onEntriesRead(event);
+      return;
     case 'snapshot-sent':
-      if (leadership) onSnapshotSent(leadership, event.to, event.delivered);
+      if (leadership) onSnapshotSent(leadership, event.to);
       return;
     case 'snapshot-received':
       onSnapshotReceived(state, event);

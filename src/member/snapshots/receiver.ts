@@ -1,6 +1,6 @@
 /**
- * Receives a snapshot from another member: an offer, then chunks in order. The complete file is verified and made durable; only then is it
- * passed on. A newer offer replaces an older one. If it offers the same file, the transfer
+ * Receives a snapshot from another member: an offer, then chunks in order. The whole is verified and made durable; only then is it
+ * passed on. A newer offer replaces an older one. If it offers the same snapshot, the transfer
  * continues after the bytes already written, even with another sender. A chunk out of order is dropped, and the sender is told
  * where to continue.
  */
@@ -9,40 +9,35 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { SnapshotChunk, SnapshotOffer, SnapshotReceipt } from '../../net/peer/frame.ts';
-import type { SnapshotFiles, SnapshotSink, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { PeerAddress } from '../ports.ts';
-import { TRANSFER_STALL_MS } from './sender.ts';
+import { PARTIAL_AGE_MS_MAX, TRANSFER_STALL_MS } from './sender.ts';
+import { freeMemory } from '../../base/free-memory.ts';
+import type { DurableSnapshot, IncomingSnapshot } from './incoming.ts';
 
 /** Number of frames that may wait to be processed; the sender keeps fewer in flight. */
 export const CHUNKS_WAITING_MAX = 16;
-/** A partial snapshot is deleted if no sender continues it for this long. */
-export const PARTIAL_AGE_MS_MAX = 60_000;
 
-export interface ReceivedFile {
+export interface ReceivedSnapshot {
   readonly from: PeerAddress;
   readonly leaderTerm: number;
-  readonly stored: StoredSnapshot;
-}
-
-/** The same, once it is loaded. */
-export interface ReceivedSnapshot extends Omit<ReceivedFile, 'stored'> {
   readonly base: LogBase;
   readonly state: StateMachine;
 }
 
 export interface SnapshotReceiverParts {
-  readonly files: SnapshotFiles;
+  /** Rejects if the snapshot can't be taken. */
+  readonly accept: (offer: SnapshotOffer) => Promise<IncomingSnapshot>;
   readonly clock: Clock;
   readonly reply: (to: PeerAddress, receipt: SnapshotReceipt) => void;
   /** Resolves with whether the snapshot was installed. */
-  readonly received: (file: ReceivedFile) => Promise<boolean>;
+  readonly received: (snapshot: DurableSnapshot, from: PeerAddress, leaderTerm: number) => Promise<boolean>;
   readonly failed: (from: PeerAddress, reason: string) => void;
 }
 
 interface Incoming {
   readonly from: PeerAddress;
   readonly offer: SnapshotOffer;
-  readonly sink: SnapshotSink;
+  readonly sink: IncomingSnapshot;
   /** The sender was told which chunks are missing, but has not sent them yet. */
   requestedMissing: boolean;
 }
@@ -125,15 +120,17 @@ export class SnapshotReceiver {
   async #begin(from: PeerAddress, offer: SnapshotOffer): Promise<void> {
     const current = this.#incoming;
     const isStalled = this.#parts.clock.monotonicMs() - this.#progressAtMs > TRANSFER_STALL_MS;
-    if (current && offer.term < current.offer.term && !isStalled) {
+    // A member that missed a switch of protocols asks everybody, and their streams differ.
+    const isRival = current?.offer.term === offer.term && current.from.id !== from.id && offer.totalBytes === 0;
+    if (current && (offer.term < current.offer.term || isRival) && !isStalled) {
       this.#reply(from, offer.transfer, 0, 'refused');
       return;
     }
-    if (current && isSameFile(current.offer, offer)) {
+    if (current && isSameSnapshot(current.offer, offer)) {
       this.#incoming = { from, offer, sink: current.sink, requestedMissing: false };
     } else {
       await this.#abandon();
-      this.#incoming = { from, offer, sink: await this.#parts.files.receive(offer.totalBytes), requestedMissing: false };
+      this.#incoming = { from, offer, sink: await this.#parts.accept(offer), requestedMissing: false };
     }
     await this.#continueTransfer(this.#incoming);
   }
@@ -150,13 +147,14 @@ export class SnapshotReceiver {
       return;
     }
     incoming.requestedMissing = false;
-    await incoming.sink.write(chunk.offset, chunk.bytes);
+    await incoming.sink.write(chunk.bytes);
+    freeMemory(chunk.bytes);
     await this.#continueTransfer(incoming);
   }
 
   async #continueTransfer(incoming: Incoming): Promise<void> {
     this.#progressAtMs = this.#parts.clock.monotonicMs();
-    if (incoming.sink.receivedBytes < incoming.offer.totalBytes) {
+    if (!incoming.sink.isComplete) {
       this.#acknowledge(incoming);
       return;
     }
@@ -173,10 +171,9 @@ export class SnapshotReceiver {
   }
 
   async #complete({ from, offer, sink }: Incoming): Promise<void> {
-    const stored = await sink.complete();
+    const snapshot = await sink.complete();
     this.#incoming = null;
-    await this.#parts.files.retainNewest();
-    const isInstalled = await this.#parts.received({ from, leaderTerm: offer.term, stored });
+    const isInstalled = await this.#parts.received(snapshot, from, offer.term);
     this.#neededAtMs = null;
     this.#reply(from, offer.transfer, 0, isInstalled ? 'installed' : 'refused');
   }
@@ -193,7 +190,7 @@ export class SnapshotReceiver {
   }
 }
 
-function isSameFile(left: SnapshotOffer, right: SnapshotOffer): boolean {
+function isSameSnapshot(left: SnapshotOffer, right: SnapshotOffer): boolean {
   const samePosition = left.position.term === right.position.term && left.position.index === right.position.index;
   return samePosition && left.totalBytes === right.totalBytes && left.checksum === right.checksum;
 }

@@ -1,7 +1,7 @@
 /**
  * A copy of the state for `quorate snapshot save`. It contains everything that was acknowledged before the call. The leader
- * confirms with a quorum that it leads, applies what was committed by then, and sends a snapshot file from its disk. Unlike a clone
- * of the state, the file uses no memory, however slowly the client reads it.
+ * confirms with a quorum that it leads, applies what was committed by then, and sends a snapshot. That uses no memory,
+ * however slowly the client reads it.
  */
 import { BUILD_VERSION } from '../../base/build.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -10,11 +10,11 @@ import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { DiskError } from '../../disk/disk.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
-import type { SnapshotFiles, SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Membership } from '../../disk/types.ts';
 import type { AdminHandler } from '../membership/admin-handler.ts';
 import type { Replica } from '../replica.ts';
 import type { SnapshotTaker } from './taker.ts';
+import type { OutgoingSnapshot } from './outgoing.ts';
 
 export const CONCURRENT_SAVES_MAX = 4;
 
@@ -38,8 +38,7 @@ export interface SnapshotSaverParts {
   readonly clock: Clock;
   readonly membership: Membership;
   readonly name: string;
-  readonly files: Pick<SnapshotFiles, 'open'>;
-  readonly taker: Pick<SnapshotTaker, 'newestFrom' | 'stateHashAt'>;
+  readonly taker: Pick<SnapshotTaker, 'open'>;
 }
 
 /** `snapshot-failed`: the snapshot could not be written to the disk, or not be read. */
@@ -49,7 +48,7 @@ export class SnapshotSaver {
   readonly #parts: SnapshotSaverParts;
   /** Number of calls that have not ended. */
   #calls = 0;
-  readonly #sources = new Map<SnapshotSource, StoredSnapshot>();
+  readonly #sources = new Set<OutgoingSnapshot>();
 
   constructor(parts: SnapshotSaverParts) {
     this.#parts = parts;
@@ -64,7 +63,7 @@ export class SnapshotSaver {
   }
 
   async #begin(): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
-    const { replica, admin, clock, files, taker } = this.#parts;
+    const { replica, admin, clock, taker } = this.#parts;
     const confirmedIndex = await admin.confirmIndex();
     // While clients write, the leader always has committed entries that it hasn't applied yet.
     while (confirmedIndex !== null && replica.appliedIndex < confirmedIndex && !replica.isStopped)
@@ -73,50 +72,51 @@ export class SnapshotSaver {
     const awaitsCopy = (): boolean => replica.state.awaitsCopy;
     if (awaitsCopy()) return refuse('standby-copying');
     try {
-      const snapshot = await taker.newestFrom(confirmedIndex);
-      if (awaitsCopy()) return refuse('standby-copying');
-      return snapshot ? succeed(this.#copyOf(snapshot, await files.open(snapshot))) : refuse('snapshot-failed');
+      const snapshot = await taker.open(confirmedIndex);
+      if (!awaitsCopy()) return snapshot ? succeed(this.#copyOf(snapshot)) : refuse('snapshot-failed');
+      await snapshot?.close();
+      return refuse('standby-copying');
     } catch (error) {
       if (error instanceof DiskError) return refuse('snapshot-failed');
       throw error;
     }
   }
 
-  #copyOf(snapshot: StoredSnapshot, source: SnapshotSource): SnapshotCopy {
-    this.#sources.set(source, snapshot);
+  #copyOf(source: OutgoingSnapshot): SnapshotCopy {
+    this.#sources.add(source);
     let ended = false;
     const end = (): void => {
       if (!ended) this.#calls -= 1;
       ended = true;
       void this.#close(source);
     };
-    const { index } = snapshot.header.base;
-    return { index, stateHash: this.#parts.taker.stateHashAt(index), bytes: this.#read(snapshot, source), end };
+    return { index: source.base.index, stateHash: source.stateHash, bytes: this.#read(source), end };
   }
 
-  async *#read({ fileBytes }: StoredSnapshot, source: SnapshotSource): AsyncGenerator<Uint8Array, void, undefined> {
+  async *#read(source: OutgoingSnapshot): AsyncGenerator<Uint8Array, void, undefined> {
     const { clock, membership, name } = this.#parts;
     const { clusterId, generation } = membership;
     yield encodeOrigin({ clusterId, generation, takenFrom: name, version: BUILD_VERSION, takenAtMs: clock.wallMs() });
-    for (let offset = 0; offset < fileBytes; offset += READ_BYTES) {
+    for (;;) {
       if (!this.#sources.has(source)) throw new DiskError('ENOSPC', 'the backup was cancelled, because the disk is full');
-      const piece = await source.read(offset, Math.min(READ_BYTES, fileBytes - offset));
+      const piece = await source.read(READ_BYTES);
+      if (piece.length === 0) return;
       yield piece;
       freeMemory(piece);
     }
   }
 
   /**
-   * A file that was replaced by a newer snapshot still uses disk space while it is being sent. If the disk is full, writes come
+   * A file or pages that were replaced still use disk space while they are being sent. If the disk is full, writes come
    * first (rule S17). Returns whether this freed any space.
    */
   async cancelOlderThan(index: number): Promise<boolean> {
-    const outdated = [...this.#sources].filter(([, { header }]) => header.base.index < index);
-    await Promise.all(outdated.map(([source]) => this.#close(source)));
+    const outdated = [...this.#sources].filter(({ base }) => base.index < index);
+    await Promise.all(outdated.map((source) => this.#close(source)));
     return outdated.length > 0;
   }
 
-  async #close(source: SnapshotSource): Promise<void> {
+  async #close(source: OutgoingSnapshot): Promise<void> {
     if (this.#sources.delete(source)) await source.close();
   }
 }

@@ -1,45 +1,46 @@
 /**
- * Streams the newest snapshot to members that need it: an offer, then chunks on the bulk lane, with a limited number in flight
+ * Streams a snapshot to members that need it: an offer, then chunks on the bulk lane, with a limited number in flight
  * and a limited rate (rule S18), and at most one transfer per member. The receiver says where to start: after an interrupted
- * transfer of the same file, where that one stopped. A transfer without progress is aborted; the core requests a new one.
+ * transfer of the same snapshot, where that one stopped. A transfer without progress is aborted; the core requests a new one.
  */
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { SnapshotToSend } from '../../consensus/core.ts';
 import type { SnapshotReceipt } from '../../net/peer/frame.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { SnapshotFiles, SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { PeerAddress, PeerNetwork } from '../ports.ts';
+import { isUnreadable } from './outgoing.ts';
+import type { OutgoingSnapshot } from './outgoing.ts';
 
 export const CHUNK_BYTES = 256 * 1024;
 export const CHUNKS_IN_FLIGHT_MAX = 4;
 export const TRANSFER_STALL_MS = 10_000;
-/** Size of the checksum at the end of a snapshot file. */
-const CHECKSUM_BYTES = 4;
+/** An interrupted transfer can continue for this long. */
+export const PARTIAL_AGE_MS_MAX = 60_000;
 
-interface Transfer {
-  readonly transfer: number;
+/** A snapshot on its way to one member. It outlasts an interrupted transfer. */
+interface Copy {
   readonly to: PeerAddress;
-  readonly snapshot: StoredSnapshot;
-  readonly source: SnapshotSource;
-  /** The receiver has accepted the offer and said where to start. */
-  begun: boolean;
-  sentBytes: number;
+  readonly snapshot: OutgoingSnapshot;
+  /** The chunks from `receivedBytes` on that were read. A stream can't read them again. */
+  readonly chunks: Buffer[];
   receivedBytes: number;
+  isReading: boolean;
+  isRead: boolean;
   progressAtMs: number;
-  reading: boolean;
-  ended: boolean;
+  /** Null while it is interrupted. `sentChunks` counts those of `chunks`, and is null until the receiver has said where to start. */
+  transfer: { readonly number: number; sentChunks: number | null } | null;
 }
 
 export interface SnapshotSenderParts {
-  readonly files: Pick<SnapshotFiles, 'open'> & { newest(indexMin: number): Promise<StoredSnapshot | null> };
+  /** Null if there is no snapshot with at least this index. */
+  readonly open: (indexMin: number) => Promise<OutgoingSnapshot | null>;
   readonly network: () => PeerNetwork;
   readonly clock: Clock;
   /** For all transfers together. */
   readonly bytesPerSecond: number;
-  /** The file could not be read, or the receiver rejected it as a whole. It may be damaged. */
+  /** The snapshot could not be read, or the receiver rejected it as a whole. It may be damaged. */
   readonly suspectedDamage?: () => void;
   /** Reports the outcome to the core, with the `index` of the snapshot. */
   readonly finished: (to: MemberId, index: number, delivered: boolean) => void;
@@ -47,154 +48,188 @@ export interface SnapshotSenderParts {
 
 export class SnapshotSender {
   readonly #parts: SnapshotSenderParts;
-  readonly #transfers = new Map<number, Transfer>();
+  readonly #copies = new Map<MemberId, Copy>();
+  readonly #opening = new Set<MemberId>();
+  /** The receiver may take a while until it asks for the log. */
+  #delivered: { readonly index: number; readonly atMs: number }[] = [];
   readonly #rate: ByteRate;
-  #nextTransfer = 1;
+  #transfers = 0;
+  #isStopped = false;
 
   constructor(parts: SnapshotSenderParts) {
     this.#parts = parts;
     this.#rate = new ByteRate(parts.clock, parts.bytesPerSecond);
   }
 
-  get active(): number {
-    return this.#transfers.size;
+  /** Members will need the log after these. */
+  get indexes(): number[] {
+    return [...[...this.#copies.values()].map(({ snapshot }) => snapshot.base), ...this.#delivered].map(({ index }) => index);
   }
 
   isSendingTo(id: MemberId): boolean {
-    return [...this.#transfers.values()].some((transfer) => transfer.to.id === id);
+    return this.#opening.has(id) || Boolean(this.#copies.get(id)?.transfer);
+  }
+
+  progressOf(id: MemberId): Readonly<Record<'index' | 'doneBytes' | 'totalBytes', number>> | null {
+    const copy = this.#copies.get(id);
+    if (!copy?.transfer) return null;
+    const { snapshot, receivedBytes } = copy;
+    return { index: snapshot.base.index, doneBytes: receivedBytes, totalBytes: Math.max(snapshot.estimatedBytes, receivedBytes) };
   }
 
   /** If the snapshot cannot be read, the transfer fails and the core requests a new one. */
-  async send(wanted: SnapshotToSend): Promise<void> {
-    const { id } = wanted.to;
-    if (this.isSendingTo(id)) return;
-    try {
-      await this.#begin(wanted);
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#parts.suspectedDamage?.();
-      const begun = [...this.#transfers.values()].find((transfer) => transfer.to.id === id);
-      if (begun) this.#end(begun, false);
-      else this.#parts.finished(id, 0, false);
-    }
-  }
-
-  async #begin({ to, term, indexMin }: SnapshotToSend): Promise<void> {
-    const snapshot = await this.#parts.files.newest(indexMin);
-    if (!snapshot) {
+  async send({ to, term, indexMin }: SnapshotToSend): Promise<void> {
+    if (this.isSendingTo(to.id)) return;
+    const interrupted = this.#copies.get(to.id);
+    if (interrupted && interrupted.snapshot.base.index < indexMin) this.#end(interrupted, false);
+    const copy = this.#copies.get(to.id) ?? (await this.#open(to, indexMin));
+    if (!copy) {
       this.#parts.finished(to.id, 0, false);
       return;
     }
-    const source = await this.#parts.files.open(snapshot);
-    const transfer: Transfer = {
-      transfer: this.#nextTransfer,
-      to,
-      snapshot,
-      source,
-      begun: false,
-      sentBytes: 0,
-      receivedBytes: 0,
-      progressAtMs: this.#parts.clock.monotonicMs(),
-      reading: false,
-      ended: false,
-    };
-    this.#nextTransfer += 1;
-    this.#transfers.set(transfer.transfer, transfer);
-    await this.#offer(transfer, term);
+    this.#copies.set(to.id, copy);
+    copy.transfer = { number: (this.#transfers += 1), sentChunks: null };
+    copy.progressAtMs = this.#parts.clock.monotonicMs();
+    const { base, offer } = copy.snapshot;
+    const position = { term: base.term, index: base.index };
+    const frame = { type: 'snapshot-offer', transfer: copy.transfer.number, term, position, ...offer } as const;
+    if (this.#isStopped) this.#end(copy, false);
+    else if (!this.#parts.network().send(to, 'bulk', frame)) this.#interrupt(copy);
   }
 
-  async #offer(transfer: Transfer, term: number): Promise<void> {
-    const { fileBytes, header } = transfer.snapshot;
-    const checksum = await transfer.source.read(fileBytes - CHECKSUM_BYTES, CHECKSUM_BYTES);
-    if (transfer.ended) return;
-    const position = { term: header.base.term, index: header.base.index };
-    const sent = this.#parts.network().send(transfer.to, 'bulk', {
-      type: 'snapshot-offer',
-      transfer: transfer.transfer,
-      term,
-      position,
-      totalBytes: fileBytes,
-      checksum: checksum.readUInt32LE(0),
-    });
-    if (!sent) this.#end(transfer, false);
+  async #open(to: PeerAddress, indexMin: number): Promise<Copy | null> {
+    this.#opening.add(to.id);
+    try {
+      const snapshot = await this.#parts.open(indexMin);
+      return (
+        snapshot && {
+          to,
+          snapshot,
+          chunks: [],
+          receivedBytes: 0,
+          isReading: false,
+          isRead: false,
+          progressAtMs: 0,
+          transfer: null,
+        }
+      );
+    } catch (error) {
+      if (!isUnreadable(error)) throw error;
+      this.#parts.suspectedDamage?.();
+      return null;
+    } finally {
+      this.#opening.delete(to.id);
+    }
   }
 
-  onReceipt(from: MemberId, receipt: SnapshotReceipt): void {
-    const transfer = this.#transfers.get(receipt.transfer);
-    if (!transfer || transfer.to.id !== from) return;
-    transfer.progressAtMs = this.#parts.clock.monotonicMs();
-    if (receipt.state === 'installed' || receipt.state === 'refused') {
-      if (receipt.state === 'refused' && transfer.sentBytes === transfer.snapshot.fileBytes) this.#parts.suspectedDamage?.();
-      this.#end(transfer, receipt.state === 'installed');
+  onReceipt(from: MemberId, { transfer: number, state, receivedBytes }: SnapshotReceipt): void {
+    const copy = this.#copies.get(from);
+    if (copy?.transfer?.number !== number) return;
+    const { transfer, chunks, snapshot } = copy;
+    copy.progressAtMs = this.#parts.clock.monotonicMs();
+    if (state === 'installed' || state === 'refused') {
+      if (state === 'refused' && copy.isRead) this.#parts.suspectedDamage?.();
+      this.#end(copy, state === 'installed');
       return;
     }
-    const received = Math.min(receipt.receivedBytes, transfer.snapshot.fileBytes);
-    if (!transfer.begun || receipt.state === 'missing') transfer.sentBytes = received;
-    transfer.begun = true;
-    transfer.receivedBytes = Math.max(transfer.receivedBytes, received);
-    void this.#fill(transfer);
+    const isFirst = transfer.sentChunks === null;
+    if (isFirst && snapshot.seek) snapshot.seek((copy.receivedBytes = receivedBytes));
+    let sentChunks = state === 'missing' ? 0 : (transfer.sentChunks ?? 0);
+    for (; chunks[0] && copy.receivedBytes + chunks[0].length <= receivedBytes; sentChunks -= 1) {
+      copy.receivedBytes += chunks[0].length;
+      // Leaving these buffers to the garbage collector would cause a full collection every second.
+      freeMemory(chunks[0]);
+      chunks.shift();
+    }
+    transfer.sentChunks = Math.max(0, sentChunks);
+    // The receiver has lost what it had of the stream.
+    if (isFirst && copy.receivedBytes !== receivedBytes) this.#end(copy, false);
+    else void this.#fill(copy);
   }
 
-  /**
-   * Chunks in flight are lost. The core requests a new transfer once the member responds, and that one continues where this one
-   * stopped.
-   */
+  /** Chunks in flight are lost. The core requests a new transfer once the member responds. */
   onUnreachable(id: MemberId): void {
-    for (const transfer of [...this.#transfers.values()]) if (transfer.to.id === id) this.#end(transfer, false);
+    const copy = this.#copies.get(id);
+    if (copy) this.#interrupt(copy);
   }
 
   /** Aborts transfers without progress. Called periodically. */
   expire(nowMs: number): void {
-    for (const transfer of [...this.#transfers.values()]) {
-      if (nowMs - transfer.progressAtMs > TRANSFER_STALL_MS) this.#end(transfer, false);
+    this.#delivered = this.#delivered.filter(({ atMs }) => nowMs - atMs <= TRANSFER_STALL_MS);
+    for (const copy of this.#copies.values()) {
+      if (nowMs - copy.progressAtMs > PARTIAL_AGE_MS_MAX) this.#end(copy, false);
+      else if (nowMs - copy.progressAtMs > TRANSFER_STALL_MS) this.#interrupt(copy);
     }
+  }
+
+  /** Frees the pages that only the streams before this index keep. */
+  endStreamsBefore(index: number): void {
+    for (const copy of this.#copies.values())
+      if (!copy.snapshot.seek && !copy.isRead && copy.snapshot.base.index < index) this.#end(copy, false);
   }
 
   stop(): void {
-    for (const transfer of [...this.#transfers.values()]) this.#end(transfer, false);
+    this.#isStopped = true;
+    for (const copy of this.#copies.values()) this.#end(copy, false);
   }
 
   /** Keeps up to CHUNKS_IN_FLIGHT_MAX chunks in flight. Only one call reads at a time, so that chunks are sent in order. */
-  async #fill(transfer: Transfer): Promise<void> {
-    if (transfer.reading) return;
-    transfer.reading = true;
+  async #fill(copy: Copy): Promise<void> {
+    this.#sendChunks(copy);
+    if (copy.isReading) return;
+    copy.isReading = true;
     try {
-      const totalBytes = transfer.snapshot.fileBytes;
-      while (!isOver(transfer) && transfer.sentBytes < totalBytes) {
-        if (transfer.sentBytes - transfer.receivedBytes >= CHUNK_BYTES * CHUNKS_IN_FLIGHT_MAX) return;
-        const offset = transfer.sentBytes;
-        const length = Math.min(CHUNK_BYTES, totalBytes - offset);
-        await this.#rate.take(length);
-        const bytes = await transfer.source.read(offset, length);
-        // The receiver may have requested another offset meanwhile, or the transfer may have ended.
-        if (isOver(transfer) || transfer.sentBytes !== offset) continue;
-        const chunk = { type: 'snapshot-chunk', transfer: transfer.transfer, offset, bytes } as const;
-        if (!this.#parts.network().send(transfer.to, 'bulk', chunk)) {
-          this.#end(transfer, false);
-          return;
-        }
-        transfer.sentBytes += bytes.length;
-        // The frame has a copy. Leaving these buffers to the garbage collector would cause a full collection every second.
-        freeMemory(bytes);
+      while (copy.transfer && !copy.isRead && copy.chunks.length < CHUNKS_IN_FLIGHT_MAX) {
+        const chunk = await copy.snapshot.read(this.#chunkBytes);
+        copy.isRead = chunk.length < this.#chunkBytes;
+        await this.#rate.take(chunk.length);
+        if (chunk.length > 0) copy.chunks.push(chunk);
+        this.#sendChunks(copy);
       }
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      this.#parts.suspectedDamage?.();
-      this.#end(transfer, false);
+      if (!isUnreadable(error)) throw error;
+      if (copy.transfer) this.#parts.suspectedDamage?.();
+      this.#end(copy, false);
     } finally {
-      transfer.reading = false;
+      copy.isReading = false;
     }
   }
 
-  #end(transfer: Transfer, delivered: boolean): void {
-    if (transfer.ended) return;
-    transfer.ended = true;
-    this.#transfers.delete(transfer.transfer);
-    void transfer.source.close();
-    this.#parts.finished(transfer.to.id, transfer.snapshot.header.base.index, delivered);
+  /** At a low rate, a long chunk would look like a stalled transfer. */
+  get #chunkBytes(): number {
+    return Math.min(CHUNK_BYTES, Math.ceil(this.#parts.bytesPerSecond / CHUNKS_IN_FLIGHT_MAX));
   }
-}
 
-function isOver(transfer: Transfer): boolean {
-  return transfer.ended;
+  #sendChunks(copy: Copy): void {
+    let offset = copy.receivedBytes;
+    for (const [at, bytes] of copy.chunks.entries()) {
+      const { transfer } = copy;
+      if (transfer?.sentChunks === at) {
+        transfer.sentChunks += 1;
+        const chunk = { type: 'snapshot-chunk', transfer: transfer.number, offset, bytes } as const;
+        if (!this.#parts.network().send(copy.to, 'bulk', chunk)) this.#interrupt(copy);
+      }
+      offset += bytes.length;
+    }
+  }
+
+  /** A file can be opened again, so only a stream is kept. */
+  #interrupt(copy: Copy): void {
+    if (copy.snapshot.seek || copy.receivedBytes === 0) this.#end(copy, false);
+    else this.#endTransfer(copy, false);
+  }
+
+  #end(copy: Copy, delivered: boolean): void {
+    if (this.#copies.get(copy.to.id) !== copy) return;
+    this.#copies.delete(copy.to.id);
+    void copy.snapshot.close();
+    if (delivered) this.#delivered.push({ index: copy.snapshot.base.index, atMs: this.#parts.clock.monotonicMs() });
+    this.#endTransfer(copy, delivered);
+  }
+
+  #endTransfer(copy: Copy, delivered: boolean): void {
+    if (!copy.transfer) return;
+    copy.transfer = null;
+    this.#parts.finished(copy.to.id, copy.snapshot.base.index, delivered);
+  }
 }

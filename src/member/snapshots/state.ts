@@ -1,7 +1,6 @@
 import type { StateMachine } from '../../store/state-machine.ts';
 import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { PageStore } from '../../pages/page-store.ts';
 import { Pages } from '../../pages/pages.ts';
@@ -12,15 +11,14 @@ const PIECE_BYTES = 4 * 1024;
 
 /** @throws DiskError if the file cannot be read, or MalformedBytesError if its content is invalid */
 export async function restoreState(
-  files: SnapshotFiles,
-  snapshot: StoredSnapshot,
+  chunks: AsyncIterable<Buffer>,
   clock: Clock,
   catalog: Catalog,
   store: PageStore,
 ): Promise<StateMachine> {
   const pages = new Pages(store);
   try {
-    return await load(files.chunks(snapshot), new StateMachineRestorer(catalog, pages), clock);
+    return await load(chunks, new StateMachineRestorer(catalog, pages), clock);
   } catch (error) {
     pages.end();
     throw error;

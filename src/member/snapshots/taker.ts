@@ -1,6 +1,6 @@
 /**
  * Decides when the state is saved: as a checkpoint, or below feature level 4 as a snapshot. Commands continue meanwhile. When it is durable,
- * the log up to it is deleted from disk. The newest entries stay in memory, so that members that are slightly behind need no snapshot.
+ * the log up to it is only kept for other members (log-keeper.ts). The newest entries also stay in memory.
  */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
@@ -15,11 +15,15 @@ import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { LogBase } from '../../consensus/core.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { SavedStates } from '../../disk/saved-states.ts';
-import type { SnapshotSource, StoredSnapshot } from '../../disk/snapshot-files.ts';
-import type { SnapshotHeader } from '../../disk/types.ts';
+import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import type { Checkpointer } from './checkpointer.ts';
-import type { Exports } from './exports.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import { PAGE_BYTES } from '../../pages/layout.ts';
+import type { MemberPages } from '../member-pages.ts';
+import { outgoingFile, outgoingStream } from './outgoing.ts';
+import type { OutgoingSnapshot, StreamParts } from './outgoing.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
@@ -38,7 +42,8 @@ export interface SnapshotTakerParts {
   readonly replica: Replica;
   readonly saved: SavedStates;
   readonly checkpointer: Checkpointer;
-  readonly exports: Exports;
+  readonly pages: MemberPages;
+  readonly random: Random;
   readonly log: WriteAheadLog;
   readonly limits: NodeLimits;
   readonly memory: MemoryBudget;
@@ -51,7 +56,6 @@ export class SnapshotTaker implements ReplicaComponent {
   #lastIndex: number;
   /** That of the last snapshot that this process has written. */
   #lastWritten: { readonly index: number; readonly stateHash: string } | null = null;
-  #exporting: Promise<void> | null = null;
   /** The state has been loaded from a snapshot. The next start would have to do that again, and an older checkpoint may hold pages. */
   #lacksCheckpoint: boolean;
   /** The replica's `applyingMs` when the last snapshot began. */
@@ -104,14 +108,9 @@ export class SnapshotTaker implements ReplicaComponent {
     return Math.max(this.#lastIndex, this.#lastWritten?.index ?? 0);
   }
 
-  /** The next transfer gets a new file. */
-  dropExport(): void {
-    if (!this.#exporting) this.#parts.exports.drop().catch(() => undefined);
-  }
-
-  /** Null unless the last snapshot that this process took has this index. */
-  stateHashAt(index: number): string | null {
-    return index === this.#lastWritten?.index ? this.#lastWritten.stateHash : null;
+  /** The checkpoint is that of a received snapshot which wasn't installed, so the disk has the data twice. */
+  replaceCheckpointSoon(): void {
+    this.#lacksCheckpoint = true;
   }
 
   /** A member reads all entries after its snapshot into memory when it starts. This many would not fit; negative if they do. */
@@ -163,9 +162,8 @@ export class SnapshotTaker implements ReplicaComponent {
    * the log.
    */
   check(isDiskFull: boolean): void {
-    const { replica, log, limits, exports } = this.#parts;
+    const { replica, log, limits } = this.#parts;
     const entries = replica.appliedIndex - this.#lastIndex;
-    if (isDiskFull || exports.isOutdated) this.dropExport();
     // The pages of deleted data are only free once no checkpoint has them.
     const wouldFreePages = isDiskFull && replica.state.pages.counts.held > 0;
     if (!this.#stopped && this.#keepsCheckpoints && (wouldFreePages || this.#lacksCheckpoint)) void this.take();
@@ -183,27 +181,36 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   /** A snapshot for another member or a backup, with at least this index. Null if none can be taken that is new enough. */
-  async newestFrom(indexMin: number): Promise<StoredSnapshot | null> {
-    const { replica, saved, exports } = this.#parts;
+  async open(indexMin: number): Promise<OutgoingSnapshot | null> {
+    const { replica, saved, random } = this.#parts;
+    if (!this.#keepsCheckpoints) {
+      const stored = await this.#newestFrom(indexMin);
+      const written = this.#lastWritten;
+      return (
+        stored && outgoingFile(saved.snapshots, stored, written?.index === stored.header.base.index ? written.stateHash : null)
+      );
+    }
+    // The core asks within a turn, which may be about to apply that entry.
+    await Promise.resolve();
+    const pageBytes = replica.state.pages.counts.own * PAGE_BYTES;
+    const forked = replica.appliedIndex < indexMin || replica.isStopped ? null : await this.#fork();
+    return forked && outgoingStream({ ...forked, pageBytes, random });
+  }
+
+  async #newestFrom(indexMin: number): Promise<StoredSnapshot | null> {
+    const { replica, saved } = this.#parts;
     for (let taken = 0; ; taken += 1) {
-      const newest = exports.newestFrom(indexMin) ?? (this.#keepsCheckpoints ? null : await saved.snapshots.newest());
+      const newest = await saved.snapshots.newest();
       if (newest && newest.header.base.index >= indexMin) return newest;
       // The first one may have started earlier, and also be too old.
       if (taken === 2 || replica.appliedIndex < indexMin || this.#stopped) return null;
-      if (this.#keepsCheckpoints) await (this.#exporting ??= this.#export().finally(() => (this.#exporting = null)));
-      else await this.take();
+      await this.take();
     }
-  }
-
-  /** For a result of `newestFrom`. @throws DiskError */
-  open(snapshot: StoredSnapshot): Promise<SnapshotSource> {
-    const { saved, exports } = this.#parts;
-    return (snapshot.header.featureLevel >= CHECKPOINT_LEVEL ? exports.files : saved.snapshots).open(snapshot);
   }
 
   /** Saves the state unless that was done at this index or later. False if it fails. */
   async saveThrough(index: number): Promise<boolean> {
-    if (!this.#keepsCheckpoints) return (await this.newestFrom(index)) !== null;
+    if (!this.#keepsCheckpoints) return (await this.#newestFrom(index)) !== null;
     for (let taken = 0; this.#lastIndex < index && taken < 2; taken += 1) await this.take();
     return this.#lastIndex >= index;
   }
@@ -222,7 +229,7 @@ export class SnapshotTaker implements ReplicaComponent {
     this.#stopped = true;
     this.#parts.checkpointer.stop();
     for (const resolve of this.#awaited.keys()) resolve(false);
-    await Promise.all([this.#running, this.#exporting]);
+    await this.#running;
   }
 
   async #take(): Promise<void> {
@@ -265,41 +272,31 @@ export class SnapshotTaker implements ReplicaComponent {
       captured?.checkpoint.pin.release();
       return null;
     }
-    const stored = await checkpointer.write(captured.checkpoint, base);
-    if (replica.state === state) this.#lacksCheckpoint = false;
+    const stored = await this.#parts.pages.save(captured.checkpoint, base);
+    if (stored && replica.state === state) this.#lacksCheckpoint = false;
     return stored;
   }
 
   async #writeOwnSnapshot(): Promise<StoredSnapshot | null> {
-    const { snapshots } = this.#parts.saved;
-    const stored = await this.#writeSnapshot((header, chunks) => snapshots.write(header, chunks));
-    if (stored) await snapshots.retainNewest();
-    if (stored) await this.#parts.checkpointer.dropThrough(stored.header.base.index);
+    const { saved, pages } = this.#parts;
+    const forked = await this.#fork();
+    if (!forked) return null;
+    const { fork, header, stateHash } = forked;
+    const stored = await saved.snapshots.write(header, keyspaceChunks(fork, true)).finally(() => fork.end());
+    this.#lastWritten = { index: header.base.index, stateHash };
+    await saved.snapshots.retainNewest();
+    await pages.dropCheckpointsThrough(header.base.index);
     return stored;
   }
 
-  async #export(): Promise<void> {
-    const { exports } = this.#parts;
-    await this.#writeSnapshot((header, chunks) => exports.write(header, chunks)).catch((error: unknown) =>
-      this.#reportFailure(error),
-    );
-  }
-
-  async #writeSnapshot(
-    write: (header: SnapshotHeader, chunks: Iterable<Buffer>) => Promise<StoredSnapshot>,
-  ): Promise<StoredSnapshot | null> {
-    const { state, appliedIndex: index } = this.#parts.replica;
+  /** The applied state, once a majority has it. The caller must end the fork. */
+  async #fork(): Promise<Pick<StreamParts, 'fork' | 'header' | 'stateHash'> | null> {
+    const { state, appliedIndex } = this.#parts.replica;
     const { featureLevel, stateHash } = state;
     const fork = state.fork();
-    try {
-      const base = await this.#committedBase(index);
-      if (!base) return null;
-      const stored = await write({ base, featureLevel }, keyspaceChunks(fork, true));
-      this.#lastWritten = { index, stateHash };
-      return stored;
-    } finally {
-      fork.end();
-    }
+    const base = await this.#committedBase(appliedIndex);
+    if (!base) fork.end();
+    return base && { fork, header: { base, featureLevel }, stateHash };
   }
 
   /**

@@ -548,7 +548,7 @@ export class Leader implements ReplicaComponent {
 
   /** Called on every tick. @param bytesPerSecondMax what the memory of all members allows */
   expire(nowMs: number, bytesPerSecondMax: number): void {
-    this.#throttle.tick(this.#replica.status, bytesPerSecondMax, nowMs - this.#tickedAtMs);
+    this.#throttle.tick(bytesPerSecondMax, nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }

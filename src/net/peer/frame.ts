@@ -10,6 +10,7 @@ import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import { parseMemberId } from '../../base/ids.ts';
 import type { MemberId } from '../../base/ids.ts';
+import type { CatchUpProgress } from '../../api/node-status.ts';
 
 /** The largest frame at feature level 1: one entry (a transaction of up to 16 MiB) and its envelope. Release 0.2.0 accepts no more. */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
@@ -31,9 +32,18 @@ export interface SnapshotOffer {
   /** The term under which it is sent. */
   readonly term: number;
   readonly position: LogPosition;
+  /** 0 for a stream, which ends with its trailer. Since feature level 4. */
   readonly totalBytes: number;
-  /** The checksum at the end of the file. */
+  /** The checksum at the end of the file, or a random number that names the stream. */
   readonly checksum: number;
+  /** Only for a stream: about how much its pages will take. */
+  readonly pageBytes?: number;
+}
+
+/** How far the receiver has caught up. Its sender repeats this every second, and ends with null. Since feature level 4. */
+export interface CatchUpFrame {
+  readonly type: 'catch-up';
+  readonly progress: CatchUpProgress | null;
 }
 
 export interface SnapshotChunk {
@@ -176,6 +186,7 @@ export type PeerFrame =
   | SnapshotOffer
   | SnapshotChunk
   | SnapshotReceipt
+  | CatchUpFrame
   /** The sender has damaged pages, and needs a snapshot with at least this index (rule S32). Since feature level 4. */
   | { readonly type: 'snapshot-request'; readonly indexMin: number }
   | ReadIndexRequest
@@ -233,6 +244,7 @@ const typeCodes = {
   'key-uses': 19,
   'snapshot-request': 20,
   'standby-script': 21,
+  'catch-up': 24,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -305,6 +317,10 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
     case 'snapshot-offer':
       writer.uint53(frame.transfer).uint53(frame.term).uint53(frame.position.term).uint53(frame.position.index);
       writer.uint53(frame.totalBytes).uint32(frame.checksum);
+      if (frame.totalBytes === 0) writer.uint53(frame.pageBytes ?? 0);
+      return;
+    case 'catch-up':
+      writeProgress(writer, frame.progress);
       return;
     case 'snapshot-receipt':
       writer.uint53(frame.transfer).uint53(frame.receivedBytes).uint8(receiptStates.indexOf(frame.state));
@@ -403,6 +419,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       const offset = reader.uint53();
       return { type: 'snapshot-chunk', transfer, offset, bytes: reader.raw(reader.remaining) };
     }
+    case typeCodes['catch-up']:
+      return { type: 'catch-up', progress: readProgress(reader) };
     case typeCodes['snapshot-offer']:
       return readSnapshotOffer(reader);
     case typeCodes['snapshot-receipt']: {
@@ -466,7 +484,33 @@ function readMemory(reader: ByteReader): MemoryFrame {
 function readSnapshotOffer(reader: ByteReader): SnapshotOffer {
   const [transfer, term] = [reader.uint53(), reader.uint53()];
   const position = { term: reader.uint53(), index: reader.uint53() };
-  return { type: 'snapshot-offer', transfer, term, position, totalBytes: reader.uint53(), checksum: reader.uint32() };
+  const offer = {
+    type: 'snapshot-offer',
+    transfer,
+    term,
+    position,
+    totalBytes: reader.uint53(),
+    checksum: reader.uint32(),
+  } as const;
+  return offer.totalBytes === 0 ? { ...offer, pageBytes: reader.uint53() } : offer;
+}
+
+function writeProgress(writer: ByteWriter, progress: CatchUpProgress | null): void {
+  writer.boolean(progress !== null);
+  if (!progress) return;
+  const { source, doneBytes, totalBytes, secondsLeft = -1 } = progress;
+  writer
+    .boolean(source === 'snapshot')
+    .uint53(doneBytes)
+    .uint53(totalBytes)
+    .uint53(secondsLeft + 1);
+}
+
+function readProgress(reader: ByteReader): CatchUpProgress | null {
+  if (!reader.boolean()) return null;
+  const source = reader.boolean() ? 'snapshot' : 'log';
+  const [doneBytes, totalBytes, secondsLeft] = [reader.uint53(), reader.uint53(), reader.uint53() - 1];
+  return { source, doneBytes, totalBytes, ...(secondsLeft >= 0 && { secondsLeft }) };
 }
 
 function readAmount(reader: ByteReader): number {

@@ -276,7 +276,7 @@ test('S17: a member full of data stays within its memory limit while all values 
 });
 
 test('a member that was down longer than the log reaches back gets a snapshot and has the same data', async () => {
-  const limits = { segmentBytes: 256 * 1024, snapshotLogBytes: 512 * 1024, trailingEntries: 10 };
+  const limits = { segmentBytes: 256 * 1024, snapshotLogBytes: 512 * 1024, keptLogBytesMax: 0, trailingEntries: 10 };
   await withCluster({ limits }, async (cluster) => {
     const leader = await cluster.leader();
     const absent = present(

@@ -24,6 +24,7 @@ const LIMITS = {
   ...defaultLimits(null),
   segmentBytes: 128 * KIB,
   snapshotLogBytes: 256 * KIB,
+  keptLogBytesMax: 16 * 1024,
   trailingEntries: 20,
   trailingBytesMax: 64 * KIB,
 };

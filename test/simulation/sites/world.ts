@@ -44,6 +44,7 @@ const LIMITS = {
   entryBytesMax: 16 * KIB,
   segmentBytes: 128 * KIB,
   snapshotLogBytes: 256 * KIB,
+  keptLogBytesMax: 16 * 1024,
   trailingEntries: 20,
   trailingBytesMax: 256 * KIB,
 };

@@ -1,10 +1,10 @@
-/** Members that return while clients write more during a snapshot transfer than the log in memory can hold. */
+/** Members that return while clients write more during a snapshot transfer than the leader keeps. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import { VALUE_BYTES_MAX } from '../../../src/store/format-2/limits.ts';
 import { Admission } from '../../../src/member/writes/admission.ts';
 import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/limits.ts';
-import { WriteThrottler, writeLimit } from '../../../src/member/writes/write-pace.ts';
+import { WriteThrottler } from '../../../src/member/writes/write-pace.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
 import { idOf } from '../../support/raft-member.ts';
@@ -12,8 +12,14 @@ import { idOf } from '../../support/raft-member.ts';
 const KIB = 1024;
 const KEYS = 70;
 const VALUE = 'v'.repeat(4 * KIB);
-/** The snapshot has two chunks, and the second is sent two seconds after the first. */
-const LIMITS = { logMemoryBytesMax: 128 * KIB, snapshotBytesPerSecond: 128 * KIB };
+/** The snapshot takes over four seconds. */
+const LIMITS = {
+  logMemoryBytesMax: 128 * KIB,
+  segmentBytes: 32 * KIB,
+  snapshotLogBytes: 1,
+  keptLogBytesMax: 600 * KIB,
+  snapshotBytesPerSecond: 48 * KIB,
+};
 
 /** A client that sends each write after the reply to the previous one, at most 50 per second. */
 class Writer {
@@ -43,17 +49,17 @@ async function outrun(limits: { readonly writeBytesPerSecondMin: number }) {
   const behind = present(group.followers()[0], 'a follower');
   group.isolate(behind);
   const writer = new Writer(group, leader);
-  await group.time.advance(2000);
+  await group.time.advance(6000);
   group.heal();
-  const { replica } = group.servingOf(leader);
+  const { replica, catchUp } = group.servingOf(leader);
   const isCaughtUp = (): boolean => replica.status.progress.some(({ id, caughtUp }) => id === group.idOf(behind) && caughtUp);
-  return { group, behind, writer, replica, isCaughtUp };
+  return { group, behind, writer, catchUp, isCaughtUp };
 }
 
 test('S17: the leader slows down writes that outpace a member until it has caught up', async () => {
-  const { group, behind, writer, replica, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
-  await group.until('writers are slowed down', () => writeLimit(replica.status) !== null);
-  const { member, bytesPerSecond } = present(writeLimit(replica.status), 'a limit');
+  const { group, behind, writer, catchUp, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
+  await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
+  const { member, bytesPerSecond } = present(catchUp.writeLimit, 'a limit');
   expect(member).toBe(group.idOf(behind));
   const { answered } = writer;
   const startedMs = group.time.monotonicMs();
@@ -63,17 +69,18 @@ test('S17: the leader slows down writes that outpace a member until it has caugh
   expect(writtenPerSecond / bytesPerSecond).toBeGreaterThan(0.7);
   expect(writtenPerSecond / bytesPerSecond).toBeLessThan(1.3);
   await group.time.advance(1000);
-  expect([writeLimit(replica.status), isCaughtUp()]).toEqual([null, true]);
+  expect([catchUp.writeLimit, isCaughtUp()]).toEqual([null, true]);
+  expect(behind.logged.filter((event) => event === 'snapshot-received')).toHaveLength(1);
   writer.stop();
 });
 
 test('S17: writes are not slowed down if a member would need less than writeBytesPerSecondMin', async () => {
-  const { group, writer, replica, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 100 * KIB });
+  const { group, writer, catchUp, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 100 * KIB });
   let limited = false;
   for (let second = 0; second < 5; second += 1) {
     const { answered } = writer;
     await group.time.advance(1000);
-    limited ||= writeLimit(replica.status) !== null;
+    limited ||= catchUp.writeLimit !== null;
     expect(writer.answered - answered).toBeGreaterThan(25);
   }
   expect([limited, isCaughtUp()]).toEqual([false, false]);
@@ -86,12 +93,11 @@ test.each([TICK_MS, 6 * TICK_MS])(
   (tickMs) => {
     const admission = new Admission(1000, 1e9);
     const pace = new WriteThrottler(admission);
-    const status = { writeThrottle: { member: idOf(3), bytesPerTick: 1000 } };
     admission.enter(1e6);
     let waiting = 1e6;
     let waitedMs = 0;
     for (; waiting > 0; waitedMs += tickMs) {
-      pace.tick(status, Infinity, tickMs);
+      pace.tick(20_000, tickMs);
       for (; !pace.isSpent; waiting -= 10_000) pace.proposed(10_000);
     }
     expect(waitedMs).toBeGreaterThan(HOLD_MS / 2);
@@ -101,12 +107,10 @@ test.each([TICK_MS, 6 * TICK_MS])(
 
 test('S17: a small write after the largest value does not wait longer than HOLD_MS either', () => {
   const pace = new WriteThrottler(new Admission(1000, 1e9));
-  const bytesPerTick = (defaultLimits(null).writeBytesPerSecondMin * TICK_MS) / 1000;
-  const status = { writeThrottle: { member: idOf(3), bytesPerTick } };
-  pace.tick(status);
+  pace.tick(defaultLimits(null).writeBytesPerSecondMin);
   pace.proposed(VALUE_BYTES_MAX);
   let waitedMs = 0;
-  for (; pace.isSpent; waitedMs += TICK_MS) pace.tick(status);
+  for (; pace.isSpent; waitedMs += TICK_MS) pace.tick(defaultLimits(null).writeBytesPerSecondMin);
   expect(waitedMs).toBeGreaterThan(HOLD_MS / 2);
   expect(waitedMs).toBeLessThanOrEqual(HOLD_MS + TICK_MS);
 });

@@ -11,7 +11,7 @@ const WAL = 'current/wal';
 const SEGMENT_BYTES = 64 * 1024;
 
 async function withData(members = 3): Promise<{ readonly group: NodeGroup; readonly victim: GroupMember }> {
-  const group = await NodeGroup.create(members, { segmentBytes: SEGMENT_BYTES, trailingEntries: 0 });
+  const group = await NodeGroup.create(members, { segmentBytes: SEGMENT_BYTES, keptLogBytesMax: 0, trailingEntries: 0 });
   const leader = present(group.leader(), 'a leader');
   const victim = group.followers()[0] ?? leader;
   for (let position = 0; position < 40; position += 1) {

@@ -28,7 +28,12 @@ test.each([
   ['Raft', 'before the log mentions the snapshot'],
   ['ThreePhaseCommit', 'before the log mentions the snapshot'],
 ] as const)('an acknowledged write after a switch from MultiPaxos to %s survives; first kill %s', async (to, when) => {
-  const group = await NodeGroup.create(3, { trailingEntries: 1, trailingBytesMax: 1 }, undefined, 'MultiPaxos');
+  const group = await NodeGroup.create(
+    3,
+    { keptLogBytesMax: 0, trailingEntries: 1, trailingBytesMax: 1 },
+    undefined,
+    'MultiPaxos',
+  );
   const member = present(group.followers()[0], 'a follower');
   await group.run(member, 'SET', 'a', '0');
   await group.time.advance(500);

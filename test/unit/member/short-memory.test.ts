@@ -30,7 +30,12 @@ test('S17: writes keep their speed while a snapshot hangs', async () => {
 test.each(['Raft', 'MultiPaxos', 'PrimaryReplica', 'ThreePhaseCommit'] as const)(
   'S17: a member loads a snapshot through its cache, and frees the pages of its old data: %s',
   async (protocol) => {
-    const group = await NodeGroup.create(3, { trailingEntries: 0, logMemoryBytesMax: 1000 }, undefined, protocol);
+    const group = await NodeGroup.create(
+      3,
+      { keptLogBytesMax: 0, trailingEntries: 0, logMemoryBytesMax: 1000 },
+      undefined,
+      protocol,
+    );
     const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
     await group.run(leader, 'SET', 'last', 'v'.repeat(300_000));
     group.isolate(follower);

@@ -2,8 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { encodeBatch } from '../../../src/store/batch-codec.ts';
-import { CHUNK_BYTES, CHUNKS_IN_FLIGHT_MAX, SnapshotSender, TRANSFER_STALL_MS } from '../../../src/member/snapshots/sender.ts';
-import { PARTIAL_AGE_MS_MAX, SnapshotReceiver } from '../../../src/member/snapshots/receiver.ts';
+import {
+  CHUNK_BYTES,
+  CHUNKS_IN_FLIGHT_MAX,
+  PARTIAL_AGE_MS_MAX,
+  SnapshotSender,
+  TRANSFER_STALL_MS,
+} from '../../../src/member/snapshots/sender.ts';
+import { SnapshotReceiver } from '../../../src/member/snapshots/receiver.ts';
 import type { ReceivedSnapshot } from '../../../src/member/snapshots/receiver.ts';
 import { openSnapshotFiles } from '../../../src/disk/snapshot-files.ts';
 import type { SnapshotFiles } from '../../../src/disk/snapshot-files.ts';
@@ -16,6 +22,9 @@ import { commandOf } from '../../support/commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
 import { restoreState } from '../../../src/member/snapshots/state.ts';
+import { assert, present } from '../../../src/base/assert.ts';
+import { outgoingFile } from '../../../src/member/snapshots/outgoing.ts';
+import { acceptSnapshot } from '../../../src/member/snapshots/incoming.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
@@ -50,7 +59,7 @@ class Stream {
   private constructor(sending: SnapshotFiles, receiving: SnapshotFiles, bytesPerSecond: number) {
     this.sending = sending;
     this.sender = new SnapshotSender({
-      files: sending,
+      open: async () => outgoingFile(sending, present(await sending.newest(), 'written'), null),
       network: () => ({
         send: (_to, _lane, frame) => this.#toReceiver(frame),
         dialShard: () => null,
@@ -63,15 +72,17 @@ class Stream {
       bytesPerSecond,
       finished: (_to, index, delivered) => void this.outcomes.push({ index, delivered }),
     });
+    const pages = { store: memoryPages().store, save: () => Promise.reject(new Error('a file needs no checkpoint')) };
     this.receiver = new SnapshotReceiver({
-      files: receiving,
+      accept: (offer) => acceptSnapshot({ files: receiving, pages, catalog: CATALOG, clock: this.time }, offer),
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));
       },
-      received: async ({ stored, ...sender }) => {
-        const state = await restoreState(receiving, stored, this.time, CATALOG, memoryPages().store);
-        this.received.push({ ...sender, base: stored.header.base, state });
+      received: async (snapshot, from, leaderTerm) => {
+        assert('stored' in snapshot, 'a file was offered');
+        const state = await restoreState(receiving.chunks(snapshot.stored), this.time, CATALOG, memoryPages().store);
+        this.received.push({ from, leaderTerm, base: snapshot.base, state });
         return true;
       },
       failed: () => undefined,
@@ -149,8 +160,9 @@ describe('a snapshot in chunks', () => {
     const startedMs = stream.time.monotonicMs();
     await stream.until(() => stream.outcomes.length === 1);
     const seconds = (stream.time.monotonicMs() - startedMs) / 1000;
-    expect(seconds).toBeGreaterThanOrEqual(stream.chunks.length - 1);
-    expect(seconds).toBeLessThan(stream.chunks.length + 1);
+    const dueSeconds = stream.chunks.reduce((sum, { bytes }) => sum + bytes.length, 0) / CHUNK_BYTES;
+    expect(seconds).toBeGreaterThanOrEqual(dueSeconds - 1);
+    expect(seconds).toBeLessThan(dueSeconds + 1);
   });
 
   test('an interrupted transfer of the same snapshot continues, even with a new leader', async () => {
@@ -207,7 +219,7 @@ describe('a snapshot in chunks', () => {
     await stream.start();
     stream.sender.expire(TRANSFER_STALL_MS + 1);
     expect(stream.outcomes).toEqual([{ index: 10, delivered: false }]);
-    expect(stream.sender.active).toBe(0);
+    expect(stream.sender.indexes).toEqual([]);
   });
 
   test('the sender waits for a receiver that takes long to install the snapshot', async () => {

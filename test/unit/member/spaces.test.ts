@@ -115,7 +115,7 @@ describe('the service', () => {
   });
 
   test('rejects reads on a member that is cut off, and reports the snapshot that it gets later', async () => {
-    const group = await NodeGroup.create(3, { trailingEntries: 0, trailingBytesMax: 0 });
+    const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 0, trailingBytesMax: 0 });
     const [leader, member] = [group.leader()!, group.followers()[0]!];
     const behind = serviceOf(member);
     const seen: string[][] = [];

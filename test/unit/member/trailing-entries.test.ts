@@ -12,7 +12,12 @@ test.each([
 ])(
   'with $trailingEntries trailing entries, a member that missed ten entries $how (trap 8)',
   async ({ trailingEntries, snapshots }) => {
-    const group = await NodeGroup.create(3, { segmentBytes: 64 * 1024, snapshotLogBytes: 1024, trailingEntries });
+    const group = await NodeGroup.create(3, {
+      segmentBytes: 64 * 1024,
+      snapshotLogBytes: 1024,
+      keptLogBytesMax: 0,
+      trailingEntries,
+    });
     const leader = present(group.leader(), 'a leader');
     const behind = present(group.followers()[0], 'a follower');
     group.isolate(behind);
@@ -36,7 +41,7 @@ test.each([
 );
 
 test('the log in memory is limited: a member further behind gets a new snapshot and the entries after it', async () => {
-  const group = await NodeGroup.create(3, { logMemoryBytesMax: 100_000 });
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, logMemoryBytesMax: 100_000 });
   const leader = present(group.leader(), 'a leader');
   const behind = present(group.followers()[0], 'a follower');
   group.isolate(behind);
@@ -55,7 +60,7 @@ test('a new snapshot keeps entries that a member still lacks, so that its transf
   let slow: string | null = null;
   let release = (): void => undefined;
   const held = new Promise<void>((resolve) => (release = resolve));
-  const group = await NodeGroup.create(3, { trailingEntries: 0 }, (position) => ({
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 0 }, (position) => ({
     hop: async ({ kind, path }) => {
       await new Promise<void>((resolve) => setImmediate(resolve));
       if (slow === `node-${position + 1}` && kind === 'datasync' && path.includes('/snapshots/')) await held;

@@ -118,7 +118,7 @@ test.each(['Raft', 'MultiPaxos'] as const)(
 );
 
 test('S13: a member that gets the new time with a snapshot forgets the old one', async () => {
-  const group = await NodeGroup.create(3, { trailingEntries: 0 });
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 0 });
   const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
   await jump(group);
   await group.time.advance(1000);

@@ -1,99 +1,35 @@
-/** If writes outpace a member that is catching up, the leader slows writers down, but only as long as that helps. */
-import { describe, expect, test } from '@jest/globals';
+/** What a leader sends to a member that is far behind. */
+import { expect, test } from '@jest/globals';
 import { ENTRIES_PER_APPEND_MAX } from '../../../../src/consensus/common/log.ts';
 import { idOf, OPTIONS, RaftMember } from '../../../support/raft-member.ts';
 
-const TRANSFER_TICKS = 40;
-/** Each transfer allows for half of the log in memory. */
-const BYTES_PER_TICK = 250;
-const LOG_BYTES_MAX = 2 * BYTES_PER_TICK * TRANSFER_TICKS;
-
-/** Member 1 leads, 2 follows, and 3 is far behind. */
-class Race {
-  readonly one = new RaftMember(1, { options: { logBytesMax: LOG_BYTES_MAX, uncommittedBytesMax: 100_000 } }).lead(2);
-
-  constructor() {
-    this.write();
-    this.pass(1);
-  }
-
-  /** Writes more than the log in memory can hold. */
-  write(): void {
-    for (let count = 0; count < 60; count += 1) this.one.propose('x'.repeat(100));
-    this.one.persist();
-    this.one.acknowledge(2, this.one.status.lastIndex);
-  }
-
-  pass(ticks: number, answering: readonly number[] = [2, 3]): void {
-    for (let tick = 0; tick < ticks; tick += 1) {
-      this.one.tick();
-      for (const from of answering) this.one.beat(from);
-    }
-  }
-
-  /** Ends the snapshot transfer to member 3, successfully or not. */
-  transfer(delivered = true): void {
-    const index = this.one.status.commitIndex;
-    this.write();
-    this.pass(TRANSFER_TICKS);
-    this.one.step({ type: 'snapshot-sent', to: idOf(3), index, delivered });
-    this.one.beat(3);
-  }
-
-  get pace(): number | null {
-    return this.one.status.writeThrottle?.bytesPerTick ?? null;
-  }
+/** Member 3 has the first entry, and the next ones are only on the leader's disk. */
+function withEntriesOnDisk(): RaftMember {
+  const one = new RaftMember(1).lead(2);
+  for (let count = 0; count < 5; count += 1) one.propose();
+  one.persist();
+  one.acknowledge(2, 6);
+  one.step({ type: 'log-kept', after: 0 });
+  one.step({ type: 'compact', through: 6 });
+  expect(one.acknowledge(3, 1)).toMatchObject({ entriesToRead: [{ to: idOf(3), from: 2 }], snapshotsToSend: [] });
+  return one;
 }
 
-describe('writers that outpace a member', () => {
-  test('are slowed down so that all writes during the next transfer fit into the log in memory', () => {
-    const race = new Race();
-    expect(race.pace).toBeNull();
-    race.transfer();
-    expect(race.one.status.writeThrottle).toEqual({ member: idOf(3), bytesPerTick: BYTES_PER_TICK });
+test('an entry from the disk is only sent if it is the one that was committed', () => {
+  const one = withEntriesOnDisk();
+  const { term } = one.status;
+  const entries = [term, term - 1].map(
+    (its, at) => ({ index: 2 + at, term: its, kind: 'command', payload: Buffer.of(at) }) as const,
+  );
+  expect(one.step({ type: 'entries-read', to: idOf(3), from: 2, entries })).toMatchObject({
+    messages: [{ message: { previous: { term, index: 1 }, entries: [entries[0]] } }],
+    entriesToRead: [{ from: 3 }],
   });
+});
 
-  test('are not slowed down because of a failed transfer', () => {
-    const race = new Race();
-    race.transfer(false);
-    race.transfer(false);
-    expect(race.pace).toBeNull();
-  });
-
-  test('are no longer limited once the member has caught up or is gone', () => {
-    const caughtUp = new Race();
-    caughtUp.transfer();
-    caughtUp.one.acknowledge(3, caughtUp.one.status.lastIndex);
-    caughtUp.pass(1);
-    expect(caughtUp.pace).toBeNull();
-    const gone = new Race();
-    gone.transfer();
-    // A member that is installing a snapshot doesn't respond either.
-    gone.pass(9 * OPTIONS.electionTicks, [2]);
-    expect(gone.pace).not.toBeNull();
-    gone.pass(OPTIONS.electionTicks, [2]);
-    expect(gone.pace).toBeNull();
-  });
-
-  test('are slowed down for a few transfers at most, and then not again for ten times as long', () => {
-    const race = new Race();
-    race.transfer();
-    race.pass(3 * TRANSFER_TICKS - 1);
-    expect(race.pace).toBe(BYTES_PER_TICK);
-    race.pass(1);
-    expect(race.pace).toBeNull();
-    let restTicks = 0;
-    for (; race.pace === null; restTicks += TRANSFER_TICKS) race.transfer();
-    expect(restTicks).toBeGreaterThanOrEqual(10 * 3 * TRANSFER_TICKS);
-    expect(restTicks).toBeLessThanOrEqual(12 * 3 * TRANSFER_TICKS);
-  });
-
-  test('are not slowed down for a member that would need even longer', () => {
-    const race = new Race();
-    race.pass((TRANSFER_TICKS * BYTES_PER_TICK) / OPTIONS.throttledBytesPerTickMin);
-    race.transfer();
-    expect(race.pace).toBeNull();
-  });
+test('a member gets a snapshot if its next entry is unreadable', () => {
+  const { snapshotsToSend } = withEntriesOnDisk().step({ type: 'entries-read', to: idOf(3), from: 2, entries: [] });
+  expect(snapshotsToSend).toMatchObject([{ to: { id: idOf(3) }, indexMin: 2 }]);
 });
 
 test('a backlog of small entries is sent in parts, so that no step of the leader takes long', () => {

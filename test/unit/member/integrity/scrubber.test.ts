@@ -60,7 +60,7 @@ describe('the scrubber', () => {
   });
 
   test('S11: replaces a damaged checkpoint, even if the log before it is gone', async () => {
-    const { group, member } = await withSegments({ trailingEntries: 0 });
+    const { group, member } = await withSegments({ keptLogBytesMax: 0, trailingEntries: 0 });
     let taken = false;
     void group
       .servingOf(member)

@@ -30,7 +30,7 @@ async function writePastAnInterval(group: NodeGroup): Promise<void> {
 
 describe('S15: members with different states at one index', () => {
   test('equal members report nothing, even after a restart from a snapshot', async () => {
-    const group = await NodeGroup.create(3, { trailingEntries: 0 });
+    const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 0 });
     await writePastAnInterval(group);
     const follower = present(group.followers()[0], 'a follower');
     let taken = false;

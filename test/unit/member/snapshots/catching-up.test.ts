@@ -7,7 +7,7 @@ import { NodeGroup } from '../../../support/node-group.ts';
 
 /** Below level 4, the leader sends the snapshot that its own log depends on. */
 async function withLaggard(level = 3) {
-  const group = await NodeGroup.create(3, { trailingEntries: 1 }, undefined, undefined, level);
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 1 }, undefined, undefined, level);
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   await group.kill(laggard);
   for (let key = 0; key < 10; key += 1) await group.run(leader, 'SET', `k${key}`, 'v'.repeat(1000));
@@ -31,12 +31,11 @@ test('S11: a leader replaces its damaged snapshot as soon as a member rejects it
   expect(group.servingOf(leader).scrubber).toMatchObject({ damagesFound: 1, passes: 0 });
 });
 
-test('S11: a leader with checkpoints writes a new snapshot if a member rejects the first one', async () => {
-  const { group, leader, laggard } = await withLaggard(4);
-  let offers = 0;
+test('S11: a leader with checkpoints sends a new snapshot if a member rejects the first one', async () => {
+  const { group, laggard } = await withLaggard(4);
+  let chunks = 0;
   group.passes = ({ frame }) => {
-    if (frame.type === 'snapshot-offer' && (offers += 1) === 1)
-      leader.disk.flipBit(present(/\S+\.snapshot/.exec(leader.disk.listing().join(' '))?.[0], 'offered'), 3000, 1);
+    if (frame.type === 'snapshot-chunk' && (chunks += 1) === 1) frame.bytes.fill(0, 3000, 3100);
     return true;
   };
   await group.start(laggard);
@@ -105,13 +104,22 @@ test('S21: a member is not ready once it was too far behind for a read, even if 
   expect(laggard.node?.readiness().ready).toBe(true);
 });
 
-test('S17: a member whose disk has no room for two copies of its pages starts from the snapshot', async () => {
+test.each([
+  [3, 5_000_000],
+  [4, 1_500_000],
+])('S17: at level %i, a member without room for two copies starts from the snapshot', async (level, freeBytes) => {
   const capacities = [Infinity, Infinity, Infinity];
-  const group = await NodeGroup.create(3, { trailingEntries: 1, snapshotLogBytes: 1 }, (position) => ({
-    get capacityBytes() {
-      return Math.min(2 ** 40, capacities[position] ?? 0);
-    },
-  }));
+  const group = await NodeGroup.create(
+    3,
+    { keptLogBytesMax: 0, trailingEntries: 1, snapshotLogBytes: 1 },
+    (position) => ({
+      get capacityBytes() {
+        return Math.min(2 ** 40, capacities[position] ?? 0);
+      },
+    }),
+    undefined,
+    level,
+  );
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   const fill = async (letter: string): Promise<void> => {
     for (let key = 0; key < 20; key += 1) await group.run(leader, 'SET', `k${key}`, letter.repeat(150_000));
@@ -123,9 +131,10 @@ test('S17: a member whose disk has no room for two copies of its pages starts fr
   await group.run(leader, 'SET', 'last', '1');
   void group.servingOf(leader).takeSnapshot();
   await group.time.advance(1000);
-  capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + 5_000_000;
+  capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + freeBytes;
   await group.start(laggard);
   await group.until('it has reopened', () => laggard.logged.includes('snapshot-reloading'));
   await group.time.advance(3000);
   expect([await group.run(laggard, 'GETRANGE', 'k19', '0', '2'), laggard.fatal]).toEqual(['bbb', []]);
+  expect(laggard.logged).not.toContain('log-rebuilt');
 });

@@ -40,7 +40,7 @@ function connect(group: NodeGroup, member: GroupMember): (line?: string) => Prom
 }
 
 test('a member that installs a snapshot invalidates all keys, and then tracks single ones again', async () => {
-  const group = await NodeGroup.create(3, { logMemoryBytesMax: 128 * 1024 });
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, logMemoryBytesMax: 128 * 1024 });
   const [leader, behind] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
   const ask = connect(group, behind);
   for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);

@@ -1,0 +1,198 @@
+/**
+ * Follows the members that are far behind, and limits writes so that they catch up (rule S17). During a snapshot, the writes must fit
+ * into the log that is kept, and the pages that they replace onto the disk. Afterwards, the member must get the log faster than it grows.
+ *
+ * A slow or dead member can't stall writes: if it would need less than `writeBytesPerSecondMin`, they aren't limited at all.
+ */
+import type { NodeLimits } from '../../api/node-settings.ts';
+import type { CatchUpProgress } from '../../api/node-status.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { Entry } from '../../consensus/core.ts';
+import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
+import type { Log } from '../log.ts';
+import type { Replica } from '../replica.ts';
+import type { ReplicaComponent } from '../replica-component.ts';
+import type { LogKeeper } from './log-keeper.ts';
+import { LogSizes } from './log-sizes.ts';
+import type { SnapshotSender } from './sender.ts';
+import type { DiskWatch } from '../integrity/disk-watch.ts';
+
+const SAMPLE_MS = 1000;
+/** Rates are averages over this many samples. */
+const SAMPLES_MAX = 10;
+/** Writes get this share of the rate at which the member would just keep up. */
+const PACE_SHARE = 3 / 4;
+/** About how long a member takes to sync a snapshot, and to ask for the log. */
+const INSTALL_SECONDS = 1;
+/** A member that is this close gets the rest from memory. */
+const CLOSE_SHARE_OF_MEMORY = 1 / 8;
+
+/** Shown to users. */
+export interface WriteLimit {
+  readonly member: MemberId;
+  readonly bytesPerSecond: number;
+}
+
+export interface CatchUpParts {
+  readonly replica: Replica;
+  readonly sender: SnapshotSender;
+  readonly keeper: LogKeeper;
+  readonly diskWatch: DiskWatch;
+  readonly limits: NodeLimits;
+  readonly log: Log;
+}
+
+interface Sample {
+  readonly atMs: number;
+  readonly writtenBytes: number;
+  readonly pageBytes: number;
+  /** In the snapshot, or in the log. */
+  readonly offset: number;
+}
+
+interface Laggard {
+  /** Null while it gets the log. */
+  readonly snapshotIndex: number | null;
+  readonly startOffset: number;
+  readonly samples: readonly Sample[];
+  readonly progress: CatchUpProgress;
+  readonly bytesPerSecondMax: number;
+}
+
+export class CatchUp implements ReplicaComponent {
+  writeLimit: WriteLimit | null = null;
+  readonly #parts: CatchUpParts;
+  readonly #sizes: LogSizes;
+  #laggards = new Map<MemberId, Laggard>();
+
+  constructor(parts: CatchUpParts) {
+    this.#parts = parts;
+    this.#sizes = new LogSizes(parts.replica.appliedIndex);
+  }
+
+  progressOf(id: MemberId): CatchUpProgress | undefined {
+    return this.#laggards.get(id)?.progress;
+  }
+
+  applied(entry: Entry): void {
+    this.#sizes.add(entry);
+  }
+
+  onTick(nowMs: number): void {
+    const { status, state, network } = this.#parts.replica;
+    this.#sizes.mark();
+    const laggards = new Map<MemberId, Laggard>();
+    for (const member of status.configuration.members) {
+      const before = this.#laggards.get(member.id);
+      const now = this.#observe(member.id, before, nowMs);
+      if (now) laggards.set(member.id, now);
+      if (now !== before && state.featureLevel >= CHECKPOINT_LEVEL)
+        network.send(member, 'control', { type: 'catch-up', progress: now?.progress ?? null });
+    }
+    this.#laggards = laggards;
+    this.#limitWrites();
+  }
+
+  #observe(id: MemberId, before: Laggard | undefined, atMs: number): Laggard | undefined {
+    const { sender, replica } = this.#parts;
+    const copy = sender.progressOf(id);
+    const leftBytes = copy ? copy.totalBytes - copy.doneBytes : this.#lackedBytes(id, before !== undefined);
+    if (leftBytes === null) return undefined;
+    const snapshotIndex = copy?.index ?? null;
+    const earlier = before?.snapshotIndex === snapshotIndex ? before : undefined;
+    if (atMs - (earlier?.samples.at(-1)?.atMs ?? -Infinity) < SAMPLE_MS) return earlier;
+
+    const writtenBytes = this.#sizes.totalBytes;
+    const sample = {
+      atMs,
+      writtenBytes,
+      pageBytes: replica.state.pages.store.usedBytes,
+      offset: copy?.doneBytes ?? writtenBytes - leftBytes,
+    };
+    const samples = [...(earlier?.samples.slice(-SAMPLES_MAX) ?? []), sample];
+    const [received, written] = [perSecond(samples, 'offset'), perSecond(samples, 'writtenBytes')];
+    const gained = copy ? received : received - written;
+    const startOffset = copy ? 0 : Math.min(sample.offset, earlier?.startOffset ?? Infinity);
+    const doneBytes = sample.offset - startOffset;
+    const timeLeft = gained > 0 && { secondsLeft: Math.ceil(leftBytes / gained) };
+    const progress = { source: copy ? 'snapshot' : 'log', doneBytes, totalBytes: doneBytes + leftBytes, ...timeLeft } as const;
+
+    const wasLimited = Number.isFinite(earlier?.bytesPerSecondMax);
+    const pace = copy
+      ? this.#paceDuringSnapshot(samples, copy.index, leftBytes)
+      : this.#paceDuringLog(samples, leftBytes, wasLimited);
+    const isLimited = written > (wasLimited ? pace / 2 : pace) && pace >= this.#parts.limits.writeBytesPerSecondMin;
+    return { snapshotIndex, startOffset, samples, progress, bytesPerSecondMax: isLimited ? Math.round(pace) : Infinity };
+  }
+
+  /** Segments are deleted as a whole, and rates change. */
+  get #usableLogBytes(): number {
+    const { keeper, limits } = this.#parts;
+    return PACE_SHARE * Math.max(keeper.bytesMax, limits.logMemoryBytesMax);
+  }
+
+  #paceDuringSnapshot(samples: readonly Sample[], index: number, leftBytes: number): number {
+    const { diskWatch, limits } = this.#parts;
+    const seconds = INSTALL_SECONDS + leftBytes / perSecond(samples, 'offset');
+    const forLog = (this.#usableLogBytes - this.#sizes.bytesAfter(index)) / seconds;
+    // A short write can replace a whole page. That slows down as fewer old pages are left, so this estimate is never a reason to give up.
+    const pagesPerByte = perSecond(samples, 'pageBytes') / perSecond(samples, 'writtenBytes');
+    const forPages = pagesPerByte > 0 ? (PACE_SHARE * diskWatch.pageRoomBytes) / pagesPerByte / seconds : Infinity;
+    const fitsTwice = diskWatch.pageRoomBytes > (samples.at(-1)?.pageBytes ?? 0);
+    return Math.min(forLog, fitsTwice ? Infinity : Math.max(forPages, limits.writeBytesPerSecondMin));
+  }
+
+  /** A short burst of writes is no reason to limit them. */
+  #paceDuringLog(samples: readonly Sample[], leftBytes: number, wasLimited: boolean): number {
+    const isUrgent = wasLimited || samples.length > SAMPLES_MAX || leftBytes > this.#usableLogBytes / 2;
+    return isUrgent ? PACE_SHARE * perSecond(samples, 'offset') : Infinity;
+  }
+
+  /** Null unless this member leads, and the other one is getting a long part of the log. */
+  #lackedBytes(id: MemberId, wasBehind: boolean): number | null {
+    const { replica, limits, keeper } = this.#parts;
+    const peer = replica.status.progress.find((each) => each.id === id);
+    if (!peer?.active || peer.matchIndex < keeper.floor || (!wasBehind && peer.matchIndex >= replica.status.firstIndex - 1))
+      return null;
+    if (peer.matchIndex === 0 && peer.state === 'probe') return null;
+    const bytes = this.#sizes.bytesAfter(peer.matchIndex);
+    return bytes > CLOSE_SHARE_OF_MEMORY * limits.logMemoryBytesMax ? bytes : null;
+  }
+
+  #limitWrites(): void {
+    const { log, replica } = this.#parts;
+    const before = this.writeLimit;
+    let limit: WriteLimit | null = null;
+    for (const [member, { bytesPerSecondMax }] of replica.status.role === 'leader' ? this.#laggards : [])
+      if (bytesPerSecondMax < (limit?.bytesPerSecond ?? Infinity)) limit = { member, bytesPerSecond: bytesPerSecondMax };
+    this.writeLimit = limit;
+    if (limit?.member === before?.member) return;
+    if (limit) log.warn({ event: 'writes-slowed', ...limit }, 'slowing writers down so that a member can catch up');
+    else log.info({ event: 'writes-unlimited' }, 'no longer slowing writers down');
+  }
+}
+
+function perSecond(samples: readonly Sample[], field: keyof Sample): number {
+  const [first, last] = [samples[0], samples.at(-1)];
+  return first && last && first !== last ? (1000 * (last[field] - first[field])) / (last.atMs - first.atMs) : 0;
+}
+
+/** What another member has last reported about this one. */
+export class OwnCatchUp {
+  readonly #clock: Clock;
+  #progress: CatchUpProgress | null = null;
+  #atMs = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get progress(): CatchUpProgress | null {
+    return this.#clock.monotonicMs() - this.#atMs < 3 * SAMPLE_MS ? this.#progress : null;
+  }
+
+  onReport(progress: CatchUpProgress | null): void {
+    [this.#progress, this.#atMs] = [progress, this.#clock.monotonicMs()];
+  }
+}

@@ -1,0 +1,140 @@
+/** Where the bytes of a received snapshot go. A stream is loaded into pages as it arrives, and becomes a checkpoint. A file stays a file. */
+import { present } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
+import type { LogBase } from '../../consensus/core.ts';
+import { DiskError } from '../../disk/disk.ts';
+import { ChecksummedReader, readChunks, readHeader } from '../../disk/snapshot-codec.ts';
+import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
+import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { SnapshotOffer } from '../../net/peer/frame.ts';
+import type { Catalog } from '../../store/catalog.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import type { MemberPages } from '../member-pages.ts';
+import { restoreState } from './state.ts';
+
+/** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets a state must end it. */
+export type DurableSnapshot = { readonly base: LogBase } & (
+  | { readonly state: StateMachine }
+  | { readonly stored: StoredSnapshot }
+);
+
+/** One call at a time, except for `abandon`. */
+export interface IncomingSnapshot {
+  readonly receivedBytes: number;
+  readonly isComplete: boolean;
+  write(bytes: Uint8Array): Promise<void>;
+  complete(): Promise<DurableSnapshot>;
+  /** Deletes what was received. Does nothing after `complete`. */
+  abandon(): Promise<void>;
+}
+
+export interface IncomingParts {
+  readonly files: SnapshotFiles;
+  readonly pages: Pick<MemberPages, 'store' | 'save'>;
+  readonly catalog: Catalog;
+  readonly clock: Clock;
+}
+
+/** @throws DiskError */
+export async function acceptSnapshot(parts: IncomingParts, { totalBytes }: SnapshotOffer): Promise<IncomingSnapshot> {
+  if (totalBytes === 0) return new IncomingStream(parts);
+  const sink = await parts.files.receive(totalBytes);
+  return {
+    get receivedBytes() {
+      return sink.receivedBytes;
+    },
+    get isComplete() {
+      return sink.receivedBytes === totalBytes;
+    },
+    write: (bytes) => sink.write(sink.receivedBytes, bytes),
+    complete: async () => {
+      const stored = await sink.complete();
+      await parts.files.retainNewest();
+      return { base: stored.header.base, stored };
+    },
+    abandon: () => sink.abandon(),
+  };
+}
+
+class IncomingStream implements IncomingSnapshot {
+  receivedBytes = 0;
+  readonly #parts: IncomingParts;
+  readonly #loading: Promise<void>;
+  #loaded: { readonly base: LogBase; readonly state: StateMachine } | null = null;
+  #unread: Uint8Array = Buffer.alloc(0);
+  #isAbandoned = false;
+  /** The loader and the caller of `write` take turns. */
+  #wakeLoader: () => void = () => undefined;
+  #writer: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
+
+  constructor(parts: IncomingParts) {
+    this.#parts = parts;
+    this.#loading = this.#load().then(
+      () => this.#writer?.resolve(),
+      (error: unknown) => this.#writer?.reject(error),
+    );
+  }
+
+  get isComplete(): boolean {
+    return this.#loaded !== null;
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    if (this.#parts.pages.store.roomBytes() < 0)
+      throw new DiskError('ENOSPC', `the disk is full after ${this.receivedBytes} bytes of the snapshot`);
+    this.#unread = bytes;
+    await new Promise<void>((resolve, reject) => {
+      this.#writer = { resolve, reject };
+      this.#wakeLoader();
+    });
+    this.receivedBytes += bytes.length;
+  }
+
+  async complete(): Promise<DurableSnapshot> {
+    const loaded = present(this.#loaded, 'only a whole snapshot is completed');
+    this.#loaded = null;
+    try {
+      await this.#parts.pages.save(loaded.state.checkpoint(), loaded.base);
+      return loaded;
+    } catch (error) {
+      loaded.state.end();
+      throw error;
+    }
+  }
+
+  async abandon(): Promise<void> {
+    this.#isAbandoned = true;
+    this.#wakeLoader();
+    await this.#loading;
+    this.#loaded?.state.end();
+    this.#loaded = null;
+  }
+
+  async #load(): Promise<void> {
+    const { clock, catalog, pages } = this.#parts;
+    let reused: Buffer | null = null;
+    const bufferOf = (length: number): Buffer =>
+      reused && length <= reused.length ? reused.subarray(0, length) : Buffer.allocUnsafe(length);
+    const reader = new ChecksummedReader((length) => this.#fill(bufferOf(length)), Infinity);
+    const { base } = await readHeader(reader);
+    reused = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
+    this.#loaded = { base, state: await restoreState(readChunks(reader), clock, catalog, pages.store) };
+  }
+
+  async #fill(target: Buffer): Promise<Buffer> {
+    for (let end = 0; end < target.length;) {
+      if (this.#isAbandoned) throw new SnapshotDamagedError('the transfer has ended');
+      if (this.#unread.length === 0) {
+        this.#writer?.resolve();
+        await new Promise<void>((resolve) => (this.#wakeLoader = resolve));
+        continue;
+      }
+      const part = this.#unread.subarray(0, target.length - end);
+      target.set(part, end);
+      end += part.length;
+      this.#unread = this.#unread.subarray(part.length);
+    }
+    return target;
+  }
+}

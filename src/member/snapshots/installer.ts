@@ -1,0 +1,76 @@
+/** Replaces the state of a running member with a received snapshot. If the disk can't hold both, the old one goes first (rule S17). */
+import { DiskError } from '../../disk/disk.ts';
+import type { SnapshotOffer } from '../../net/peer/frame.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import type { DiskWatch } from '../integrity/disk-watch.ts';
+import type { Log } from '../log.ts';
+import type { PeerAddress } from '../ports.ts';
+import type { Replica } from '../replica.ts';
+import { acceptSnapshot } from './incoming.ts';
+import type { DurableSnapshot, IncomingParts, IncomingSnapshot } from './incoming.ts';
+import { PAGE_BYTES_PER_DATA_BYTE } from './outgoing.ts';
+import { restoreState } from './state.ts';
+import type { SnapshotTaker } from './taker.ts';
+
+export interface InstallerParts extends IncomingParts {
+  readonly replica: Replica;
+  readonly diskWatch: DiskWatch;
+  readonly taker: SnapshotTaker;
+  readonly segmentBytes: number;
+  readonly log: Log;
+  readonly adopt: (state: StateMachine) => void;
+  /** @param discardsData the member has yet to get the snapshot */
+  readonly needsReopening: (discardsData: boolean) => void;
+}
+
+export class SnapshotInstaller {
+  readonly #parts: InstallerParts;
+
+  constructor(parts: InstallerParts) {
+    this.#parts = parts;
+  }
+
+  /** @throws DiskError */
+  async accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
+    const { replica, pages, needsReopening } = this.#parts;
+    const { pageBytes, position } = offer;
+    const missingBytes = pageBytes === undefined ? 0 : await this.#missingBytes(pageBytes);
+    if (missingBytes <= 0) return acceptSnapshot(this.#parts, offer);
+    // A majority has committed a later entry without this member. The sender's estimate may be too high.
+    if (position.index > replica.status.lastIndex && missingBytes <= pages.store.usedBytes + (pageBytes ?? 0) / 4)
+      needsReopening(true);
+    throw new DiskError('ENOSPC', `the disk lacks ${Math.ceil(missingBytes)} bytes for a second copy of the data`);
+  }
+
+  /** Whether the snapshot has become the member's state. */
+  async install(snapshot: DurableSnapshot, from: PeerAddress, leaderTerm: number): Promise<boolean> {
+    const { replica, files, clock, catalog, pages, taker, log, adopt, needsReopening } = this.#parts;
+    const { base } = snapshot;
+    const isFile = 'stored' in snapshot;
+    const lacksRoom = isFile && (await this.#missingBytes(PAGE_BYTES_PER_DATA_BYTE * snapshot.stored.fileBytes)) > 0;
+    if (lacksRoom && base.index > replica.appliedIndex) {
+      needsReopening(false);
+      return true;
+    }
+    const state = isFile ? await restoreState(files.chunks(snapshot.stored), clock, catalog, pages.store) : snapshot.state;
+    adopt(state);
+    const earlier = replica.state;
+    const installed = replica.offerSnapshot({ from, leaderTerm, base, state });
+    (installed ? earlier : state).end();
+    if (!installed && !isFile) taker.replaceCheckpointSoon();
+    log.info(
+      { event: 'snapshot-received', index: base.index, term: base.term, installed, from: from.name },
+      'received a snapshot',
+    );
+    return installed;
+  }
+
+  /** The disk space that further pages lack beside the current ones; 0 if those are too few to matter. */
+  async #missingBytes(pageBytes: number): Promise<number> {
+    const { diskWatch, pages, segmentBytes } = this.#parts;
+    await diskWatch.check();
+    const { fileBytes, usedBytes } = pages.store;
+    const freeBytes = (diskWatch.freeBytes ?? Infinity) + Math.max(0, fileBytes - usedBytes);
+    return usedBytes > segmentBytes ? pageBytes + diskWatch.reserveBytes() - freeBytes : 0;
+  }
+}

@@ -1,0 +1,106 @@
+/** Decides how much of the log stays on disk for other members (rule S17), and reads it for the core. */
+import type { NodeLimits } from '../../api/node-settings.ts';
+import type { MemberId } from '../../base/ids.ts';
+import type { EntriesToRead } from '../../consensus/core.ts';
+import { DiskError } from '../../disk/disk.ts';
+import type { WriteAheadLog } from '../../disk/types.ts';
+import type { DiskWatch } from '../integrity/disk-watch.ts';
+import type { Log } from '../log.ts';
+import type { Replica } from '../replica.ts';
+import type { SnapshotSender } from './sender.ts';
+
+/** The log may take this share of the space that nothing else needs, and of the whole volume. */
+const SHARE_OF_FREE_SPACE = 1 / 2;
+const SHARE_OF_VOLUME = 1 / 8;
+/** Beyond this many segments and twice the data, a snapshot is faster. */
+const WORTHWHILE_SEGMENTS = 64;
+/** A follower doesn't know when a member that was away has caught up, but may become its leader. */
+const RETURNED_MS = 60_000;
+
+export interface LogKeeperParts {
+  readonly replica: Replica;
+  readonly kept: WriteAheadLog['kept'];
+  readonly sender: SnapshotSender;
+  readonly diskWatch: DiskWatch;
+  readonly limits: NodeLimits;
+  readonly log: Log;
+}
+
+export class LogKeeper {
+  readonly #parts: LogKeeperParts;
+  /** Where the log in memory began when a member went away, and when it was last missed. */
+  readonly #absences = new Map<MemberId, { readonly after: number; readonly atMs: number }>();
+  #roomBytes = 0;
+  #isTrimming = false;
+
+  constructor(parts: LogKeeperParts) {
+    this.#parts = parts;
+  }
+
+  get bytesMax(): number {
+    const { limits, replica } = this.#parts;
+    const worthwhileBytes = Math.max(WORTHWHILE_SEGMENTS * limits.segmentBytes, 2 * replica.state.dataBytes);
+    return Math.min(limits.keptLogBytesMax, worthwhileBytes, this.#roomBytes);
+  }
+
+  /** The entries after this index are in memory or on disk. */
+  get floor(): number {
+    const { kept, limits, replica } = this.#parts;
+    return Math.min(replica.status.firstIndex - 1, limits.keptLogBytesMax > 0 ? kept.floor : Infinity);
+  }
+
+  onDiskChecked(): void {
+    const { diskWatch, kept } = this.#parts;
+    const unneededBytes = (diskWatch.freeBytes ?? 0) + kept.bytes - 2 * diskWatch.reserveBytes();
+    this.#roomBytes = Math.max(0, Math.min(SHARE_OF_FREE_SPACE * unneededBytes, SHARE_OF_VOLUME * (diskWatch.totalBytes ?? 0)));
+  }
+
+  onTick(nowMs: number): void {
+    const { replica, kept, limits, sender } = this.#parts;
+    if (limits.keptLogBytesMax === 0) return;
+    replica.enqueue({ type: 'log-kept', after: kept.floor });
+    this.#noteAbsences(nowMs);
+    const { firstIndex, progress } = replica.status;
+    const needs = [
+      ...progress.map(({ matchIndex }) => matchIndex),
+      ...[...this.#absences.values()].map(({ after }) => after),
+      ...sender.indexes,
+    ];
+    if (this.#isTrimming) return;
+    this.#isTrimming = true;
+    void kept
+      .keep(Math.min(firstIndex - 1, ...needs.filter((index) => index >= this.floor)), this.bytesMax)
+      .catch((error: unknown) => this.#report(error))
+      .finally(() => (this.#isTrimming = false));
+  }
+
+  #noteAbsences(nowMs: number): void {
+    const { replica, kept } = this.#parts;
+    const { status, network } = replica;
+    for (const { id } of status.configuration.members) {
+      const progress = status.progress.find((each) => each.id === id);
+      const isAway = progress
+        ? !progress.active || progress.state === 'probe'
+        : id !== status.id && network.isConnected?.(id) === false;
+      const earlier = this.#absences.get(id);
+      if (isAway) this.#absences.set(id, { after: earlier?.after ?? Math.max(kept.floor, status.firstIndex - 1), atMs: nowMs });
+      else if (progress?.caughtUp || (earlier && earlier.after < kept.floor)) this.#absences.delete(id);
+    }
+    for (const [id, { atMs }] of this.#absences) if (nowMs - atMs > RETURNED_MS) this.#absences.delete(id);
+  }
+
+  /** If that fails, the member gets a snapshot. */
+  async read(wanted: EntriesToRead): Promise<void> {
+    const { kept, replica } = this.#parts;
+    const entries = await kept.read(wanted.from).catch((error: unknown) => this.#report(error));
+    replica.enqueue({ type: 'entries-read', ...wanted, entries: entries ?? [] });
+  }
+
+  #report(error: unknown): undefined {
+    if (!(error instanceof DiskError)) throw error;
+    this.#parts.log.warn(
+      { event: 'log-not-kept', error: error.message },
+      'failed to read or delete the log that is kept for other members',
+    );
+  }
+}

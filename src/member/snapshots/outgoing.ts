@@ -1,0 +1,103 @@
+/** A snapshot for another member or a backup. From feature level 4 on, it is encoded from a fork as it is read. Below, it is a file. */
+import type { Clock } from '../../base/clock.ts';
+import type { Random } from '../../base/random.ts';
+import type { LogBase } from '../../consensus/core.ts';
+import { DiskError } from '../../disk/disk.ts';
+import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
+import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { SnapshotHeader } from '../../disk/types.ts';
+import type { SnapshotOffer } from '../../net/peer/frame.ts';
+import { isPageError } from '../../pages/page-file.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import { keyspaceChunks } from '../../store/snapshot/writer.ts';
+
+/** The size of the checksum at the end of a snapshot file. */
+const CHECKSUM_BYTES = 4;
+/** At most, when a snapshot is loaded. */
+export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
+
+/** Its owner must close it. */
+export interface OutgoingSnapshot {
+  readonly base: LogBase;
+  /** Null if it is unknown. */
+  readonly stateHash: string | null;
+  readonly offer: Pick<SnapshotOffer, 'totalBytes' | 'checksum' | 'pageBytes'>;
+  readonly estimatedBytes: number;
+  /** The next bytes, in a buffer of their own. Fewer than `length` only at the end. One call at a time. @throws see `isUnreadable` */
+  read(length: number): Promise<Buffer>;
+  /** Continues at another offset. Only a file can do that. */
+  seek?(offset: number): void;
+  close(): Promise<void>;
+}
+
+export function isUnreadable(error: unknown): boolean {
+  return error instanceof DiskError || isPageError(error);
+}
+
+/** @throws DiskError */
+export async function outgoingFile(
+  files: SnapshotFiles,
+  stored: StoredSnapshot,
+  stateHash: string | null,
+): Promise<OutgoingSnapshot> {
+  const { header, fileBytes } = stored;
+  const source = await files.open(stored);
+  const checksum = await source.read(fileBytes - CHECKSUM_BYTES, CHECKSUM_BYTES).catch(async (error: unknown) => {
+    await source.close();
+    throw error;
+  });
+  let offset = 0;
+  return {
+    base: header.base,
+    stateHash,
+    offer: { totalBytes: fileBytes, checksum: checksum.readUInt32LE(0) },
+    estimatedBytes: fileBytes,
+    read: async (length) => {
+      const start = offset;
+      offset = Math.min(fileBytes, start + length);
+      return offset > start ? source.read(start, offset - start) : Buffer.alloc(0);
+    },
+    seek: (wanted) => (offset = wanted),
+    close: () => source.close(),
+  };
+}
+
+export interface StreamParts {
+  /** The stream ends it. */
+  readonly fork: Keyspace;
+  readonly header: SnapshotHeader;
+  readonly stateHash: string;
+  /** Of the state that was forked. */
+  readonly pageBytes: number;
+  readonly random: Random;
+}
+
+export function outgoingStream({ fork, header, stateHash, pageBytes, random }: StreamParts): OutgoingSnapshot {
+  const pieces = encodeSnapshot(header, keyspaceChunks(fork, true));
+  let rest: Uint8Array = Buffer.alloc(0);
+  const read = async (length: number): Promise<Buffer> => {
+    const bytes = Buffer.allocUnsafeSlow(length);
+    for (let end = 0; end < length;) {
+      if (rest.length === 0) {
+        const next = await pieces.next();
+        if (next.done) {
+          fork.end();
+          return bytes.subarray(0, end);
+        }
+        rest = next.value;
+      }
+      const part = rest.subarray(0, length - end);
+      bytes.set(part, end);
+      end += part.length;
+      rest = rest.subarray(part.length);
+    }
+    return bytes;
+  };
+  const { dataBytes } = fork;
+  const offer = {
+    totalBytes: 0,
+    checksum: random.uint32(),
+    pageBytes: Math.min(pageBytes, Math.ceil(PAGE_BYTES_PER_DATA_BYTE * dataBytes)),
+  };
+  return { base: header.base, stateHash, offer, estimatedBytes: dataBytes, read, close: async () => fork.end() };
+}
