@@ -102,6 +102,7 @@ bench.lua = newer-servers
 bench.shards = build
 bench.scale = build
 bench.failover = build $(if $(findstring losses,$(ONLY)),go)
+suite.large-copies = build
 suite.redis = build tcl
 suite.release = release-tools
 suite.bullmq = build redis
@@ -184,7 +185,7 @@ e2e-run: install node redis go python
 	$(ON_CLUSTER) kubectl --namespace quorate-system rollout restart deployment/quorate >/dev/null
 	$(ON_CLUSTER) kubectl --namespace quorate-system rollout status deployment/quorate --timeout=3m >/dev/null
 	$(ON_CLUSTER) $(JEST) --selectProjects $(E2E_TIER) $(if $(FILES),--testPathPatterns '$(FILES)') --runInBand $(call report,$(E2E_TIER))
-	$(if $(KUBECONFIG)$(filter endurance soak,$(E2E_TIER)),,\
+	$(if $(KUBECONFIG)$(filter endurance soak large-data,$(E2E_TIER)),,\
 	  docker exec $(CLUSTER)-control-plane cat /var/log/kubernetes/audit.log | TIER=$(E2E_TIER) node test/e2e/golden-coverage.ts)
 
 # Records the answers of the API server in test/golden.

@@ -36,6 +36,7 @@ export default {
     { ...common, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.test.ts'] },
     { ...common, displayName: 'e2e-features', testMatch: ['<rootDir>/test/suites/features/**/*.test.ts'] },
     { ...common, displayName: 'endurance', testMatch: ['<rootDir>/test/suites/endurance/**/*.test.ts'] },
+    { ...common, displayName: 'large-data', testMatch: ['<rootDir>/test/suites/large-data/**/*.test.ts'] },
     { ...common, displayName: 'soak', testMatch: ['<rootDir>/test/suites/soak/**/*.test.ts'] },
   ],
 };

@@ -1203,6 +1203,82 @@ spec:
                       minimum: 1
                       maximum: 300
                       format: int32
+                    resources:
+                      description: Resources of each archiver, also while it restores.
+                      type: object
+                      properties:
+                        requests:
+                          description: Reserved resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: Reserved CPU; by default 50m, or that of a member if it is less.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use an amount of CPU above zero such as 500m or 2
+                                  messageExpression: string(self) + " is not a valid quantity; use an amount of CPU above zero such as 500m or 2"
+                            memory:
+                              description: Reserved memory; by default 256Mi, or that of a member if it is less.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                            ephemeral-storage:
+                              description: Reserved disk space on the node. The pod needs up to twice the data of a shard.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                        limits:
+                          description: Maximum resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPU limit; by default, that of a member.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use an amount of CPU above zero such as 500m or 2
+                                  messageExpression: string(self) + " is not a valid quantity; use an amount of CPU above zero such as 500m or 2"
+                            memory:
+                              description: Memory limit; by default, that of a member, so that the longest value fits.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''256Mi'')) >= 0'
+                                  message: the memory limit must be at least 256Mi
+                            ephemeral-storage:
+                              description: Limit for disk space on the node; a pod above it is evicted.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
                     drill:
                       description: >-
                         When the archiver restores everything from the storage as a test, without changing the cluster. The first
@@ -1758,6 +1834,82 @@ spec:
                       type: string
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                    resources:
+                      description: Resources of the link.
+                      type: object
+                      properties:
+                        requests:
+                          description: Reserved resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: Reserved CPU; by default 50m, or that of a member if it is less.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use an amount of CPU above zero such as 500m or 2
+                                  messageExpression: string(self) + " is not a valid quantity; use an amount of CPU above zero such as 500m or 2"
+                            memory:
+                              description: Reserved memory; by default 256Mi, or that of a member if it is less.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                            ephemeral-storage:
+                              description: Reserved disk space on the node. The pod needs up to twice the data of a shard.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                        limits:
+                          description: Maximum resources.
+                          type: object
+                          properties:
+                            cpu:
+                              description: CPU limit; by default, that of a member.
+                              anyOf:
+                                - type: integer
+                                - type: string
+                              x-kubernetes-int-or-string: true
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use an amount of CPU above zero such as 500m or 2
+                                  messageExpression: string(self) + " is not a valid quantity; use an amount of CPU above zero such as 500m or 2"
+                            memory:
+                              description: Memory limit; by default, that of a member, so that the longest value fits.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''256Mi'')) >= 0'
+                                  message: the memory limit must be at least 256Mi
+                            ephemeral-storage:
+                              description: Limit for disk space on the node; a pod above it is evicted.
+                              type: string
+                              maxLength: 32
+                              x-kubernetes-validations:
+                                - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                                  message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                                  messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                                - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                                  message: a size this large is not supported; the limit is 4Pi
                     service:
                       description: 'With peer.address: the Service <name>-link, to which the other site connects.'
                       type: object

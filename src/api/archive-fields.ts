@@ -3,6 +3,7 @@ import * as z from 'zod';
 import { clusterId, memberId } from './identity.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
+import { companionResources } from './companion-resources.ts';
 
 export const GAPS_MAX = 8;
 export const DAMAGED_OBJECTS = ['Fail', 'Skip'] as const;
@@ -118,6 +119,7 @@ export const backupSettingsSchema = z.object({
     'Seconds between uploads of the log. If all members are lost, so are the writes since the last upload.',
     { format: 'int32' },
   ),
+  resources: field(companionResources.optional(), 'Resources of each archiver, also while it restores.'),
   drill: field(
     z.object(scheduleFields).optional(),
     'When the archiver restores everything from the storage as a test, without changing the cluster. The first drill starts at once.',

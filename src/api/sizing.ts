@@ -95,11 +95,6 @@ export function dataBytesMaxOf(spec: SizedSpec, reported: readonly number[] = []
   return Math.max(dataBytesMaxOfMemory(memory), least);
 }
 
-/** Whether the data may grow beyond what fits into the memory of a pod. */
-export function exceedsMemory(spec: SizedSpec): boolean {
-  return dataBytesMaxOf(spec) > dataBytesMaxOfMemory(spec.podTemplate.spec.resources.limits.memory);
-}
-
 /** The least default for a memory limit such as `512Mi`. */
 export function dataBytesMaxOfMemory(memoryLimit: string): number {
   return Math.floor(bytesOf(memoryLimit) * DATA_MEMORY_FRACTION);

@@ -36,6 +36,8 @@ export const PAGES_FILE = 'current/pages';
 export const NEXT_FOLDER = 'next';
 const IDENTITY_FILE = 'identity';
 const ASIDE_PREFIX = 'aside-';
+/** In a new folder whose checkpoint needs the pages of the old one, until they have moved. */
+const INHERITS_PAGES_FILE = 'inherits-pages';
 
 /**
  * Space that stays free next to a folder set aside and a full copy of its data (rule S17: a snapshot and two segments), unless
@@ -70,6 +72,7 @@ export async function openDataFolder(disk: Disk, random: Random): Promise<Result
   await removeTemporaries(disk, CURRENT_FOLDER);
   const identity = await readIdentityIn(disk, CURRENT_FOLDER);
   if (!identity.ok) return identity;
+  await moveInheritedPages(disk, identity.value);
   await removeLeftovers(disk, identity.value);
   return succeed(new DataFolder(disk, random, identity.value, await findAside(disk)));
 }
@@ -105,7 +108,11 @@ async function makeCurrent(disk: Disk, random: Random, names: readonly string[])
 }
 
 async function prepareNext(disk: Disk, identity: Identity, fill: FillFolder = async () => undefined): Promise<void> {
-  const folders = { wal: pathIn(NEXT_FOLDER, 'wal'), snapshots: pathIn(NEXT_FOLDER, 'snapshots') };
+  const folders = {
+    wal: pathIn(NEXT_FOLDER, 'wal'),
+    snapshots: pathIn(NEXT_FOLDER, 'snapshots'),
+    pages: pathIn(NEXT_FOLDER, 'pages'),
+  };
   await disk.makeFolder(folders.wal);
   await disk.makeFolder(folders.snapshots);
   await fill(folders);
@@ -132,18 +139,38 @@ async function replaceCurrent(disk: Disk, memberId: MemberId): Promise<string> {
 export interface MemberFolders {
   readonly wal: string;
   readonly snapshots: string;
+  readonly pages: string;
 }
 
 /** Writes a log and a snapshot durably to the given folders. */
 export type FillFolder = (folders: MemberFolders) => Promise<void>;
 
+/** For a `FillFolder`: the new folder gets the pages of the old one, which is then deleted instead of being kept. @throws DiskError */
+export async function inheritPages(disk: Disk): Promise<void> {
+  await writeDurably(disk, NEXT_FOLDER, INHERITS_PAGES_FILE, Buffer.alloc(0));
+}
+
+async function moveInheritedPages(disk: Disk, { formerIds }: Identity): Promise<boolean> {
+  const [marker, aside] = [pathIn(CURRENT_FOLDER, INHERITS_PAGES_FILE), `${ASIDE_PREFIX}${formerIds[0] ?? ''}`];
+  if (!(await disk.exists(marker))) return false;
+  await disk.syncFolder('');
+  if (await disk.exists(pathIn(aside, 'pages'))) await disk.rename(pathIn(aside, 'pages'), PAGES_FILE);
+  await disk.syncFolder(CURRENT_FOLDER);
+  await disk.remove(aside);
+  await disk.syncFolder('');
+  await disk.remove(marker);
+  return true;
+}
+
 /** Reads the identity without changing anything, for a folder that no node is using. */
 export async function readIdentity(disk: Disk): Promise<Result<Identity, FolderDamage>> {
   const names = await disk.list('');
-  if (names.includes(CURRENT_FOLDER)) return readIdentityIn(disk, CURRENT_FOLDER);
-  const message = names.includes(NEXT_FOLDER)
-    ? 'an earlier change to this folder was interrupted; start the member once to complete or undo the change'
-    : 'there is no folder "current": this is not the data folder of a member';
+  const lacksPages = (await disk.exists(pathIn(CURRENT_FOLDER, INHERITS_PAGES_FILE))) && !(await disk.exists(PAGES_FILE));
+  if (names.includes(CURRENT_FOLDER) && !lacksPages) return readIdentityIn(disk, CURRENT_FOLDER);
+  const message =
+    lacksPages || names.includes(NEXT_FOLDER)
+      ? 'an earlier change to this folder was interrupted; start the member once to complete or undo the change'
+      : 'there is no folder "current": this is not the data folder of a member';
   return refuse({ type: 'damaged', file: CURRENT_FOLDER, message });
 }
 
@@ -159,7 +186,8 @@ export async function installFolder(disk: Disk, identity: Identity, fill: FillFo
   if (before !== null) {
     assert(identity.formerIds[0] === before.value.memberId, 'the folder set aside is that of the newest former id');
     for (const name of await disk.list('')) if (name.startsWith(ASIDE_PREFIX)) await disk.remove(name);
-    return replaceCurrent(disk, before.value.memberId);
+    const aside = await replaceCurrent(disk, before.value.memberId);
+    return (await moveInheritedPages(disk, identity)) ? null : aside;
   }
   await disk.rename(NEXT_FOLDER, CURRENT_FOLDER);
   await disk.syncFolder('');

@@ -113,7 +113,12 @@ export class KeptLog {
 
   async #entriesIn({ path, salt }: KeptSegment, { start, end }: Span): Promise<Map<number, Entry>> {
     const file = await this.#disk.open(path);
-    const bytes = await file.read(start, end - start).finally(() => file.close());
+    let bytes: Buffer;
+    try {
+      bytes = await file.read(start, end - start);
+    } finally {
+      await file.close();
+    }
     const entries = new Map<number, Entry>();
     for (let offset = 0; offset < end - start;) {
       const batch = readBatch(bytes, offset, salt);

@@ -17,9 +17,9 @@ import { NodePageFile } from './node-page-file.ts';
 import { MemoryPageFile } from './memory-page-file.ts';
 
 const MIB = 1024 * 1024;
-/** A process may hold two or three states at once. */
+/** A process may hold two or three states at once. The kernel caches more of the file if it has memory to spare. */
 const CACHE_SHARE_OF_MEMORY = 1 / 8;
-const CACHE_BYTES_MAX = 256 * MIB;
+const CACHE_BYTES_MAX = 32 * MIB;
 
 export function scratchCacheBytes(): number {
   const limitBytes = process.constrainedMemory();

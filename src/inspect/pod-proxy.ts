@@ -27,6 +27,8 @@ export const PROXY_LIMITS = {
   adminMs: 15_000,
   /** A member reads its log from disk, or replays it. */
   recoveryMs: 600_000,
+  /** It may also copy all its data. */
+  rewriteMs: 24 * 3_600_000,
 } as const;
 
 export class PodProxy {
@@ -70,7 +72,7 @@ export class PodProxy {
   /** @throws MissingPermissionError */
   async recover(pod: string, request: RecoverRequest, token: string): Promise<Result<Recovered, NodeFailure>> {
     const call = { method: 'POST', path: ADMIN_PATHS.recover, headers: headersOf(token), body: request } as const;
-    return read(recovered, await this.#call(pod, { ...call, deadlineMs: PROXY_LIMITS.recoveryMs }));
+    return read(recovered, await this.#call(pod, { ...call, deadlineMs: PROXY_LIMITS.rewriteMs }));
   }
 
   async #call(pod: string, call: RawRequest): Promise<Result<unknown, NodeFailure>> {

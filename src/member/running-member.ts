@@ -70,6 +70,7 @@ import { CatchUp } from './snapshots/catch-up.ts';
 import type { OwnCatchUp } from './snapshots/catch-up.ts';
 import { LogKeeper } from './snapshots/log-keeper.ts';
 import { SnapshotInstaller } from './snapshots/installer.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -576,7 +577,10 @@ export class RunningMember implements PeerHandler {
   async #checkDisk(): Promise<void> {
     await this.diskWatch.check();
     this.#logKeeper.onDiskChecked();
-    const lacksRoom = this.#pages.checkpointPin ? this.diskWatch.isFull : this.diskWatch.isTight;
+    const holdsPages = this.replica.state.pages.counts.held * PAGE_BYTES > this.#parts.config.limits.segmentBytes;
+    const lacksRoom = this.#pages.checkpointPin
+      ? this.#needsCheckpointFirst || (this.diskWatch.isFull && holdsPages)
+      : this.diskWatch.isTight;
     if (lacksRoom && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
     if (this.#stopped) return;
     const isFull = this.diskWatch.isFull || this.#pages.store.cache.isStuck;

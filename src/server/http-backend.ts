@@ -113,14 +113,13 @@ export class NodeHttpBackend implements HttpBackend {
   #completeness: Completeness | null = null;
   /** Each takes a round trip to a majority, but no disk write. */
   readonly #confirmations = new Durations();
-  readonly #upload: RestoreUpload;
+  #upload: Promise<RestoreUpload> | null = null;
   readonly #chunks: ChunkCalls;
   #rendered: { readonly atMs: number; readonly metrics: RenderedMetrics } | null = null;
 
   constructor(parts: HttpBackendParts) {
     this.#parts = parts;
     this.#chunks = new ChunkCalls(parts.node);
-    this.#upload = new RestoreUpload(new RestoreScratch(parts.node.ports.disk, parts.node.memory.dataBytesMax));
   }
 
   get tls(): MemberTls | undefined {
@@ -349,52 +348,64 @@ export class NodeHttpBackend implements HttpBackend {
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
     if (request.dataBytes > dataBytesMax) {
       return notRestorable(
-        `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with more memory`,
+        `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with a larger volume or more memory`,
       );
     }
-    const added = this.#upload.add(request.offset, bytes);
+    const added = (await this.#openUpload()).add(request.offset, bytes);
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
   }
 
   async restoreReplay(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[] = []): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    const answer = await this.#upload.replay.answer(request, body, node.config.limits.dataBytesMax);
+    const answer = await (await this.#openUpload()).replay.answer(request, body, node.config.limits.dataBytesMax);
     return answer.ok ? { ok: true, body: answer.value } : { ok: false, status: 409, ...answer.reason, leader: null };
   }
 
+  #openUpload(): Promise<RestoreUpload> {
+    const { node } = this.#parts;
+    return (this.#upload ??= RestoreScratch.open(node.ports, node.memory.dataBytesMax).then(
+      (scratch) => new RestoreUpload(scratch),
+      (error: unknown) => {
+        this.#upload = null;
+        throw error;
+      },
+    ));
+  }
+
   async restore(request: RestoreRequest): Promise<AdminOutcome> {
-    const state = this.#upload.finish(request);
-    const discard = this.#upload.scratch.takeOver();
+    const opening = this.#openUpload();
+    this.#upload = null;
+    const upload = await opening;
     try {
-      return state.ok ? await this.#restoreUploaded(request, state.value, discard) : notRestorable(state.reason);
+      const state = upload.finish(request);
+      return state.ok ? await this.#restoreUploaded(request, state.value, upload.scratch) : notRestorable(state.reason);
     } finally {
-      discard();
+      await upload.scratch.close();
     }
   }
 
-  async #restoreUploaded(request: RestoreRequest, state: StateMachine, onWritten: () => void): Promise<AdminOutcome> {
+  async #restoreUploaded(request: RestoreRequest, state: StateMachine, scratch: RestoreScratch): Promise<AdminOutcome> {
     // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
     const objects = state.spaces.view('objects');
     if (this.#parts.node.config.s3Port === undefined && objects.table('objects').size + objects.table('versions').size > 0)
       return notRestorable(NO_S3_API);
     if (!(await this.#chunks.hasAllOf(state, request.clusterId)))
       return notRestorable('the data has objects whose chunks this member has not received');
-    return this.#install(request, state, onWritten);
+    return this.#install(request, state, scratch);
   }
 
   async emptyShard(request: EmptyShardRequest): Promise<AdminOutcome> {
     return this.#install({ ...request, index: 0 }, emptyShardState(this.#parts.node.config.shard, request, scratchPages()));
   }
 
-  /** @param onWritten the member loads the data again from its folder, and needs the memory */
-  async #install(request: RestoreRequest, state: StateMachine, onWritten?: () => void): Promise<AdminOutcome> {
+  /** @param scratch where the state is, if it was received */
+  async #install(request: RestoreRequest, state: StateMachine, scratch: RestoreScratch | null = null): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { number = node.config.shard } = state.shard ?? {};
     if (number !== node.config.shard)
       return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
-    const install = async (): Promise<DataFolder> =>
-      installRestored(node.ports, node.config.name, request, state).finally(onWritten);
+    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state, scratch);
     return (await node.restore(request.memberId, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 

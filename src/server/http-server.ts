@@ -321,7 +321,10 @@ async function sendSnapshot(response: Response, outcome: SnapshotOutcome): Promi
   try {
     // The next piece is requested only once the socket no longer needs this one, whose memory may then be freed.
     // Commands get their turn in between, however fast the client is.
-const socket = new Writable({ highWaterMark: 0, write: (piece: Uint8Array, _, written) => response.write(piece, (error) => setImmediate(written, error)) });
+    const socket = new Writable({
+      highWaterMark: 0,
+      write: (piece: Uint8Array, _, written) => response.write(piece, (error) => setImmediate(written, error)),
+    });
     response.once('close', () => socket.destroy());
     await pipeline(outcome.bytes, socket);
     response.end();

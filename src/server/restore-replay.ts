@@ -141,7 +141,7 @@ export class RestoreReplay {
     this.#open = null;
     this.#kept = { keyspace: kept, crc32: checksum };
     if (keepsEtcd) this.#objectBytes = keyspace.spaces.bytes;
-    this.#head = keyspaceChunks(keyspace, false);
+    this.#head = headChunks(keyspace);
     return succeed({});
   }
 
@@ -158,6 +158,13 @@ export class RestoreReplay {
     if (chunks.length === 0) this.#head = null;
     return succeed(Buffer.concat(chunks));
   }
+}
+
+/** The archiver sends the objects back, so their pages are free for that. */
+function* headChunks(keyspace: Keyspace): Generator<Buffer, void, undefined> {
+  yield* keyspaceChunks(keyspace, false);
+  keyspace.spaces.clear();
+  keyspace.settle();
 }
 
 /** Empties `keys`. */

@@ -1,42 +1,74 @@
-/** The pages of a restore that an empty member is receiving. All its keyspaces share them, so that keys move between those without a copy. */
+/**
+ * The pages of a restore that an empty member is receiving. All its keyspaces share them, so that keys move between those without a copy.
+ * In the end, their file becomes that of the member.
+ */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { CURRENT_FOLDER } from '../disk/data-folder.ts';
 import type { Disk, OpenPageFile } from '../disk/disk.ts';
+import { pathIn, TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
+import type { NodePorts } from '../member/ports.ts';
+import { Bitmap } from '../pages/bitmap.ts';
 import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
+import { reachableFrom } from '../pages/references.ts';
+import { rootsOf } from '../store/checkpoint.ts';
+import type { StateMachine } from '../store/state-machine.ts';
+
+/** Probes are answered in between. */
+const PAGES_PER_TURN = 4096;
 
 export class RestoreScratch {
+  pages: Pages;
   readonly #disk: Disk;
-  readonly #cacheBytes: number;
-  #open: { readonly file: OpenPageFile; readonly pages: Pages } | null = null;
+  readonly #path: string;
+  readonly #file: OpenPageFile;
+  #closing: Promise<void> | null = null;
 
-  constructor(disk: Disk, cacheBytes: number) {
-    this.#disk = disk;
-    this.#cacheBytes = cacheBytes;
+  constructor(disk: Disk, path: string, file: OpenPageFile, cacheBytes: number) {
+    [this.#disk, this.#path, this.#file] = [disk, path, file];
+    this.pages = new Pages(new PageStore(file, { bytesMax: cacheBytes }));
   }
 
-  get pages(): Pages {
-    if (this.#open) return this.#open.pages;
-    const file = this.#disk.scratchPages();
-    this.#open = { file, pages: new Pages(new PageStore(file, { bytesMax: this.#cacheBytes })) };
-    return this.#open.pages;
+  /** The next start deletes the file, unless it has been moved. @throws DiskError */
+  static async open({ disk, random }: Pick<NodePorts, 'disk' | 'random'>, cacheBytes: number): Promise<RestoreScratch> {
+    const path = pathIn(CURRENT_FOLDER, `restore-${random.hex(8)}${TEMPORARY_SUFFIX}`);
+    return new RestoreScratch(disk, path, await disk.openPages(path), cacheBytes);
   }
 
-  /** Frees the memory and the disk space. Whatever still uses the pages gets a PagesClosedError. */
+  /** Starts over. Whatever still uses the earlier pages gets a PagesClosedError. */
   discard(): void {
-    this.takeOver()();
+    this.pages.end();
+    this.pages = new Pages(this.pages.store);
   }
 
-  /** Returns a function that discards the current pages. Later requests get new ones. */
-  takeOver(): () => void {
-    const open = this.#open;
-    this.#open = null;
-    return () => {
-      open?.pages.end();
-      open?.pages.cache.resize(0);
-      // The file has no name, so nothing depends on how closing it ends.
-      open?.pages.store
-        .close()
-        .then(() => open.file.close())
-        .catch(() => undefined);
-    };
+  /** Frees the pages of all other keyspaces, such as the rest of a damaged backup. A checkpoint would keep them forever. */
+  async keepOnly({ offlineKeyspace: keyspace, pages }: StateMachine): Promise<void> {
+    keyspace.settle();
+    const reached = new Bitmap();
+    for (const { number } of reachableFrom(pages, rootsOf(keyspace))) {
+      reached.add(number);
+      if (reached.count % PAGES_PER_TURN === 0) await nextTurn();
+    }
+    pages.garbage.clear();
+    for (let number = pages.store.allocator.end; number > 0; number -= 1)
+      if (pages.owns(number) && !reached.has(number)) pages.retire(number, pages.store.lastStamp);
+  }
+
+  /** @throws DiskError */
+  moveTo(path: string): Promise<void> {
+    return this.#disk.rename(this.#path, path);
+  }
+
+  /** Frees the memory, and the disk space unless the file was moved. May be called more than once. @throws DiskError */
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close());
+  }
+
+  async #close(): Promise<void> {
+    this.pages.end();
+    this.pages.cache.resize(0);
+    await this.pages.store.close();
+    await this.#file.close();
+    await this.#disk.remove(this.#path);
   }
 }

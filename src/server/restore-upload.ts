@@ -110,10 +110,11 @@ export function emptyShardState(number: number, { featureLevel, slots }: EmptySh
 
 /** Replaces an empty data folder with that of the only member of a new cluster. @throws DiskError */
 export async function installRestored(
-  { disk, clock, random }: NodePorts,
+  { disk, clock, random }: Pick<NodePorts, 'disk' | 'clock' | 'random'>,
   name: string,
   request: RestoreRequest,
   state: StateMachine,
+  scratch: RestoreScratch | null,
 ): Promise<DataFolder> {
   const memberId = generateMemberId(random);
   const membership = { clusterId: request.clusterId, generation: request.generation ?? FIRST_GENERATION, bootstrap: null };
@@ -126,7 +127,10 @@ export async function installRestored(
     protocol: request.protocol ?? null,
   };
   const base = soleMemberBase({ index: request.index, term: 0 }, 0, EMPTY_CONFIGURATION, { id: memberId, name }, []);
-  await writeNewMember({ disk, clock, random, identity, base, state });
+  await scratch?.keepOnly(state);
+  await writeNewMember({ disk, clock, random, identity, base, state, movePages: scratch?.moveTo.bind(scratch) });
+  // The member needs the memory.
+  await scratch?.close();
   const opened = await openDataFolder(disk, random);
   const folder = present(opened.ok ? opened.value : null, 'the folder has just been written');
   await folder.deleteAside();

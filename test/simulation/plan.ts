@@ -47,6 +47,8 @@ export interface Plan {
   readonly isLatest?: boolean;
   /** Longer entries of changes are split into parts. */
   readonly entryBytesMax?: number;
+  /** How much log is kept for members that are behind; none by default. At the lowest rate, a snapshot takes seconds. */
+  readonly copies?: { readonly keptLogBytesMax: number; readonly snapshotBytesPerSecond: number };
   readonly members: number;
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
   readonly losesNothing?: boolean;
@@ -151,6 +153,7 @@ export function drawPlan(seed: number): Plan {
     ...drawSwitches(seed, faultsMs),
     levelOneShare: seed % 4 === 1 ? 0.2 + 0.6 * new SeededRandom(seed ^ 0x1e7e1).fraction() : 0,
     isLatest: seed % 2 === 0,
+    copies: { keptLogBytesMax: 16 * 1024 * ((seed % 17) % 3) ** 4, snapshotBytesPerSecond: 1024 * (seed % 19 < 8 ? 4 : 256) },
     entryBytesMax: present(ENTRY_BYTES[(seed % 13) % ENTRY_BYTES.length], 'every seed has a size'),
     members,
     losesNothing: seed % 2 === 0,

@@ -50,7 +50,7 @@ const LIMITS: NodeConfig['limits'] = {
   snapshotLogBytes: 8192,
   logMemoryBytesMax: 64 * 1024,
   writeBytesPerSecondMin: 1024,
-  keptLogBytesMax: 16 * 1024,
+  keptLogBytesMax: 0,
   trailingEntries: 20,
   trailingBytesMax: 64 * 1024,
   snapshotBytesPerSecond: 256 * 1024,
@@ -126,7 +126,7 @@ export class World implements MachineWorld {
   constructor(builds: Builds, plan: Plan, options: RunOptions) {
     this.plan = plan;
     const dataBytesMax = plan.isCache === true ? CACHE_DATA_BYTES_MAX : LIMITS.dataBytesMax;
-    this.limits = { ...LIMITS, dataBytesMax, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
+    this.limits = { ...LIMITS, ...plan.copies, dataBytesMax, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
     this.eviction = plan.isCache === true ? CACHE_EVICTION : undefined;
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;

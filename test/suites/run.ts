@@ -42,6 +42,16 @@ const JOBS: Readonly<Record<string, Job>> = {
     about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
     load: onKind('e2e-features'),
   },
+  'large-data': {
+    about:
+      'an update, a lost volume, a restore and a second shard on kind, under load: DATA_MIB=512 VALUE_BYTES=16384 LOAD_KIB=2048',
+    load: onKind('large-data'),
+  },
+  'large-copies': {
+    about:
+      'new members, a standby, a restore, an export and an import on local processes: DATA_MIB=512 ONLY=members,standby,backup,files',
+    load: () => import('./large-data/local.ts'),
+  },
   sites: {
     about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',
     load: () => import('./sites/run.ts'),

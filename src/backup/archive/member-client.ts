@@ -16,7 +16,13 @@ import { expectingHost } from '../../net/tls/connect.ts';
 /** How long a member may be silent. After a failover, the others keep the entries only for a while. */
 const LOG_CALL_MS = 3000;
 const CHUNK_CALL_MS = 15_000;
-export const TRANSFER_CALL_MS = 120_000;
+const TRANSFER_CALL_MS = 120_000;
+const COPIED_BYTES_PER_MS_MIN = 2000;
+
+/** For a call in which the member may have to copy this much data. */
+export function copyingCallMs(bytes: number): number {
+  return TRANSFER_CALL_MS + Math.ceil(bytes / COPIED_BYTES_PER_MS_MIN);
+}
 
 /** The functions are called for each request, so that the token and the CA can be rotated. */
 export interface MemberAccess {

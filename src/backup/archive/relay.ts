@@ -12,7 +12,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { manifestName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import { ByteSender } from './byte-sender.ts';
-import { refusalCodeOf, TRANSFER_CALL_MS } from './member-client.ts';
+import { copyingCallMs, refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { Playback, reportingDamage, stateChunksOf } from './playback.ts';
 import type { LoadBackup, StateBuilder } from './source.ts';
@@ -21,9 +21,6 @@ import { ArchiveDamagedError } from './store.ts';
 import { folderOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
-
-/** At the end of a replay, the member may have to copy all keys that it keeps. */
-const COPIED_BYTES_PER_MS_MIN = 2000;
 
 /** The member is too old for a replay, or has no room for it. The archiver then has to build the state. */
 export class CannotReplayError extends Error {
@@ -106,7 +103,7 @@ class MemberReplay extends Playback implements StateBuilder {
     await this.#sender.flush();
     const { crc32 } = this.#sender;
     const keepsEtcd = relay.isShard0 && relay.checksum === null;
-    const timeoutMs = TRANSFER_CALL_MS + Math.ceil(this.#sentBytes / COPIED_BYTES_PER_MS_MIN);
+    const timeoutMs = copyingCallMs(this.#sentBytes);
     await this.#ask({ type: 'end', memberId, crc32, slots, keepsEtcd }, timeoutMs);
     relay.checksum = crc32;
     relay.endedBytes += this.#sentBytes;

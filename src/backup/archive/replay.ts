@@ -54,7 +54,7 @@ export class Replay extends Playback implements StateBuilder {
       checkState(state, backup.index, backup.stateHash);
       if (isVerified) return new Replay(archive, backup, state);
       // The snapshot contains its state hash, so that alone says nothing about the keys. But equal states have equal bytes.
-      for (const chunk of state.chunks()) {
+      for (const chunk of state.chunks({ isReusing: true })) {
         restored.update(chunk);
         await nextTurn();
       }

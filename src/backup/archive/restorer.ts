@@ -118,7 +118,7 @@ export class Restorer {
       const { further, sending } = await this.#sendFirst(upload);
       await sending;
       for (const read of further) await read().then((part) => upload.add(part));
-      await upload.finish(this.#relay?.checksum ?? undefined);
+      await upload.finish(this.#relay?.checksum ?? undefined, this.#relay?.endedBytes);
       this.#failure = null;
       log.info({ event: 'restored', restoredTime: this.#restoredTime }, 'restored the archive');
       return true;

@@ -14,7 +14,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { applyOffline, dropOperation, removalOperations } from '../offline-spaces.ts';
 import { ByteSender } from './byte-sender.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
-import { refusalCodeOf } from './member-client.ts';
+import { copyingCallMs, refusalCodeOf } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { ArchiveDamagedError } from './store.ts';
 
@@ -110,10 +110,14 @@ export class StateUpload {
   }
 
   /** @param replayed see `Relay.checksum` */
-  async finish(replayed?: number): Promise<void> {
+  async finish(replayed?: number, replayedBytes = 0): Promise<void> {
     await this.#sender.flush();
     const sum = this.#acceptsBytes === true ? { crc32: this.#sender.crc32 } : { sha256: this.#digest.digest('hex') };
-    await this.#member.post(ADMIN_PATHS.restore, { ...this.#cluster, index: this.#index, ...sum, replayed });
+    await this.#member.post(
+      ADMIN_PATHS.restore,
+      { ...this.#cluster, index: this.#index, ...sum, replayed },
+      copyingCallMs(this.#dataBytes + replayedBytes),
+    );
   }
 
   async #askForBytes(): Promise<boolean> {

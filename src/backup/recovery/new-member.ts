@@ -1,5 +1,5 @@
 /**
- * Writes the data folder of the single member that starts a new generation (rule S5): a snapshot of everything that was kept, and
+ * Writes the data folder of the single member that starts a new generation (rule S5): the state with everything that was kept, and
  * a log that starts after it. The configuration gets the position that its entry would have: after the last entry, in the next
  * term.
  */
@@ -16,8 +16,9 @@ import type { Random } from '../../base/random.ts';
 import type { Disk, DiskError } from '../../disk/disk.ts';
 import { installFolder } from '../../disk/data-folder.ts';
 import type { Identity, PeerRecord } from '../../disk/types.ts';
-import { openSnapshotFiles } from '../../disk/snapshot-files.ts';
 import { openLog } from '../../disk/write-ahead-log.ts';
+import { writeFirstState } from './first-state.ts';
+import type { FirstStateParts } from './first-state.ts';
 
 const GENERATION_ID_DIGITS = 16;
 /** This segment holds one record; later segments have the configured size. */
@@ -49,12 +50,8 @@ export function nextGeneration(before: Generation, random: Random): Generation {
   return { number: before.number + 1, id: random.hex(GENERATION_ID_DIGITS) };
 }
 
-export interface NewMemberParts {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface NewMemberParts extends FirstStateParts {
   readonly identity: Identity;
-  readonly base: LogBase;
   /** Modified in place by `changes` and `revisionJumpOperations`. */
   readonly state: StateMachine;
   /** Applied to the state first. */
@@ -73,10 +70,9 @@ export async function writeNewMember(parts: NewMemberParts): Promise<string | nu
     throw new Error('the data is from a standby that was copying, and is incomplete');
   const role = keepsRole || !state.primarySite ? [] : [{ type: 'primary-site', text: 'null', payload: Buffer.alloc(0) } as const];
   applyOffline(state, base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
-  return installFolder(disk, identity, async ({ wal, snapshots }) => {
-    const files = await openSnapshotFiles({ disk, folder: snapshots });
-    await files.writeFirst({ base, featureLevel: state.featureLevel }, state.chunks({ isReusing: true }));
-    const log = { disk, folder: wal, identity, clock, random, featureLevel: state.featureLevel };
+  return installFolder(disk, identity, async (folders) => {
+    await writeFirstState(parts, folders);
+    const log = { disk, folder: folders.wal, identity, clock, random, featureLevel: state.featureLevel };
     await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });
   });
 }

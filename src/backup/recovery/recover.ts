@@ -8,7 +8,7 @@ import type { Generation, MemberId } from '../../base/ids.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { Random } from '../../base/random.ts';
-import { generateMemberId } from '../../disk/data-folder.ts';
+import { generateMemberId, inheritPages, SNAPSHOTS_FOLDER } from '../../disk/data-folder.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { FORMER_IDS_MAX } from '../../disk/identity-file.ts';
 import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
@@ -25,6 +25,9 @@ import { PAGES_FILE } from '../../disk/data-folder.ts';
 import { PageStore } from '../../pages/page-store.ts';
 import { Pages } from '../../pages/pages.ts';
 import { openCheckpoint } from '../../store/checkpoint.ts';
+import { present } from '../../base/assert.ts';
+import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
+import type { NewMemberParts } from './new-member.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
@@ -38,7 +41,7 @@ export interface Recovered {
   readonly keys: number;
   /** Absent if the cluster has never had a bucket. */
   readonly s3?: RecoveredObjects | undefined;
-  /** Name of the folder beside `current` that keeps the previous content. */
+  /** Name of the folder beside `current` that keeps the previous content; null if there was no room for it. */
   readonly asideFolder: string | null;
 }
 
@@ -62,8 +65,10 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
   const state = await replayState(content);
   if (!state.ok) return state;
   const room = await checkFreeSpace(disk, state.value);
-  if (room !== null) return refuse(room);
-  const reserveBytes = state.value.dataBytes + FREE_SPACE_RESERVE_BYTES;
+  // The intact pages of a damaged folder stay as they are, because a person may need them.
+  const inherits = room !== null && content.isCheckpoint && folder.log.type === 'whole';
+  if (room !== null && !inherits) return refuse(room);
+  const reserveBytes = inherits ? FREE_SPACE_RESERVE_BYTES : neededBytesOf(state.value);
   const s3 = await collectChunks({
     disk,
     clusterId: folder.clusterId,
@@ -92,8 +97,30 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
     // Everything that is kept is in the snapshot, and any protocol can continue from it.
     protocol: null,
   };
-  const asideFolder = await writeNewMember({ disk, clock, random, identity, base, state: state.value, keepsRole: true });
+  const member = { disk, clock, random, identity, base, keepsRole: true };
+  const asideFolder = await (inherits ? writeWithOldPages(member, content) : writeNewMember({ ...member, state: state.value }));
   return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, s3: s3.value, asideFolder });
+}
+
+/** For a volume without room for a copy. Like a start, this only writes free pages, so the old folder is intact until it is replaced. */
+async function writeWithOldPages(
+  member: Omit<NewMemberParts, 'state'>,
+  { files, snapshot, entries }: FolderContent,
+): Promise<string | null> {
+  const { disk, random } = member;
+  const checkpoint = await files.whole(present(snapshot, 'the folder has a checkpoint'));
+  // After a killed process, a crash could still bring back an older checkpoint, whose pages are free.
+  await disk.syncFolder(SNAPSHOTS_FOLDER);
+  const file = await disk.openPages(PAGES_FILE);
+  const store = new PageStore(file, { bytesMax: scratchCacheBytes(), fileBytes: file.bytes, skippedStamps: random.uint32() });
+  try {
+    const state = new StateMachine(openCheckpoint(CATALOG, store, checkpoint).keyspace);
+    for (const { index, kind, payload } of entries) if (kind === 'command') state.apply(index, payload);
+    return await writeNewMember({ ...member, state, movePages: () => inheritPages(disk) });
+  } finally {
+    await store.close();
+    await file.close();
+  }
 }
 
 /** The state after applying every entry of the log: in a new configuration with one member, all of them are committed. */
@@ -134,9 +161,14 @@ async function savedState({ disk, files, snapshot, isCheckpoint }: FolderContent
   return restorer.finish();
 }
 
+/** Pages may grow to twice the data once they change. */
+function neededBytesOf({ dataBytes, featureLevel }: StateMachine): number {
+  return (featureLevel < CHECKPOINT_LEVEL ? 1 : 2) * dataBytes + FREE_SPACE_RESERVE_BYTES;
+}
+
 async function checkFreeSpace(disk: Disk, state: StateMachine): Promise<string | null> {
   const { freeBytes } = await disk.space();
-  const neededBytes = state.dataBytes + FREE_SPACE_RESERVE_BYTES;
+  const neededBytes = neededBytesOf(state);
   if (freeBytes >= neededBytes) return null;
   return `the volume has ${freeBytes} bytes free, but the new folder needs ${neededBytes}: free some space, or copy the folder to a larger volume`;
 }

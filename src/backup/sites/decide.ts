@@ -6,6 +6,8 @@ import { isHandedOver, isPrimary, isSource, roleOf } from './roles.ts';
 import { fencingEpoch, followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
 import type { ShardStates } from './shard-states.ts';
 import { obstacleOf } from './site-state.ts';
+import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
+import { PAGE_BYTES_PER_DATA_BYTE } from '../../member/snapshots/outgoing.ts';
 
 /** A primary only stops its writes for a standby that is this close, so that the pause is short. */
 export const SWITCHOVER_LAG_MS_MAX = 2000;
@@ -100,12 +102,13 @@ export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, s
 }
 
 /**
- * Why a copy must not begin to replace the data of this shard; null if it may. It has to fit on the disk twice, as data and as the reserve
- * for the next snapshot or checkpoint (rule S17). A copy that stops halfway leaves a standby that can neither serve reads nor be promoted.
+ * Why a copy must not begin to replace the data of this shard; null if it may. Its pages have to fit on the disk, below feature level 4 with
+ * the next snapshot (rule S17). A copy that stops halfway leaves a standby that can neither serve reads nor be promoted.
  */
 export function diskShortageOf({ state, diskSpareBytes = Infinity }: SiteAnswer, source: SiteState): string | null {
   if (state.isEmpty || state.record?.isCopying) return null;
-  const lackingBytes = 2 * source.dataBytes - state.dataBytes - diskSpareBytes;
+  const lackingBytes =
+    (source.featureLevel < CHECKPOINT_LEVEL ? 2 : PAGE_BYTES_PER_DATA_BYTE) * source.dataBytes - state.dataBytes - diskSpareBytes;
   if (lackingBytes <= 0) return null;
   return `a full copy of the other site needs ${lackingBytes} more bytes of disk space, so this site keeps its old data; raise spec.storage.size`;
 }

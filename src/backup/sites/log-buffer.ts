@@ -4,8 +4,15 @@ import type { Dependencies, Page, Position, ShardEvent } from '../../api/site-ca
 import type { Blob } from '../../s3/objects/records.ts';
 import type { ArchivedEntry } from '../archive/archive.ts';
 import { isSameEvent } from './dependencies.ts';
+import { tmpdir } from 'node:os';
+import type { OpenPageFile } from '../../disk/disk.ts';
+import { ScratchFile } from '../../disk/scratch-pages.ts';
+import { SpilledEntries } from './spilled-entries.ts';
 
-/** Much of it is on the heap, which is a small part of the memory. */
+/** Each entry takes four bytes of memory. */
+const ENTRIES_MAX = 8 * 1024 * 1024;
+/** While the temporary folder is full. */
+const UNWRITABLE_BYTES_MAX = 16 * 1024 * 1024;
 const ENTRY_OVERHEAD_BYTES = 512;
 /** A page ends with the entry whose blobs exceed this size, so that a standby makes progress while content arrives. */
 const PAGE_CONTENT_BYTES = 64 * 1024 * 1024;
@@ -41,37 +48,43 @@ export interface BufferEnd {
 export class LogBuffer {
   bytesMax: number;
   /** The first one is the base: only its hash and time count. */
-  readonly #entries = new Map<number, KeptEntry>();
+  readonly #entries: SpilledEntries<KeptEntry>;
   /** By name, oldest first. */
   readonly #events = new Map<string, { readonly index: number; readonly event: ShardEvent }[]>();
   #baseIndex: number;
   #last: KeptEntry;
   #bytes = 0;
 
-  constructor(base: Required<Position> & { readonly index: number }, bytesMax: number) {
+  constructor(
+    base: Required<Position> & { readonly index: number },
+    bytesMax: number,
+    file: OpenPageFile = new ScratchFile(tmpdir()),
+  ) {
     this.bytesMax = bytesMax;
     this.#baseIndex = base.index;
     this.#last = { timeMs: 0, stateHash: base.stateHash, payload: Buffer.alloc(0), endBytes: 0 };
-    this.#entries.set(base.index, this.#last);
+    this.#entries = new SpilledEntries(base.index, file);
+    this.#entries.push(this.#last);
   }
 
   get end(): { readonly index: number; readonly stateHash: string } {
-    return { index: this.#baseIndex + this.#entries.size - 1, stateHash: this.#last.stateHash };
+    return { index: this.#entries.lastIndex, stateHash: this.#last.stateHash };
   }
 
   add(entries: readonly BufferedEntry[]): void {
     for (const entry of entries) {
       this.#last = { ...entry, endBytes: this.#last.endBytes + entry.payload.length };
-      const index = this.#baseIndex + this.#entries.size;
-      this.#entries.set(index, this.#last);
-      this.#bytes += memoryOf(entry);
+      this.#entries.push(this.#last);
+      const index = this.#entries.lastIndex;
+      this.#bytes += sizeOf(entry);
       for (const event of entry.dependencies?.events ?? [])
         this.#events.set(event.name, [...(this.#events.get(event.name) ?? []), { index, event }]);
     }
-    while (this.#bytes > this.bytesMax) {
-      this.#entries.delete(this.#baseIndex++);
+    const bytesMax = Math.min(this.bytesMax, this.#entries.isUnwritable ? UNWRITABLE_BYTES_MAX : Infinity);
+    while (this.#bytes > bytesMax || this.#entries.lastIndex - this.#baseIndex > ENTRIES_MAX) {
+      this.#entries.dropBefore((this.#baseIndex += 1));
       const base = this.#entries.get(this.#baseIndex) ?? this.#last;
-      this.#bytes -= memoryOf(base);
+      this.#bytes -= sizeOf(base);
       for (const { name } of base.dependencies?.events ?? []) {
         const later = this.#events.get(name)?.filter(({ index }) => index > this.#baseIndex) ?? [];
         if (later.length > 0) this.#events.set(name, later);
@@ -115,17 +128,16 @@ export class LogBuffer {
 
   /** The parts of a long entry leave the hash as it is. So without an index, all of them are sent again. */
   find({ stateHash, index }: Position, endIndex = this.end.index): number | null {
-    const hasHash = (at: number): boolean => this.#entries.get(at)?.stateHash === stateHash;
+    const hasHash = (at: number): boolean => at >= this.#baseIndex && this.#entries.get(at)?.stateHash === stateHash;
     if (index !== undefined && index <= endIndex && hasHash(index)) return index;
-    let at = endIndex;
-    while (at >= this.#baseIndex && !hasHash(at)) at -= 1;
+    let at = this.#entries.lastIndexOf(stateHash, endIndex);
     if (at < this.#baseIndex) return null;
     while (hasHash(at - 1)) at -= 1;
     return at;
   }
 }
 
-function memoryOf({ payload, dependencies }: BufferedEntry): number {
+function sizeOf({ payload, dependencies }: BufferedEntry): number {
   const { events = [], needs = [], blobs = [] } = dependencies ?? {};
   return payload.length + ENTRY_OVERHEAD_BYTES * (1 + events.length + needs.length + blobs.length);
 }

@@ -8,7 +8,6 @@ import type { MemberClient } from '../archive/member-client.ts';
 import { LogBuffer } from './log-buffer.ts';
 import type { PageLimits } from './log-buffer.ts';
 import { isHandedOver, isPrimary } from './roles.ts';
-import { mostDataBytesOf } from '../../api/sizing.ts';
 
 const READ_CALL_MS = 3000;
 const WRITE_CALL_MS = 30_000;
@@ -16,8 +15,8 @@ const WRITE_CALL_MS = 30_000;
 const BUSY_RETRY = { pauseMs: 20, countMax: 500 } as const;
 /** The entries that are kept for all shards together, as a part of one member's limit for data. */
 export const BUFFER_PER_DATA_BYTE = 0.5;
-/** That limit may be far above the memory of the link. */
-const MEMORY_BYTES_MAX = Math.min(4 * 2 ** 30, mostDataBytesOf(process.constrainedMemory() || Infinity));
+/** Of a large limit, only this much counts, or twice the data. The entries must outlast a copy, whose time depends on the data. */
+const COUNTED_BYTES_MIN = 2 ** 30;
 
 export type SiteMember = Pick<MemberClient, 'post' | 'snapshot' | 'chunk'>;
 
@@ -120,12 +119,13 @@ export class OwnShard {
   }
 
   /** True if the buffer now has all entries of the answer's state. */
-  #keep({ log, dataBytesMax }: SiteAnswer, shards: number): boolean {
+  #keep({ log, dataBytesMax, state }: SiteAnswer, shards: number): boolean {
     if (!log) return false;
     const { index, stateHash } = this.#buffer?.end ?? {};
     if (!this.#buffer || log.after !== index || log.stateHash !== stateHash)
       this.#buffer = new LogBuffer({ index: log.after, stateHash: log.stateHash }, 0);
-    this.#buffer.bytesMax = (BUFFER_PER_DATA_BYTE * Math.min(dataBytesMax, MEMORY_BYTES_MAX)) / shards;
+    this.#buffer.bytesMax =
+      (BUFFER_PER_DATA_BYTE * Math.min(dataBytesMax, Math.max(COUNTED_BYTES_MIN, 2 * state.dataBytes))) / shards;
     const knownAtMs = this.#clock.monotonicMs();
     this.#buffer.add(
       log.entries.map(({ payload, dependencies, ...entry }) => ({

@@ -24,7 +24,7 @@ export interface Peer {
   /** How often a standby that has caught up asks again. */
   readonly pollMs: number;
   read(request: LinkRequest): Promise<PeerAnswer>;
-  /** All data of a shard, in memory. That of an archive changes with the next `read`. */
+  /** All data of a shard, in scratch pages. That of an archive changes with the next `read`. */
   copy(shard: number): Promise<SiteCopy>;
   /** Only if it is direct. Null if it has deleted or lost the chunk. See `OwnSite.chunk`. */
   chunk?(shard: number, chunk: Chunk, needsAll: boolean): Promise<Buffer | null>;

@@ -30,7 +30,7 @@ export class LogKeeper {
   readonly #parts: LogKeeperParts;
   /** Where the log in memory began when a member went away, and when it was last missed. */
   readonly #absences = new Map<MemberId, { readonly after: number; readonly atMs: number }>();
-  #roomBytes = 0;
+  #roomBytes = Infinity;
   #isTrimming = false;
 
   constructor(parts: LogKeeperParts) {

@@ -1,5 +1,4 @@
 /** A snapshot for another member or a backup. From feature level 4 on, it is encoded from a fork as it is read. Below, it is a file. */
-import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { LogBase } from '../../consensus/core.ts';
 import { DiskError } from '../../disk/disk.ts';

@@ -18,7 +18,6 @@ import type { SavedStates } from '../../disk/saved-states.ts';
 import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import type { Checkpointer } from './checkpointer.ts';
-import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
 import type { MemberPages } from '../member-pages.ts';

@@ -12,6 +12,7 @@ import { isFullyScaled, isSteady, outdatedMembers } from './outdated.ts';
 import { gate, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { recordedCanaryOf } from './old-releases.ts';
+import { copyAllowanceMs } from './copy-time.ts';
 
 export type Trial =
   /** No canary is needed: it is not the first updated member, or it is already proven. */
@@ -80,7 +81,9 @@ function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, n
   if (before?.member !== canary.name) return false;
   // Each new pod starts a new trial, for example after another update or a node drain.
   const sinceMs = Math.max(Date.parse(before.since), canary.pod?.createdAtMs ?? 0);
-  return nowMs - sinceMs >= seconds * 1000;
+  // One that runs may have to catch up first.
+  const isRunning = answerOf(canary) !== null && !isBrokenByItself(facts, canary);
+  return nowMs - sinceMs >= seconds * 1000 + (isRunning ? copyAllowanceMs(facts.observation.members) : 0);
 }
 
 /**
@@ -110,7 +113,7 @@ function canaryGate(facts: Facts, { name }: MemberObservation): Gate {
     'Canary',
     name,
     message,
-    `Waiting for this member. If it takes longer than ${deadlineSeconds} s, it is rolled back to the previous template.`,
+    `Waiting for this member. If it takes longer than ${deadlineSeconds} s${copyAllowanceMs(facts.observation.members) > 0 ? ' and the time for a copy of the data' : ''}, it is rolled back to the previous template.`,
   );
 }
 

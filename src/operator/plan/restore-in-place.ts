@@ -25,8 +25,9 @@ import type { Proposal } from './proposal.ts';
 import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
+import { copyAllowanceMs } from './copy-time.ts';
 
-/** How long writes may be rejected for the final backup. */
+/** How long writes may be rejected for the final backup of small data. */
 export const FROZEN_MS_MAX = 3_600_000;
 /** Members report the generation, so it must not decide how much the operator computes. */
 const GENERATIONS_SEARCHED_MAX = 1000;
@@ -44,6 +45,7 @@ interface Evidence {
   readonly link: Result<LinkReport, string> | undefined;
   /** The limits for data that members report. The new members will have the same. */
   readonly dataLimits?: readonly number[];
+  readonly allowanceMs?: number;
 }
 
 export function requestIdOf(request: RestoreInPlace): string {
@@ -80,7 +82,8 @@ export function nextRestoreState(seen: ClusterObservation, nowMs: number): Resto
   const frozenTerms =
     restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
   const link = cluster.spec.sites && (shards[0]?.link ?? refuse('the link has not started yet'));
-  return followEvidence(cluster, restore, { report, frozenTerms, dataLimits, link }, nowMs);
+  const allowanceMs = copyAllowanceMs(shards.flatMap(({ members }) => members));
+  return followEvidence(cluster, restore, { report, allowanceMs, frozenTerms, dataLimits, link }, nowMs);
 }
 
 /** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
@@ -135,11 +138,14 @@ function followEvidence(
   evidence: Evidence,
   nowMs: number,
 ): RestoreInPlaceStatus {
-  const { report, frozenTerms, link } = evidence;
+  const { report, frozenTerms, link, allowanceMs = 0 } = evidence;
   const is = (state: RestoreInPlaceStatus['state'], message: string): RestoreInPlaceStatus =>
     withState(restore, state, message, nowMs);
-  if (restore.state === 'Frozen' && nowMs - Date.parse(restore.since ?? '') >= FROZEN_MS_MAX)
-    return is('Refused', `no final backup within an hour (${restore.message ?? ''}); ${WITHOUT_FINAL_BACKUP}`);
+  if (restore.state === 'Frozen' && nowMs - Date.parse(restore.since ?? '') >= FROZEN_MS_MAX + allowanceMs)
+    return is(
+      'Refused',
+      `no final backup within an hour${allowanceMs > 0 ? ` and ${allowanceMs / 60_000} min` : ''} (${restore.message ?? ''}); ${WITHOUT_FINAL_BACKUP}`,
+    );
   const siteEpoch = link?.ok === true ? link.value.epoch : undefined;
   const doubt = link && doubtAboutRole(cluster, link);
   if (doubt) return is(doubt.isFinal ? 'Refused' : restore.state, doubt.message);

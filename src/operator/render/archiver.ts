@@ -163,6 +163,7 @@ function companionOf(cluster: StorageCluster, shard: number, { command, storage,
     annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster, shard) },
     command: ['archive', command, archiveLocation(storage, source)],
     flags,
+    resources: cluster.spec.backup?.resources,
     archive: { storage, isReadOnly: command === 'seed', podAffinity },
   };
 }

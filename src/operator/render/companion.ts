@@ -1,5 +1,5 @@
 /**
- * The pod of an archiver or a link. It calls the members' admin API and holds a copy of the data, so it has the image, resources and
+ * The pod of an archiver or a link. It calls the members' admin API and decodes their data, so it has the image and
  * placement of a member. Only such pods get the credentials and keys of an archive.
  */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
@@ -14,11 +14,15 @@ import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
-import { exceedsMemory } from '../../api/sizing.ts';
+import { COMPANION_REQUESTS } from '../../api/companion-resources.ts';
+import type { CompanionResources } from '../../api/companion-resources.ts';
+import { compareQuantities } from '../../api/quantity.ts';
 
 export const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
 const SCRATCH_PATH = '/scratch';
+/** These releases keep their copy of the data in memory. */
+const WITHOUT_PAGES = /^v?0\.[1-4]\./;
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
 
 export type Flags = Readonly<Record<string, string | number | readonly string[] | undefined>>;
@@ -30,6 +34,7 @@ export interface Companion {
   /** The words before the flags. */
   readonly command: readonly string[];
   readonly flags: Flags;
+  readonly resources: CompanionResources | undefined;
   readonly archive?:
     | { readonly storage: ArchiveStorage; readonly isReadOnly: boolean; readonly podAffinity?: JsonObject | undefined }
     | undefined;
@@ -91,12 +96,16 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     pod.containers.find(({ name }) => name === CONTAINER),
     'a member has its container',
   );
-  const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion), companion.archive];
+  const hasPages = ![member.image?.split('@')[0]?.split(':').at(-1), cluster.status?.version].some((version) =>
+    WITHOUT_PAGES.test(version ?? ''),
+  );
+  const resources = resourcesOf(member.resources ?? {}, companion.resources ?? {}, hasPages);
+  const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion, hasPages), companion.archive];
   const environment = {
-    ...environmentOfMemory(member.resources?.limits?.['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
+    ...environmentOfMemory(resources.limits['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
     ...identityEnvironment(storage),
-    ...(exceedsMemory(cluster.spec) && { TMPDIR: SCRATCH_PATH }),
+    ...(hasPages && { TMPDIR: SCRATCH_PATH }),
   };
   return {
     ...serviceAccountFields(storage.serviceAccountName ?? pod.serviceAccountName),
@@ -116,7 +125,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
         args: argumentsOf(cluster, companion),
         env: [...Object.entries(environment).map(([name, value]) => ({ name, value })), ...proxyEnvironment(storage)],
         ports: [{ name: 'http', containerPort: PORTS.http, protocol: 'TCP' }, ...(companion.ports ?? [])],
-        resources: member.resources,
+        resources,
         livenessProbe: member.livenessProbe,
         readinessProbe: member.readinessProbe,
         securityContext: member.securityContext,
@@ -127,6 +136,31 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
   };
 }
 
+type Quantities = Readonly<Record<string, string>>;
+type Resources = Readonly<Record<'requests' | 'limits', Quantities>>;
+
+/** A default gives way to what the user has chosen, so that no request exceeds its limit. */
+function resourcesOf(
+  member: Partial<Record<keyof Resources, Quantities | undefined>>,
+  chosen: CompanionResources,
+  hasPages: boolean,
+): Resources {
+  const [requests, limits]: [Record<string, string>, Record<string, string>] = [{}, {}];
+  const sorted = (...all: readonly (string | undefined)[]): string[] =>
+    all.flatMap((each) => each ?? []).sort((left, right) => compareQuantities(left, right) ?? 0);
+  const small: Quantities = hasPages ? COMPANION_REQUESTS : {};
+  for (const name of ['cpu', 'memory', 'ephemeral-storage'] as const) {
+    // What suits a member, which writes nothing there, would get this pod evicted.
+    const inherited = hasPages && name === 'ephemeral-storage' ? {} : member;
+    const usual = sorted(inherited.requests?.[name], small[name])[0];
+    const request = chosen.requests?.[name] ?? (usual && sorted(usual, chosen.limits?.[name])[0]);
+    const limit = chosen.limits?.[name] ?? (inherited.limits?.[name] && sorted(request, inherited.limits[name]).at(-1));
+    if (request !== undefined) requests[name] = request;
+    if (limit !== undefined) limits[name] = limit;
+  }
+  return { requests, limits };
+}
+
 /** Only these keys: with others, whoever can write the Secret could run code in the pod. */
 function proxyEnvironment({ s3 }: ArchiveStorage): readonly JsonObject[] {
   const name = s3?.proxySecret;
@@ -134,7 +168,11 @@ function proxyEnvironment({ s3 }: ArchiveStorage): readonly JsonObject[] {
   return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
 }
 
-function mountsOf({ metadata, spec }: StorageCluster, { archive, secrets: further }: Companion): readonly Mount[] {
+function mountsOf(
+  { metadata, spec }: StorageCluster,
+  { archive, secrets: further }: Companion,
+  hasPages: boolean,
+): readonly Mount[] {
   const { s3, volume, encryptionSecret } = archive?.storage ?? {};
   const secrets = {
     admin: secretName(metadata.name, 'admin'),
@@ -154,9 +192,7 @@ function mountsOf({ metadata, spec }: StorageCluster, { archive, secrets: furthe
     }));
   const readOnly = archive?.isReadOnly === true ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  // Only then, because `kubectl drain` needs a flag for such a pod.
-  if (exceedsMemory(spec))
-    mounts.push({ name: 'scratch', mountPath: SCRATCH_PATH, readOnly: undefined, source: { emptyDir: {} } });
+  if (hasPages) mounts.push({ name: 'scratch', mountPath: SCRATCH_PATH, readOnly: undefined, source: { emptyDir: {} } });
   return [...mounts, ...identityMounts(archive?.storage ?? {})];
 }
 

@@ -54,11 +54,11 @@ export function linkDeployment(cluster: StorageCluster, members: PodTemplateSpec
   );
 }
 
-function companionOf(cluster: StorageCluster, { self, peer: { address, archive }, keySecret }: Sites): Companion {
+function companionOf(cluster: StorageCluster, { self, peer: { address, archive }, keySecret, resources }: Sites): Companion {
   const { name, namespace } = cluster.metadata;
   const flags = { site: self, address: memberAddresses(cluster) };
   const annotations = { [LINK_ANNOTATION]: linkSettingsHash(cluster) };
-  const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations };
+  const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations, resources };
   if (archive === undefined)
     return {
       ...common,

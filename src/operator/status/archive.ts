@@ -10,6 +10,7 @@ import type { Plan } from '../plan/plan.ts';
 import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { copyAllowanceMs } from '../plan/copy-time.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
 export const ARCHIVER_SILENT_MS_MAX = 120_000;
@@ -84,7 +85,9 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);
   const startingMs = previous?.state === 'Starting' ? nowMs - Date.parse(previous.since ?? '') : 0;
-  const isOverdue = previous?.state === 'Failing' || startingMs >= (report ? ARCHIVER_STARTING_MS_MAX : ARCHIVER_SILENT_MS_MAX);
+  const isOverdue =
+    previous?.state === 'Failing' ||
+    startingMs >= (report ? ARCHIVER_STARTING_MS_MAX + copyAllowanceMs(facts.observation.members) : ARCHIVER_SILENT_MS_MAX);
   return is(isOverdue ? 'Failing' : 'Starting', silence ?? 'the archiver has not verified a backup yet');
 }
 

@@ -7,6 +7,7 @@ import type { Facts } from '../plan/facts.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import { truncate } from './text.ts';
+import { catchUpText } from '../../api/catch-up-text.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 
@@ -86,6 +87,8 @@ function messageOf(facts: Facts, member: MemberObservation): string | null {
   if (status === null) return 'does not answer';
   if (status.halt !== null) return `${status.halt.reason}: ${status.halt.message}`;
   if (pod.sidecarProblem !== undefined) return pod.sidecarProblem;
+  const catchUp = facts.leader?.replication.progress.find(({ id }) => id === status.memberId)?.catchUp ?? status.catchUp;
+  if (catchUp) return catchUpText(catchUp);
   if (status.full !== 'no') return `${status.full} full: writes that add data are rejected`;
   if (status.asideFolder !== null) return `an older data folder is kept on its volume: ${status.asideFolder}`;
   return null;

@@ -16,7 +16,7 @@ export const RESUME_MS_MAX = 30_000;
 /** The commands that are kept for that, although all replicas have them. */
 export const RESUME_BYTES_MAX = 4 * MIB;
 
-/** The copies and commands that wait on the disk for all replicas, as a multiple of the limit for data. */
+/** The commands that wait on the disk for all replicas, as a multiple of the limit for data. */
 export const SPOOLED_PER_DATA_BYTE = 4;
 
 /** The commands of one entry, and those that wait in memory if the disk has no room for them. */

@@ -48,7 +48,8 @@ export class ReplicaLink implements FeedReader {
 
   constructor(parts: LinkParts) {
     this.#parts = parts;
-    this.#copy = new Spool(parts.spoolDisk);
+    // The fork costs less disk space than a file would: only the pages that writes replace.
+    this.#copy = new Spool({ ...parts.spoolDisk, takeSpace: () => false });
     this.#commands = new Spool(parts.spoolDisk);
     this.#heardAtMs = parts.clock.monotonicMs();
   }
@@ -87,7 +88,7 @@ export class ReplicaLink implements FeedReader {
   }
 
   /**
-   * Encodes the copy as fast as the disk takes it, and then ends its fork.
+   * Encodes the copy as fast as the replica takes it, and then ends its fork.
    *
    * @param endMark 40 characters; null if the replica needs the length first, for which the file is encoded twice
    */

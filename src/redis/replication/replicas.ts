@@ -17,8 +17,6 @@ import type { TakeOver } from './replica-link.ts';
 import type { SpoolDisk } from './spool.ts';
 
 const ID_DIGITS = 40;
-/** About the most that is spooled in a second. */
-const RECENT_BYTES = 128 * 1024 * 1024;
 
 /** After NOMASTERLINK, a replica tries again without logging an error. */
 export const NOT_READY = errorReply("NOMASTERLINK Can't SYNC while this member is not in contact with a leader");
@@ -75,12 +73,12 @@ export class Replicas {
     };
   }
 
-  /** The free space is up to a second old, so what was spooled last counts again. */
+  /** What was spooled counts again, so it takes at most half of the space. The pages and the log need the rest. */
   get #spareDiskBytes(): number {
     const member = this.#node.serving;
     if (!member) return 0;
     const { diskWatch } = member;
-    return (diskWatch.freeBytes ?? 0) - 1.5 * diskWatch.reserveBytes() - Math.min(this.#spooledBytes, RECENT_BYTES);
+    return (diskWatch.freeBytes ?? 0) - 1.5 * diskWatch.reserveBytes() - this.#spooledBytes;
   }
 
   /** Takes the connection over and resolves with null, or resolves with an error. The copy has all that this member has applied. */

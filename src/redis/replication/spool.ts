@@ -1,5 +1,5 @@
 /**
- * Bytes for a replica that wait on the disk until it takes them. A slow link then keeps neither old data nor commands in memory (rule S17).
+ * Bytes for a replica that wait on the disk until it takes them. A slow link then keeps no commands in memory (rule S17).
  * The files have no names, so a crash leaves nothing behind.
  */
 import type { Disk, DiskFile } from '../../disk/disk.ts';

@@ -160,18 +160,18 @@ describe('a failing disk', () => {
 
   test('S10: a batch is not acknowledged either if syncing the folder failed', async () => {
     let isBroken = false;
-const disk = new SimulatedDisk({ ...HOP, fault: ({ kind }) => (isBroken && kind === 'syncFolder' ? 'EIO' : null) });
+    const disk = new SimulatedDisk({ ...HOP, fault: ({ kind }) => (isBroken && kind === 'syncFolder' ? 'EIO' : null) });
     const member = await TestMember.open(disk);
     for (let index = 1; index <= 12; index += 1) await member.persist({ entries: [entry(index, 1, 300)] });
     await member.snapshot(10, 1);
     await turns();
-isBroken = true;
-const remove = disk.remove.bind(disk);
-const removing = new Promise<void>((resolve) => {
-disk.remove = (path) => remove(path).then(resolve);
-});
-const compaction = member.log.compact(10);
-await removing;
+    isBroken = true;
+    const remove = disk.remove.bind(disk);
+    const removing = new Promise<void>((resolve) => {
+      disk.remove = (path) => remove(path).then(resolve);
+    });
+    const compaction = member.log.compact(10);
+    await removing;
     member.append({ hardState: { term: 2, vote: null } });
     await compaction;
     await turns();

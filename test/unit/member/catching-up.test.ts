@@ -7,7 +7,6 @@ import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/limits.ts';
 import { WriteThrottler } from '../../../src/member/writes/write-pace.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
-import { idOf } from '../../support/raft-member.ts';
 
 const KIB = 1024;
 const KEYS = 70;

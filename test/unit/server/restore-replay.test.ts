@@ -9,6 +9,7 @@ import { stateAt } from '../store/driver.ts';
 import { RestoreScratch } from '../../../src/server/restore-scratch.ts';
 import { SMALL_CACHE_BYTES } from '../../support/memory-pages.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
 
 const memberId = 'member' as MemberId;
 
@@ -16,7 +17,10 @@ afterEach(() => void jest.restoreAllMocks());
 
 /** Sends a log in which each entry seems to take a second. */
 async function slowReplay() {
-  const [replay, state] = [new RestoreReplay(new RestoreScratch(new SimulatedDisk(), SMALL_CACHE_BYTES)), stateAt(1)];
+  const [replay, state] = [
+    new RestoreReplay(new RestoreScratch(new SimulatedDisk(), 'restore', new MemoryPageFile(), SMALL_CACHE_BYTES)),
+    stateAt(1),
+  ];
   const { stateHash } = state;
   const backup = Buffer.concat(Array.from(keyspaceChunks(state.fork(), false), (chunk) => Buffer.from(chunk)));
   const begin = () => replay.answer({ type: 'begin', memberId, after: null, index: 0, stateHash, bytes: 0 }, [], Infinity);

@@ -10,6 +10,7 @@ import type { StateMachine } from '../../../../src/store/state-machine.ts';
 import { RestoreScratch } from '../../../../src/server/restore-scratch.ts';
 import { SMALL_CACHE_BYTES } from '../../../support/memory-pages.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
+import { MemoryPageFile } from '../../../../src/disk/memory-page-file.ts';
 
 type Calls = Pick<MemberClient, 'post' | 'restoreChunk' | 'restoreState' | 'replayBytes' | 'replayHead'>;
 
@@ -21,7 +22,7 @@ function accepted<Value>(result: Result<Value, string>): Value {
 }
 
 export function newUpload(): RestoreUpload {
-  return new RestoreUpload(new RestoreScratch(new SimulatedDisk(), SMALL_CACHE_BYTES));
+  return new RestoreUpload(new RestoreScratch(new SimulatedDisk(), 'restore', new MemoryPageFile(), SMALL_CACHE_BYTES));
 }
 
 export class EmptyMember {

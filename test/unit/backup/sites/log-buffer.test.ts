@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { LogBuffer } from '../../../../src/backup/sites/log-buffer.ts';
+import { DiskError } from '../../../../src/disk/disk.ts';
+import { MemoryPageFile } from '../../../../src/disk/memory-page-file.ts';
 
 const MIB = 1024 * 1024;
 const entry = (stateHash: string, timeMs: number, bytes = 1) => ({ stateHash, timeMs, payload: Buffer.alloc(bytes) });
@@ -39,4 +41,30 @@ test('the oldest entries make room', () => {
   buffer.add(['b', 'c', 'd'].map((hash, at) => entry(hash, at, MIB)));
   const end = { index: 3, throughMs: null, nowMs: 9 };
   expect(['a', 'b', 'd'].map((stateHash) => buffer.pageAfter({ stateHash }, end)?.payloads.length)).toEqual([undefined, 2, 0]);
+});
+
+function filled(file: MemoryPageFile, count: number): LogBuffer {
+  const buffer = new LogBuffer({ index: 0, stateHash: 'h0' }, 24 * MIB, file);
+  for (let index = 1; index <= count; index += 1)
+    buffer.add([{ timeMs: index, stateHash: `h${index}`, payload: Buffer.alloc(MIB / 4, index) }]);
+  return buffer;
+}
+
+test('old entries are served from a file, whose space is reused', () => {
+  const file = new MemoryPageFile();
+  const buffer = filled(file, 200);
+  const page = buffer.pageAfter({ stateHash: 'h110' }, { index: 200, throughMs: 200, nowMs: 200 });
+  expect(page?.payloads[0] === Buffer.alloc(MIB / 4, 111).toString('base64')).toBe(true);
+  expect([buffer.find({ stateHash: 'h104' }), buffer.find({ stateHash: 'h105' })]).toEqual([null, 105]);
+  expect((file.pages.size * 4096) / MIB).toBeGreaterThan(18);
+  expect((file.pages.size * 4096) / MIB).toBeLessThan(26);
+});
+
+test('with a full disk, fewer entries are kept', () => {
+  const file = new MemoryPageFile();
+  file.write = () => {
+    throw new DiskError('ENOSPC', 'full');
+  };
+  const buffer = filled(file, 90);
+  expect([buffer.find({ stateHash: 'h10' }), buffer.find({ stateHash: 'h40' })]).toEqual([null, 40]);
 });

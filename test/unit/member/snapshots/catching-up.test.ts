@@ -105,7 +105,7 @@ test('S21: a member is not ready once it was too far behind for a read, even if 
 });
 
 test.each([
-  [3, 5_000_000],
+  [3, 8_000_000],
   [4, 1_500_000],
 ])('S17: at level %i, a member without room for two copies starts from the snapshot', async (level, freeBytes) => {
   const capacities = [Infinity, Infinity, Infinity];

@@ -45,7 +45,7 @@ class Absence {
       this.leader.disk
         .listing()
         .join(' ')
-        .match(/\S+\.wal\.tmp/g) ?? []
+        .match(/\S+\.wal\.\w+/g) ?? []
     );
   }
 

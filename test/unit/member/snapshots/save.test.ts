@@ -71,7 +71,7 @@ describe('a saved snapshot of a running cluster', () => {
     isWriting = false;
   });
 
-  test('is a file on disk: downloads share one snapshot, and later snapshots change nothing for slow ones', async () => {
+  test('needs no file, and later writes and checkpoints change nothing for slow downloads', async () => {
     const { group, leader } = await withLeader();
     expect(await group.run(leader, 'SET', 'a', 'before')).toBe('OK');
     const outcomes: Result<SnapshotCopy, string>[] = [];
@@ -82,7 +82,7 @@ describe('a saved snapshot of a running cluster', () => {
         .then((outcome) => outcomes.push(outcome));
     await group.until('the downloads begin', () => outcomes.length === CONCURRENT_SAVES_MAX);
     const copies = outcomes.map((outcome) => copyOf(outcome.ok ? outcome.value : outcome.reason));
-    expect(await leader.disk.list('current/exports')).toHaveLength(1);
+    expect(leader.disk.listing().join()).not.toContain('.snapshot');
     expect(await saveAt(group, leader)).toBe('busy');
     expect(await group.run(leader, 'SET', 'a', 'after')).toBe('OK');
     await group.servingOf(leader).takeSnapshot();
@@ -91,17 +91,25 @@ describe('a saved snapshot of a running cluster', () => {
     expect(typeof (await saveAt(group, leader))).toBe('object');
   });
 
-  test('S17: a download is cancelled if the disk is full and a newer snapshot has replaced the file', async () => {
+  test.each([3, 4])('S17: at level %i, a download is cancelled if a full disk needs the space of its old data', async (level) => {
     let capacityBytes = 2 ** 40;
-    const group = await NodeGroup.create(1, {}, () => ({
-      get capacityBytes() {
-        return capacityBytes;
-      },
-    }));
+    const group = await NodeGroup.create(
+      1,
+      {},
+      () => ({
+        get capacityBytes() {
+          return capacityBytes;
+        },
+      }),
+      undefined,
+      level,
+    );
     const leader = present(group.leader(), 'a leader');
+    await group.run(leader, 'SET', 'a', 'old');
     const [outdated, newest] = [copyOf(await saveAt(group, leader)), await replaced()];
     async function replaced(): Promise<SnapshotCopy> {
       expect(await group.run(leader, 'SET', 'a', 'b')).toBe('OK');
+      await group.servingOf(leader).takeSnapshot();
       return copyOf(await saveAt(group, leader));
     }
     capacityBytes = 0;

@@ -21,6 +21,8 @@ import {
 import { timestampOf } from '../../../../src/kubernetes/time.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
+import { memberStatuses } from '../../../../src/operator/status/members.ts';
+import { factsOf } from '../../../../src/operator/plan/facts.ts';
 
 const SECOND_MS = 1000;
 
@@ -221,4 +223,15 @@ describe('a pod that Kubernetes does not create', () => {
     expect(rollbackIn(second)).toBeUndefined();
     expect(gatesOf(second)).toEqual([`PodStart ${nameOf(1)}`]);
   });
+});
+
+test('a canary with much data gets time to catch up, and the status shows how far it is', () => {
+  const catchUp = { source: 'snapshot', doneBytes: 43, totalBytes: 100, secondsLeft: 1150 } as const;
+  const node = answered({ ...nodeStatus(2), dataBytes: 10 * 2 ** 30, catchUp });
+  const rollsBack = (options: TrialOptions): boolean => moving(trial(options)).some((step) => step.startsWith('roll-back'));
+  const pod = { ...unready, createdAtMs: 0 };
+  expect([700, 1900].map((closedFor) => rollsBack({ closedFor, pod, node }))).toEqual([false, true]);
+  expect(rollsBack({ closedFor: 700, pod: broken, node })).toBe(true);
+  const observation = trial({ closedFor: 700, pod, node });
+  expect(memberStatuses(factsOf(observation))[2]?.message).toMatch(/40%.*20 min/);
 });

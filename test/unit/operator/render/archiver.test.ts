@@ -12,6 +12,7 @@ import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field } from '../../../support/model-api.ts';
 import { healthy } from '../../../support/operator-observation.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
+import type { CompanionResources } from '../../../../src/api/companion-resources.ts';
 
 const s3 = { bucket: 'backups', credentialsSecret: 's3' };
 
@@ -100,4 +101,32 @@ test('the egress policies in the docs select all pods of the cluster, and the ar
     ['member', 'first', 'further', 'link'],
     ['first', 'further'],
   ]);
+});
+
+function podWith(version: string, resources?: CompanionResources): unknown {
+  const limits = { memory: '8Gi', 'ephemeral-storage': '10Mi' };
+  const { cluster } = healthy(3, {
+    version,
+    backup: { storage: { s3 }, resources },
+    podTemplate: { spec: { resources: { limits } } },
+  }).shard;
+  const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
+  return field(archiverDeployment({ ...cluster, status: { ...cluster.status, version } }, members, null)?.spec, 'template.spec');
+}
+
+test.each([
+  [undefined, { requests: { cpu: '50m', memory: '256Mi' }, limits: { memory: '8Gi' } }],
+  [
+    { limits: { cpu: '20m', memory: '300Mi' } },
+    { requests: { cpu: '20m', memory: '256Mi' }, limits: { cpu: '20m', memory: '300Mi' } },
+  ],
+  [{ requests: { memory: '9Gi' } }, { requests: { cpu: '50m', memory: '9Gi' }, limits: { memory: '9Gi' } }],
+])('the archiver has its own resources, and a disk for its copy: %j', (chosen, expected) => {
+  expect(field(podWith('0.5.0', chosen), 'containers.0.resources')).toEqual(expected);
+  expect(field(podWith('0.5.0', chosen), 'volumes')).toContainEqual({ name: 'scratch', emptyDir: {} });
+});
+
+test('an archiver of an older release keeps the memory of a member', () => {
+  expect(field(podWith('0.4.0'), 'containers.0.resources.requests.memory')).toBe('8Gi');
+  expect(JSON.stringify(podWith('0.4.0'))).not.toContain('scratch');
 });

@@ -1,0 +1,70 @@
+/** Saves the state with which a new member starts: as pages with a checkpoint, or below feature level 4 as a snapshot. */
+import type { Random } from '../../base/random.ts';
+import type { LogBase } from '../../consensus/core.ts';
+import type { MemberFolders } from '../../disk/data-folder.ts';
+import type { Disk } from '../../disk/disk.ts';
+import { CHECKPOINT_LEVEL, CHECKPOINT_SUFFIX } from '../../disk/saved-states.ts';
+import { scratchCacheBytes } from '../../disk/scratch-pages.ts';
+import { SnapshotFiles } from '../../disk/snapshot-files.ts';
+import type { SnapshotHeader } from '../../disk/types.ts';
+import { PageStore } from '../../pages/page-store.ts';
+import { Pages } from '../../pages/pages.ts';
+import { StateMachineRestorer } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import type { Clock } from '../../base/clock.ts';
+
+/** In between, the process answers its probes. */
+const CHUNKS_PER_TURN = 64;
+
+export interface FirstStateParts {
+  readonly clock: Clock;
+  readonly disk: Disk;
+  readonly random: Random;
+  readonly base: LogBase;
+  readonly state: StateMachine;
+  /** Set if the state's file is on this disk, and can become the one at `path`. Otherwise the data is copied. */
+  readonly movePages?: ((path: string) => Promise<void>) | undefined;
+}
+
+/** @throws DiskError */
+export async function writeFirstState(
+  { disk, clock, random, base, state, movePages }: FirstStateParts,
+  folders: MemberFolders,
+): Promise<void> {
+  const header = { base, featureLevel: state.featureLevel };
+  if (state.featureLevel < CHECKPOINT_LEVEL) {
+    await new SnapshotFiles({ disk, folder: folders.snapshots }).writeFirst(header, state.chunks({ isReusing: true }));
+    return;
+  }
+  const files = new SnapshotFiles({ disk, folder: folders.snapshots, suffix: CHECKPOINT_SUFFIX });
+  if (movePages) {
+    await writeCheckpoint(files, header, state);
+    await movePages(folders.pages);
+    return;
+  }
+  const file = await disk.openPages(folders.pages);
+  const store = new PageStore(file, { bytesMax: scratchCacheBytes(), skippedStamps: random.uint32() });
+  try {
+    const copy = new StateMachineRestorer(state.catalog, new Pages(store));
+    let chunks = 0;
+    for (const chunk of state.chunks({ isReusing: true })) {
+      copy.push(chunk);
+      if ((chunks += 1) % CHUNKS_PER_TURN === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
+    }
+    await writeCheckpoint(files, header, copy.finish());
+  } finally {
+    await store.close();
+    await file.close();
+  }
+}
+
+async function writeCheckpoint(files: SnapshotFiles, header: SnapshotHeader, state: StateMachine): Promise<void> {
+  const checkpoint = state.checkpoint();
+  try {
+    const error = await state.pages.store.background.flush(checkpoint.pin.stamp, (number) => checkpoint.needs(number));
+    if (error) throw error;
+    await files.write(header, checkpoint.chunks());
+  } finally {
+    checkpoint.pin.release();
+  }
+}
