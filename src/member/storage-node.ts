@@ -451,7 +451,7 @@ export class StorageNode {
   /** Starts from a snapshot, as after a restart. */
   async #reload(discardsData: boolean): Promise<void> {
     if (this.#stopping || !this.#serving) return;
-    this.#log.info({ event: 'snapshot-reloading' }, 'the disk has no room for a second copy of the data; opening the data again');
+    this.#log.info({ event: 'snapshot-reloading', discardsData }, 'opening the data again, to start from a snapshot');
     const { appliedIndex } = this.#serving.replica;
     await this.#close();
     if (discardsData) await discardData(this.ports.disk);

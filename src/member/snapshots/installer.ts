@@ -57,12 +57,15 @@ export class SnapshotInstaller {
     const earlier = replica.state;
     const installed = replica.offerSnapshot({ from, leaderTerm, base, state });
     (installed ? earlier : state).end();
-    if (!installed && !isFile) taker.replaceCheckpointSoon();
+    // The term may have changed during a long transfer. The data is committed all the same, and a start begins with it.
+    const reopens = !installed && !isFile && !replica.isStopped && base.index > replica.lastIndex;
+    if (reopens) needsReopening(false);
+    else if (!installed && !isFile) taker.replaceCheckpointSoon();
     log.info(
       { event: 'snapshot-received', index: base.index, term: base.term, installed, from: from.name },
       'received a snapshot',
     );
-    return installed;
+    return installed || reopens;
   }
 
   /** The disk space that further pages lack beside the current ones; 0 if those are too few to matter. */

@@ -26,8 +26,13 @@ class Absence {
   }
 
   /** Returns once the member has a part of its snapshot. */
-  static async duringSnapshot(protocol?: ProtocolName): Promise<Absence> {
-    const group = await NodeGroup.create(3, { ...LIMITS, keptLogBytesMax: 256 * KIB }, undefined, protocol);
+  static async duringSnapshot(protocol?: ProtocolName, snapshotBytesPerSecond = LIMITS.snapshotBytesPerSecond): Promise<Absence> {
+    const group = await NodeGroup.create(
+      3,
+      { ...LIMITS, snapshotBytesPerSecond, keptLogBytesMax: 256 * KIB },
+      undefined,
+      protocol,
+    );
     const absence = new Absence(group, group.followers()[0]);
     await group.kill(absence.away);
     await absence.write('a');
@@ -75,6 +80,21 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     await absence.caughtUp();
     expect(absence.offsets).toEqual([]);
     await group.until('the log is deleted', () => absence.keptFiles.length <= 1);
+  });
+
+  test('a snapshot that outlasts several terms ends, although nothing is committed without it', async () => {
+    const absence = await Absence.duringSnapshot(protocol, 16 * KIB);
+    const { group, leader, away } = absence;
+    await group.kill(
+      present(
+        group.members.find((member) => member !== leader && member !== away),
+        'the third',
+      ),
+    );
+    group.begin(leader, 'SET', 'stalled', 'v');
+    await group.time.advance(35_000);
+    expect([await group.run(away, 'SET', 'later', 'v'), await group.run(away, 'GETRANGE', 'k0', '0', '1')]).toEqual(['OK', 'aa']);
+    expect(away.logged.filter((event) => event === 'snapshot-received')).toHaveLength(1);
   });
 
   test('one snapshot is enough although more is written meanwhile than fits into memory', async () => {
