@@ -51,7 +51,7 @@ const EXPANSIONS: Readonly<Record<string, Words>> = {
 const CALLS = `
 get|getex|getdel|strlen|digest|bitcount|dump|delex|del|unlink|exists|touch|type|persist|ttl|pttl|expiretime|pexpiretime|watch text
 getrange|substr text 0 -1; getrange text 0 250000; append|setnx|delifeq|getbit|bitpos|move text 1; getset text <text>; set text a NX GET
-mget <fields>; mset|msetnx|incrby|decrby|incrbyfloat|pfadd new 1; msetex 1 new a; setex|psetex|setrange|setbit text 100000 1
+mget <fields>; mget text f1; mset|msetnx|incrby|decrby|incrbyfloat|pfadd new 1; msetex 1 new a; setex|psetex|setrange|setbit text 100000 1
 incr|decr|increx|pfcount|pfmerge new; bitop NOT new text; bitfield|bitfield_ro text GET u8 0; copy|rename|renamenx hash new; lcs f1 f2
 expire|pexpire|expireat|pexpireat text 9000000000000; object ENCODING hash; memory USAGE hash; swapdb 2 3; keys *; scan 0 COUNT 5000
 publish|spublish news <text>; eval|eval_ro <script> 1 list; evalsha|evalsha_ro <sha> 1 list; fcall|fcall_ro range 1 list

@@ -26,6 +26,13 @@ export interface Reader {
   disconnectSlowReader(): void;
 }
 
+interface Waiting {
+  /** The most that may be unread when it proceeds. */
+  readonly unreadMax: () => number;
+  readonly stallMsMax: number;
+  readonly proceed: () => void;
+}
+
 export class ReplyRoom {
   /** `limits.unreadBytesMax` */
   configuredBytes = Infinity;
@@ -34,7 +41,8 @@ export class ReplyRoom {
   readonly readers = new Set<Reader>();
   readonly #budget: MemoryBudget;
   readonly #clock: Clock;
-  readonly #waiting: { readonly bytes: number; readonly proceed: () => void }[] = [];
+  readonly #waiting: Waiting[] = [];
+  #hasRefused = false;
   #countedBytes = 0;
   /** Since the last count. Counting all readers for each reply would be slow. */
   #addedBytes = 0;
@@ -56,7 +64,7 @@ export class ReplyRoom {
 
   /** The most that may be unread when a reply of this length begins. */
   #unreadMaxBefore(bytes: number): number {
-    return this.#bytesMax * (bytes < LONG_REPLY_BYTES ? FULL_SHARE : CROWDED_SHARE) - this.#reservedBytes;
+    return (bytes < LONG_REPLY_BYTES ? this.#bytesMax - bytes : CROWDED_SHARE * this.#bytesMax) - this.#reservedBytes;
   }
 
   count(): number {
@@ -86,7 +94,8 @@ export class ReplyRoom {
   /** Calls `proceed` once a reply of this length may begin, which is usually now. */
   beforeCopies(bytes: number, proceed: () => void): void {
     if (this.#waiting.length === 0 && this.mustWait(bytes)) this.count();
-    if (this.mustWait(bytes)) this.#waiting.push({ bytes, proceed });
+    if (this.mustWait(bytes))
+      this.#waiting.push({ unreadMax: () => this.#unreadMaxBefore(bytes), stallMsMax: UNREAD_STALL_MS, proceed });
     else proceed();
   }
 
@@ -110,10 +119,16 @@ export class ReplyRoom {
     return isFull ? Math.max(0, SHORT_REPLY_BYTES - reader.unreadBytes()) : LONG_REPLY_BYTES;
   }
 
-  /** Whether a reply whose length is known fits now. */
+  /** Whether a reply of a known length fits now. If not, room is made as if it waited, because its client will ask again. */
   hasRoomFor(bytes: number): boolean {
-    const bytesMax = this.#bytesMax;
-    return bytes <= SHORT_REPLY_BYTES || this.#countedBytes <= Math.max(CROWDED_SHARE * bytesMax, FULL_SHARE * bytesMax - bytes);
+    const unreadMax = (): number => Math.max(CROWDED_SHARE * this.#bytesMax, FULL_SHARE * this.#bytesMax - bytes);
+    if (bytes <= SHORT_REPLY_BYTES || this.#countedBytes <= unreadMax()) return true;
+    if (this.#hasRefused) return false;
+    this.#hasRefused = this.count() > unreadMax();
+    // With HTTP/2, progress only shows when a whole response has left.
+    if (this.#hasRefused)
+      this.#waiting.push({ unreadMax, stallMsMax: WAIT_MS_MAX / 2, proceed: () => (this.#hasRefused = false) });
+    return !this.#hasRefused;
   }
 
   /** Call this after a reader has got more output. One turn can serve thousands of them. */
@@ -140,7 +155,7 @@ export class ReplyRoom {
 
   /** Call this when a client has read its replies. */
   proceed(): void {
-    for (let [first] = this.#waiting; first && this.count() <= this.#unreadMaxBefore(first.bytes); [first] = this.#waiting) {
+    for (let [first] = this.#waiting; first && this.count() <= first.unreadMax(); [first] = this.#waiting) {
       this.#waiting.shift();
       this.#checked.waitedMs = this.#checked.stalledMs = 0;
       first.proceed();
@@ -156,8 +171,8 @@ export class ReplyRoom {
     this.#shrinkTo(this.#bytesMax);
     this.proceed();
     const [first] = this.#waiting;
-    if (first && (this.#checked.stalledMs >= UNREAD_STALL_MS || this.#checked.waitedMs >= WAIT_MS_MAX))
-      this.#shrinkTo(this.#unreadMaxBefore(first.bytes) + this.#reservedBytes);
+    if (first && (this.#checked.stalledMs >= first.stallMsMax || this.#checked.waitedMs >= WAIT_MS_MAX))
+      this.#shrinkTo(first.unreadMax() + this.#reservedBytes);
   }
 
   /** Call this after a count. False if that has ended `next`, which is about to get `nextBytes`. */

@@ -23,8 +23,6 @@ export interface Load {
   readonly calls: Set<ServerCall>;
   /** Size of the requests that are being received or handled. */
   requestBytes: number;
-  /** The budget knows that calls wait for room. */
-  awaitsRoom: boolean;
   /** Reports an unexpected error. */
   readonly onBug: (error: unknown) => void;
 }
@@ -100,13 +98,7 @@ export class ServerCall implements Call, Reader {
   }
 
   hasRoomFor(bytes: number): boolean {
-    const load = this.#load;
-    const { replies } = load.memory;
-    if (!replies.hasRoomFor(bytes) && !load.awaitsRoom) {
-      load.awaitsRoom = true;
-      replies.whenRoom(() => (load.awaitsRoom = false));
-    }
-    return replies.hasRoomFor(bytes);
+    return this.#load.memory.replies.hasRoomFor(bytes);
   }
 
   send(response: Draft<object>): void {
@@ -149,6 +141,7 @@ export class ServerCall implements Call, Reader {
     this.#addUnread(-bytes);
     this.#waitingSinceMs = this.#load.clock.monotonicMs();
     if (this.#unreadBytes > 0) return;
+    this.#load.memory.replies.proceed();
     this.onDrained();
     this.#proceed();
   }

@@ -118,7 +118,7 @@ export class EtcdServer {
     this.#strangers = new UnauthenticatedClients(clock, limits.clientsMax);
     const onBug = (error: unknown): void =>
       log.error({ event: 'etcd-failed', error: errorMessage(error) }, 'the etcd API failed');
-    this.#load = { clock, limits, memory: node.memory, calls: new Set(), requestBytes: 0, awaitsRoom: false, onBug };
+    this.#load = { clock, limits, memory: node.memory, calls: new Set(), requestBytes: 0, onBug };
     const methods = [keyMethods, leaseMethods, clusterMethods, snapshotMethods].flatMap((methodsOf) =>
       methodsOf(backend, access),
     );

@@ -243,7 +243,7 @@ export class ReplyEncoder implements ReplySink {
         return;
       }
       case 'lazy':
-        this.#refer(Object.assign(new ReplyEncoder().#stream(reply, protocol), { hold: reply.hold }), LAZY_PIECE_BYTES);
+        this.#refer(Object.assign(new ReplyEncoder().#stream(reply, protocol), { hold: reply.hold }), streamingBytesOf(reply));
         return;
       case 'null':
         this.#shortRaw(NULL_LINE[protocol]);
@@ -422,4 +422,9 @@ export class ReplyEncoder implements ReplySink {
       this.#text('\r\n');
     }
   }
+}
+
+/** What a lazy reply takes once it is being sent. If it counted less until then, more of them would begin than fit. */
+function streamingBytesOf({ shape }: LazyReply): number {
+  return LAZY_PIECE_BYTES + (shape === 'bulk' ? SHARED_BYTES_MIN : LAZY_PIECE_BYTES);
 }

@@ -18,7 +18,6 @@ import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import { Transaction, WatchSet, QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
 import { commandBytes } from '../../store/command.ts';
 import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
-import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
 
 /** A transaction of this size needs no free memory. */
 const GRANTED_BYTES = 256 * 1024;
@@ -170,7 +169,7 @@ export class SessionTransactions {
     const before = transaction.bytes;
     const taken = take(transaction);
     registry.queuedBytes += transaction.bytes - before;
-    const hasRoom = transaction.bytes <= GRANTED_BYTES || transaction.bytes <= this.#bytesMax(transaction);
+    const hasRoom = transaction.bytes <= GRANTED_BYTES || this.#fits(transaction);
     if (taken && hasRoom && registry.queuedBytes <= limits.requestBytesMax) {
       this.#client.queuedCommands = transaction.length;
       this.#client.queuedBytes = transaction.bytes;
@@ -181,10 +180,9 @@ export class SessionTransactions {
     }
   }
 
-  /** When it runs, it is copied as any request is. */
-  #bytesMax({ bytes }: Transaction): number {
+  #fits({ runningBytes }: Transaction): boolean {
     const { freeBytes, spareBytes, othersSpareBytes } = this.#environment.registry.memory;
-    return Math.min(bytes + freeBytes, Math.min(spareBytes, othersSpareBytes) / (1 + COPIES_PER_REQUEST));
+    return freeBytes >= 0 && runningBytes <= Math.min(spareBytes, othersSpareBytes);
   }
 
   get watchedBytes(): number {

@@ -8,7 +8,7 @@ import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
  * arguments needs several times their length, because each is an object.
  */
 export function keepCommand(command: Command, mustWait: boolean): () => Command {
-  return mustWait ? unpackerOf(command) : () => command;
+  return mustWait ? new CommandPacker().pack(command) : () => command;
 }
 
 /** For a command that may wait or stay queued for ever. Its words would keep all input that arrived with them, uncounted (rule S17). */
@@ -16,38 +16,42 @@ export function withoutOtherInput(words: Buffer[]): Buffer[] {
   return words.every(({ buffer }) => buffer.byteLength <= SLAB_BYTES_MAX) ? words : ownCopies(words);
 }
 
-/** Copies the bytes of a command. The returned function restores it on the first call. */
-export function packCommand(original: Command): () => Command {
-  const unpack = unpackerOf(original);
-  let command: Command | null = null;
-  return () => (command ??= unpack());
-}
+const LENGTH_BYTES = 4;
+const SHARED_BYTES_MAX = 64 * 1024;
 
-/**
- * The function doesn't keep its result. V8 frees objects that have lived long, like this function after a wait, only in a full
- * collection, and the words would stay in memory until then.
- */
-function unpackerOf({ definition, arguments: words, database }: Command): () => Command {
-  let length = 0;
-  for (const word of words) length += word.length;
-  const bytes = Buffer.allocUnsafeSlow(length);
-  const lengths = new Uint32Array(words.length);
-  let [at, end] = [0, 0];
-  // Saves a native call for each short word, which `Buffer.concat` would make.
-  for (const word of words) {
-    copyBytes(word, 0, bytes, end, word.length);
-    lengths[at++] = word.length;
-    end += word.length;
+/** Copies the bytes of commands. Short ones share an allocation, which would otherwise be several times their size. */
+export class CommandPacker {
+  #bytes: Buffer | null = null;
+  #end = 0;
+
+  /**
+   * The returned function restores the command, and doesn't keep it. V8 frees objects that have lived long, like this function after a
+   * wait, only in a full collection, and the words would stay in memory until then.
+   */
+  pack({ definition, arguments: words, database }: Command): () => Command {
+    let length = 0;
+    for (const word of words) length += LENGTH_BYTES + word.length;
+    if (!this.#bytes || this.#end + length > this.#bytes.length) {
+      const sharedBytes = length > SLAB_BYTES_MAX ? 0 : Math.min(SHARED_BYTES_MAX, 2 * this.#end, 64 * length);
+      [this.#bytes, this.#end] = [Buffer.allocUnsafeSlow(length + sharedBytes), 0];
+    }
+    const [bytes, start] = [this.#bytes, this.#end];
+    // Saves a native call for each short word, which `Buffer.concat` would make.
+    for (const word of words) {
+      copyBytes(word, 0, bytes, bytes.writeUInt32LE(word.length, this.#end), word.length);
+      this.#end += LENGTH_BYTES + word.length;
+    }
+    return () => Command.arrived(definition, wordsIn(bytes, start, start + length), database);
   }
-  return () => Command.arrived(definition, wordsIn(bytes, lengths), database);
 }
 
-function wordsIn({ buffer, byteOffset }: Buffer, lengths: Uint32Array): Buffer[] {
+function wordsIn(bytes: Buffer, start: number, end: number): Buffer[] {
+  const { buffer, byteOffset } = bytes;
   const words: Buffer[] = [];
-  let start = byteOffset;
-  for (const length of lengths) {
-    words.push(new BufferView(buffer, start, length));
-    start += length;
+  for (let at = start; at < end;) {
+    const length = bytes.readUInt32LE(at);
+    words.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, length));
+    at += LENGTH_BYTES + length;
   }
   return words;
 }

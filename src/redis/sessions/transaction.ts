@@ -8,8 +8,10 @@ import { assert } from '../../base/assert.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandFacts } from '../../member/calls/command-service.ts';
+import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
+import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
 import { parseDatabase } from './authentication.ts';
-import { packCommand } from './packed-command.ts';
+import { CommandPacker } from './packed-command.ts';
 import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
 import { sentArguments } from '../restricted-scripts.ts';
 import { commandBytes } from '../../store/command.ts';
@@ -28,9 +30,14 @@ const LOCAL_REPLIES_TOO_LONG = errorReply(
 );
 
 type Queued =
-  | { readonly type: 'data'; readonly command: () => Command }
+  | { readonly type: 'data'; command: Command | (() => Command) }
   /** Answered by the session itself, after the data commands have taken effect. */
   | { readonly type: 'local'; readonly run: () => Reply; readonly words: CommandArguments };
+
+function unpacked(queued: Queued & { readonly type: 'data' }): Command {
+  if (typeof queued.command === 'function') queued.command = queued.command();
+  return queued.command;
+}
 
 function nameOf([name]: CommandArguments): string {
   return name?.toString('latin1').toLowerCase() ?? '';
@@ -44,7 +51,9 @@ export class Transaction {
   mayChangeTracking = false;
   readonly #isFormat2: boolean;
   #queued: Queued[] = [];
+  #packer = new CommandPacker();
   #length = 0;
+  #words = 0;
   #bytes = 0;
   #dataBytes = 0;
   #readKeys = 0;
@@ -77,6 +86,11 @@ export class Transaction {
     return this.#dataBytes;
   }
 
+  /** It is copied as any request is, but the log doesn't get the objects of its words. */
+  get runningBytes(): number {
+    return (1 + COPIES_PER_REQUEST) * this.#bytes - ARGUMENT_BYTES_OVERHEAD * this.#words;
+  }
+
   /** See `copiedBytesMax`. */
   get copiedBytes(): number {
     return copiedBytesMax(this.#readKeys);
@@ -86,6 +100,7 @@ export class Transaction {
   abort(): void {
     this.#aborted = true;
     this.#queued = [];
+    this.#packer = new CommandPacker();
     this.#bytes = 0;
   }
 
@@ -96,21 +111,22 @@ export class Transaction {
   /** All queued commands, in order, with their names in lower case. */
   get queued(): readonly { readonly name: string; readonly words: CommandArguments }[] {
     return this.#queued.map((queued) => {
-      const words = queued.type === 'data' ? sentArguments(queued.command()) : queued.words;
+      const words = queued.type === 'data' ? sentArguments(unpacked(queued)) : queued.words;
       return { name: nameOf(words), words };
     });
   }
 
   /** The data commands, in order. This unpacks them, so use it only once the transaction may start. */
   get commands(): readonly Command[] {
-    return this.#queued.flatMap((queued) => (queued.type === 'data' ? [queued.command()] : []));
+    return this.#queued.flatMap((queued) => (queued.type === 'data' ? [unpacked(queued)] : []));
   }
 
   /** False when there is no room; the command was not taken. */
   queueData(command: Command): boolean {
     const bytes = commandBytes(command.arguments);
-    if (!this.#queue({ type: 'data', command: packCommand(command) }, bytes)) return false;
+    if (!this.#queue({ type: 'data', command: this.#packer.pack(command) }, bytes)) return false;
     this.#dataBytes += bytes;
+    this.#words += command.arguments.length;
     this.hasWrites ||= command.action.type === 'write';
     this.#readKeys += readKeyCount(command);
     return true;

@@ -1,12 +1,16 @@
 /**
  * Rule S17: whatever clients do to three full members, none exceeds its memory, and short writes keep working.
  * SOAK_SEED, SOAK_MINUTES, SOAK_MEMORY (such as 5Gi) and SOAK_ONLY (a pattern for workloads) change the run,
- * and SOAK_TRACE=yes prints the memory after each episode.
+ * and SOAK_TRACE=yes prints the memory and the waits of each episode, and the 99th percentiles at the end.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { createSecureContext } from 'node:tls';
 import { expect, test } from '@jest/globals';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
 import { MEMORY_LIMIT_MIN, mostDataBytesOf } from '../../../src/api/sizing.ts';
 import { present } from '../../../src/base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../../../src/base/build.ts';
+import { newTlsFiles } from '../../support/tls.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
@@ -29,6 +33,17 @@ async function repeat({ isOver }: Episode, clients: number, call: (client: numbe
   };
   await Promise.all(Array.from({ length: clients }, loop));
 }
+
+const tls = newTlsFiles({ clients: 'AcceptBoth', members: 'Disabled', http: 'Disabled' });
+
+const reconnect: Workload = async ({ connect, isOver }) => {
+  const context = createSecureContext({ ca: tls['ca.crt'] });
+  for (let client = 0; client < 5000 && !isOver(); client += 1) {
+    connect(context);
+    // The witnesses run in this process, too.
+    if (client % 100 === 0) await nextTurn();
+  }
+};
 
 function otherInterfaces(cluster: LocalCluster): Record<string, Workload> {
   const memberFor = ({ random }: Episode): LocalMember => present(cluster.members[random.below(3)], 'a member');
@@ -59,6 +74,8 @@ test(
       program,
       memoryLimit: SOAK_MEMORY,
       limits,
+      tls,
+      featureLevels: [FEATURE_LEVEL_MAX],
       interfaces: ['s3', 'etcd'],
     });
     const peaksMib: number[] = [];
@@ -74,7 +91,7 @@ test(
       await repeat(episode, 1, () => new Promise((resolve) => setTimeout(resolve, 100)));
       await cluster.start(member);
     };
-    const trace = async (names: readonly string[]): Promise<void> => {
+    const trace = async (names: readonly string[], waitsMs: readonly number[]): Promise<void> => {
       const lines = cluster.members.map(async (member) => {
         const status = await cluster.status(member);
         const parts = Object.entries(status?.memory ?? {}).map(([name, bytes]) => `${name} ${Math.round(bytes / MIB)}`);
@@ -83,7 +100,9 @@ test(
         );
         return `  ${status?.replication?.role} in term ${status?.replication?.term}: ${now}, at most ${peak} MiB; ${parts.slice(2).join(', ')}\n`;
       });
-      process.stderr.write(`${names.join(', ')}\n${(await Promise.all(lines)).join('')}`);
+      process.stderr.write(
+        `${names.join(', ')}: writes waited up to ${waitsMs.join(', ')} ms\n${(await Promise.all(lines)).join('')}`,
+      );
     };
     try {
       const report = await runSoak({
@@ -93,7 +112,7 @@ test(
         durationMs: DURATION_MS,
         scale: Math.ceil(LIMIT_BYTES / (1024 * MIB)),
         only: SOAK_ONLY === undefined ? undefined : new RegExp(SOAK_ONLY),
-        more: { ...otherInterfaces(cluster), 'a restart': restart },
+        more: { ...otherInterfaces(cluster), '5,000 clients that reconnect with TLS': reconnect, 'a restart': restart },
         wasRestarted: (position) => restarted.has(cluster.members[position]),
         ...(SOAK_TRACE === undefined ? {} : { onEpisode: trace }),
       });

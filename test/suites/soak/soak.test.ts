@@ -64,6 +64,7 @@ test(
       'short writes': report.acknowledged,
       faults: report.faults.length,
       'median wait, ms': report.medianWaitMs,
+      '99th percentile of the slowest member, ms': Math.max(...report.p99WaitMsByMember),
       'longest wait, ms': report.longestWaitMs,
       'peak, MiB': await peakMib(),
     };

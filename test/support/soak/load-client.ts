@@ -1,6 +1,8 @@
 /** A Redis client for heavy loads. It only counts replies and keeps their errors, so that it needs far less time than the member. */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import type { SecureContext } from 'node:tls';
 import type { RespAddress } from '../resp-client.ts';
 
 export type Words = readonly (string | Buffer | number)[];
@@ -14,10 +16,10 @@ export class LoadClient {
   #line = '';
   #done: (() => void) | null = null;
 
-  constructor(address: RespAddress, password: string, onError: (message: string) => void) {
+  constructor(address: RespAddress, password: string, onError: (message: string) => void, secureContext?: SecureContext) {
     this.#onError = onError;
-    this.socket = connect(address).setNoDelay(true);
-    this.socket.on('data', (bytes) => this.#read(bytes));
+    this.socket = (secureContext ? connectTls({ ...address, secureContext }) : connect(address)).setNoDelay(true);
+    this.socket.on('data', (bytes: Buffer) => this.#read(bytes));
     this.socket.on('error', () => undefined);
     this.socket.on('close', () => this.#done?.());
     this.send([['AUTH', password]]);

@@ -33,7 +33,7 @@ export interface SoakOptions {
   readonly wasRestarted?: (position: number) => boolean;
   /** Runs only the workloads with such a name, one at a time. */
   readonly only?: RegExp | undefined;
-  readonly onEpisode?: (names: readonly string[]) => void | Promise<void>;
+  readonly onEpisode?: (names: readonly string[], longestWaitsMs: readonly number[]) => void | Promise<void>;
 }
 
 export interface SoakReport {
@@ -44,6 +44,8 @@ export interface SoakReport {
   /** Of the witnesses' writes, including their failed attempts. */
   readonly medianWaitMs: number;
   readonly longestWaitMs: number;
+  /** The 99th percentiles, in the order of the addresses. */
+  readonly p99WaitMsByMember: readonly number[];
   /** How often the workloads got each error. */
   readonly errors: Readonly<Record<string, number>>;
   /** What must not happen. */
@@ -70,8 +72,13 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     const episodeOf = (own: SeededRandom): Episode => ({
       random: own,
       isOver: () => isOver,
-      connect: () => {
-        const client = new LoadClient(present(addresses[own.below(addresses.length)], 'a member'), password, onError);
+      connect: (secureContext) => {
+        const client = new LoadClient(
+          present(addresses[own.below(addresses.length)], 'a member'),
+          password,
+          onError,
+          secureContext,
+        );
         if (isOver) client.socket.destroy();
         clients.push(client);
         return client;
@@ -96,8 +103,12 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     do {
       for (const left = [...workloads]; left.length > 0; episodes += 1) {
         const chosen = Array.from({ length }, () => left.splice(random.below(left.length || 1), 1)).flat();
+        const counts = witnesses.map(({ waitsMs }) => waitsMs.length);
         await runEpisode(chosen.map(([, run]) => run));
-        await options.onEpisode?.(chosen.map(([name]) => name));
+        await options.onEpisode?.(
+          chosen.map(([name]) => name),
+          witnesses.map(({ waitsMs }, at) => Math.max(0, ...waitsMs.slice(counts[at]))),
+        );
       }
     } while (Date.now() < endMs);
   } finally {
@@ -115,6 +126,9 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
     acknowledgedByMember: witnesses.map(({ acknowledged }) => acknowledged.length),
     medianWaitMs: waitsMs[waitsMs.length >> 1] ?? 0,
     longestWaitMs: waitsMs.at(-1) ?? 0,
+    p99WaitMsByMember: witnesses.map(
+      (witness) => witness.waitsMs.toSorted((left, right) => right - left)[Math.floor(witness.waitsMs.length / 100)] ?? 0,
+    ),
     errors,
     // A cache can always evict.
     faults: [...failures, ...faults, ...Object.keys(errors).filter((message) => message.includes('OOM'))],

@@ -1,5 +1,6 @@
 /** What clients do in the soak test. Each workload runs until its episode ends, and its connections are closed then. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { SecureContext } from 'node:tls';
 import type { SeededRandom } from '../../../src/base/random.ts';
 import type { LoadClient, Words } from './load-client.ts';
 
@@ -16,7 +17,7 @@ export interface Episode {
   readonly random: SeededRandom;
   readonly isOver: () => boolean;
   /** To a random member. */
-  readonly connect: () => LoadClient;
+  readonly connect: (secureContext?: SecureContext) => LoadClient;
   /** Returns a key that was not used before. */
   readonly newKey: () => string;
   /** Multiplies the numbers of clients. */
@@ -34,7 +35,7 @@ function between(random: SeededRandom, least: number, most: number): number {
 }
 
 function times<Value>(count: number, create: () => Value): Value[] {
-  return Array.from({ length: count }, create);
+  return Array.from({ length: count }, () => create());
 }
 
 async function repeat({ isOver, connect }: Episode, clients: number, commands: () => readonly Words[]): Promise<void> {
@@ -132,5 +133,21 @@ export const WORKLOADS: Readonly<Record<string, Workload>> = {
     for (const client of times(30 * episode.scale, episode.connect)) client.send([['MULTI'], ...queued]);
     return untilOver(episode);
   },
+  'readers of a stream': async ({ connect, isOver }) => {
+    const [producer, groups] = [connect(), Array.from({ length: 300 }, (_, at) => at)];
+    await producer.run([['DEL', 'events'], ...groups.map((group) => ['XGROUP', 'CREATE', 'events', group, '$', 'MKSTREAM'])]);
+    for (const group of groups) connect().send([['XREADGROUP', 'GROUP', group, 'main', 'BLOCK', 0, 'STREAMS', 'events', '>']]);
+    for (const client of times(700, connect)) client.send([['XREAD', 'BLOCK', 0, 'STREAMS', 'events', 0]]);
+    await sleep(1500);
+    if (!isOver()) await producer.run([['XADD', 'events', '*', 'body', FILLER.subarray(0, 1_000_000)]]);
+  },
+  'a pipeline that is sent before any read': (episode) => {
+    const { socket } = deaf(episode, []);
+    const command = '*2\r\n$6\r\nSTRLEN\r\n$8\r\ndocument\r\n';
+    socket.removeAllListeners('data').write(Buffer.alloc(1_000_000 * command.length, command), () => socket.resume());
+    return untilOver(episode);
+  },
+  'a long transaction': ({ connect, random }) =>
+    connect().run([['MULTI'], ...times(100_000, () => ['HINCRBY', 'counters', random.below(10_000), 1]), ['EXEC']]),
   snapshots: (episode) => repeat(episode, 1, () => [['SAVE']]),
 };
