@@ -7,7 +7,10 @@ import { allocate, charge, run } from './run-state.ts';
 import type { Value } from './values.ts';
 
 /** A node is four consecutive elements: the key, the value, the position of the next node in its chain, and the hash of the key. */
-const [VALUE, NEXT, HASH, NODE] = [1, 2, 3, 4];
+const VALUE = 1;
+const NEXT = 2;
+const HASH = 3;
+const NODE = 4;
 export const TABLE_BYTES = { table: 36, item: 16, node: 32 } as const;
 const ITEMS_LOG2_MAX = 26;
 const LONG_KEY_BYTES = 256;

@@ -6,7 +6,7 @@ import { leadingNumber } from '../language/numbers.ts';
 import { charge } from '../language/run-state.ts';
 import { Table } from '../language/table.ts';
 import type { Value } from '../language/values.ts';
-import { BACKSLASH, codeAt, DIGIT_0, DOT, isDigit, MINUS, QUOTE } from './codes.ts';
+import { BACKSLASH, codeAt, COLON, COMMA, DIGIT_0, DOT, isDigit, MINUS, QUOTE } from './codes.ts';
 import { JSON_DEPTH_MAX, JSON_NULL } from './json-encoder.ts';
 
 export interface DecoderSettings {
@@ -72,7 +72,7 @@ export class JsonDecoder {
     if (this.#advance() === end) return table;
     for (let position = 1; ; position += 1) {
       table.set(isObject ? this.#key() : position, this.#valueOfToken(depth + 1));
-      const next = this.#advance();
+      const next = this.#skip(COMMA) ? 'T_COMMA' : this.#advance();
       if (next === end) return table;
       if (next !== 'T_COMMA') throw this.#unexpected(`comma or ${isObject ? 'object' : 'array'} end`);
       this.#advance();
@@ -82,9 +82,16 @@ export class JsonDecoder {
   #key(): string {
     const key = this.#value;
     if (typeof key !== 'string') throw this.#unexpected('object key string');
-    if (this.#advance() !== 'T_COLON') throw this.#unexpected('colon');
+    if (!this.#skip(COLON) && this.#advance() !== 'T_COLON') throw this.#unexpected('colon');
     this.#advance();
     return key;
+  }
+
+  /** Faster than a token, if no space comes first. */
+  #skip(code: number): boolean {
+    const isThere = codeAt(this.#text, this.#at) === code;
+    if (isThere) this.#at += 1;
+    return isThere;
   }
 
   #advance(): string {

@@ -31,28 +31,49 @@ for (const [letter, members] of Object.entries({ ...CLASSES, ...MORE_CLASSES }))
 const [starts, ends] = [new Int32Array(CAPTURES_MAX), new Int32Array(CAPTURES_MAX)];
 
 const [CACHED_PATTERNS_MAX, CACHED_PATTERN_BYTES_MAX] = [256, 256];
-const cachedPatterns = new Map<string, Uint8Array>();
+const cachedPatterns = new Map<string, Pattern>();
+/** Sets up to this length cost no steps of their own, so a table can stand in for them (rule S16). */
+const SHORT_SET_BYTES = 32;
+/** Filling a table takes as long as this many tests. */
+const TESTS_PER_TABLE = 256;
+const TABLE_POSITION_MAX = 64;
 
-/** The bytes of a pattern up to a zero byte, and then that byte. V8 reads them much faster than those of a string. */
-function bytesOf(pattern: string): Uint8Array {
+/** Loops mostly repeat one. */
+let last: Pattern | undefined;
+
+interface Pattern {
+  readonly text: string;
+  /** Up to a zero byte, and then that byte. V8 reads them much faster than those of a string. */
+  readonly bytes: Uint8Array;
+  /** By the position of a set that is often repeated: whether it has each byte. */
+  readonly tables: (Uint8Array | undefined)[];
+  /** Of bytes against sets, since the last table was filled. */
+  tests: number;
+}
+
+function patternOf(pattern: string): Pattern {
+  if (pattern === last?.text) return last;
   const isShort = pattern.length <= CACHED_PATTERN_BYTES_MAX;
   const known = isShort ? cachedPatterns.get(pattern) : undefined;
-  if (known) return known;
-  const bytes = Buffer.from(`${beforeZeroByte(pattern)}\0`, 'latin1');
-  if (cachedPatterns.size === CACHED_PATTERNS_MAX) cachedPatterns.clear();
+  if (known) return (last = known);
   // A part of a longer string would keep that in memory.
-  if (isShort) cachedPatterns.set(interned(pattern), bytes);
-  return bytes;
+  const text = isShort ? interned(pattern) : pattern;
+  const parsed = { text, bytes: Buffer.from(`${beforeZeroByte(pattern)}\0`, 'latin1'), tables: [], tests: 0 };
+  if (cachedPatterns.size === CACHED_PATTERNS_MAX) cachedPatterns.clear();
+  if (isShort) cachedPatterns.set(text, parsed);
+  return parsed;
 }
 
 export class Matcher {
   readonly text: string;
   readonly #pattern: Uint8Array;
+  readonly #parsed: Pattern;
   #captures = 0;
 
   constructor(text: string, pattern: string) {
     this.text = text;
-    this.#pattern = bytesOf(pattern);
+    this.#parsed = patternOf(pattern);
+    this.#pattern = this.#parsed.bytes;
   }
 
   /** The first position from `start` on at which a match may begin. It costs the steps of trying each position before. */
@@ -90,8 +111,8 @@ export class Matcher {
   /** @param countMin 1 to get the whole match if there are no captures */
   captures(start: number, end: number, countMin: number): Value[] {
     if (this.#captures === 0 && countMin === 0) return [];
-    const values: Value[] = [this.capture(0, start, end)];
-    for (let number = 1; number < this.#captures; number += 1) values.push(this.capture(number, start, end));
+    const values = new Array<Value>(Math.max(1, this.#captures));
+    for (let number = 0; number < values.length; number += 1) values[number] = this.capture(number, start, end);
     return values;
   }
 
@@ -152,14 +173,35 @@ export class Matcher {
     if (symbol === PERCENT) {
       const row = 256 * (pattern[item + 1] ?? 0);
       while (at < length && ESCAPED[row + text.charCodeAt(at)] === 1) at += 1;
-    } else if (symbol === LEFT_BRACKET) while (at < length && this.#isInSet(text.charCodeAt(at), item, end)) at += 1;
+    } else if (symbol === LEFT_BRACKET) return this.#endOfSetRun(start, item, end);
     else while (at < length && text.charCodeAt(at) === symbol) at += 1;
     return at;
+  }
+
+  #endOfSetRun(start: number, item: number, end: number): number {
+    const { text } = this;
+    const parsed = this.#parsed;
+    const table = parsed.tables[item];
+    let at = start;
+    if (table) {
+      while (at < text.length && table[text.charCodeAt(at)] === 1) at += 1;
+      return at;
+    }
+    while (at < text.length && this.#isInSet(text.charCodeAt(at), item, end)) at += 1;
+    if (item < TABLE_POSITION_MAX && end - item <= SHORT_SET_BYTES && (parsed.tests += at - start) > TESTS_PER_TABLE)
+      this.#fillTable(item, end);
+    return at;
+  }
+
+  #fillTable(item: number, end: number): void {
+    this.#parsed.tables[item] = new Uint8Array(256).map((_, byte) => Number(this.#isInSet(byte, item, end)));
+    this.#parsed.tests = 0;
   }
 
   #longest(start: number, countMin: number, item: number, end: number, depth: number): number {
     let at = this.#endOfRun(start, item, end);
     charge((at - start) >> 1);
+    if (this.#pattern[end + 1] === 0 && depth < DEPTH_MAX) return at >= start + countMin ? at : NO_MATCH;
     for (; at >= start + countMin; at -= 1) {
       const found = this.#match(at, end + 1, depth + 1);
       if (found !== NO_MATCH) return found;

@@ -69,12 +69,26 @@ function isAscii(text: string): boolean {
   return all < 128;
 }
 
+/** By length. */
+const CODES = Array.from({ length: SHORT_BYTES + 1 }, (_, length) => Array.from({ length }, () => 0));
+
+/** `toUpperCase` leaves compiled code, which takes longer than this. */
+function shortUpper(text: string): string {
+  const codes = CODES[text.length] ?? [];
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    codes[at] = code >= 97 && code <= 122 ? code ^ 32 : code;
+  }
+  return String.fromCharCode(...codes);
+}
+
 /** Only ASCII letters have a case. */
 function changingCase(from: 'A' | 'a'): Native {
   const firstLetter = from.charCodeAt(0);
   return (values) => {
     const text = checkText(values, 0);
     charge(text.length >> 3);
+    if (text.length <= SHORT_BYTES && from === 'a') return newString(shortUpper(text));
     if (isAscii(text)) return newString(from === 'A' ? text.toLowerCase() : text.toUpperCase());
     const bytes = Buffer.from(text, 'latin1').map((code) => (code >= firstLetter && code < firstLetter + 26 ? code ^ 32 : code));
     return newString(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1'));
@@ -155,6 +169,7 @@ function gsub(values: Value[]): Results {
   if (source === undefined) throw argumentError(2, 'string/function/table expected');
   const [matcher, result] = [new Matcher(text, pattern), new TextBuilder()];
   const from = pattern.startsWith('^') ? 1 : 0;
+  const literal = typeof source === 'string' && !source.includes('%') ? source : null;
   let [count, copied] = [0, 0];
   if (typeof source !== 'string') hold(result);
   for (let start = 0; count < countMax && start <= text.length;) {
@@ -162,7 +177,8 @@ function gsub(values: Value[]): Results {
     const end = matcher.matchAt(start, from);
     if (end !== NO_MATCH) {
       result.add(text.slice(copied, start));
-      if (typeof source === 'string') addExpanded(result, source, matcher, start, end);
+      if (literal !== null) result.add(literal);
+      else if (typeof source === 'string') addExpanded(result, source, matcher, start, end);
       else result.add(replacementFrom(source, matcher, start, end));
       count += 1;
       copied = end;
