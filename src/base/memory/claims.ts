@@ -13,6 +13,9 @@ export const CLAIM_WAIT_MS_MAX = 10_000;
 /** Claims always get this much unless requests pile up, so that those of a usual size proceed whatever else holds the memory. */
 const GRANTED_BYTES = 4 * 1024 * 1024;
 
+/** While more than that is running, a new long request begins only this often. */
+const BACKLOG_PAUSE_MS = 500;
+
 function kindOf(neededBytes: number): 'short' | 'long' {
   return 2 * neededBytes <= GRANTED_BYTES ? 'short' : 'long';
 }
@@ -52,6 +55,7 @@ export class Claims {
   readonly #grantedAtMs = { short: 0, long: 0 };
   /** While writes are slowed: what was granted ahead of their pace, and when that was calculated. */
   #ahead = { bytes: 0, atMs: 0 };
+  #begunAtMs = -Infinity;
   #isScheduled = false;
 
   constructor(budget: MemoryBudget, clock: Clock) {
@@ -121,7 +125,8 @@ export class Claims {
     const neededBytes = bytes * claim.factor;
     const aheadBytes = this.#aheadBytes();
     // Long requests wait here and not in the leader's queue, where short ones would wait behind them.
-    if (aheadBytes > 0 && claim.mayGrow && claim.bytes === 0) return false;
+    const isNew = claim.mayGrow && claim.bytes === 0;
+    if (isNew && (aheadBytes > 0 || this.#isBacklogged)) return false;
     const [oldest] = this.#open;
     const grantedBytes = budget.runningBytes <= GRANTED_BYTES ? GRANTED_BYTES : 0;
     const othersBytes = this.#grantedBytes - (oldest ? oldest.bytes * oldest.factor : 0);
@@ -131,10 +136,15 @@ export class Claims {
         ? neededBytes <= Math.max(budget.freeBytes + budget.bytesOf('log'), grantedBytes - claim.bytes * claim.factor)
         : !isBehindOthers && othersBytes + 2 * neededBytes <= Math.max(grantedBytes, budget.freeBytes);
     if (!fits) return false;
+    if (isNew) this.#begunAtMs = this.#clock.monotonicMs();
     this.#count(claim, bytes);
     if (claim.mayGrow && budget.writeBytesPerSecondMax < Infinity)
       this.#ahead = { bytes: aheadBytes + bytes, atMs: this.#clock.monotonicMs() };
     return true;
+  }
+
+  get #isBacklogged(): boolean {
+    return this.#budget.runningBytes > GRANTED_BYTES && this.#clock.monotonicMs() - this.#begunAtMs < BACKLOG_PAUSE_MS;
   }
 
   #aheadBytes(): number {
@@ -167,7 +177,10 @@ export class Claims {
     const [oldest] = this.#open;
     const decided: Claim[] = [];
     const isBlocked = { short: false, long: false };
+    // These aren't running yet. If all that fit began now, they would be the next backlog.
+    const grantedBytesMax = this.#grantedBytes + GRANTED_BYTES;
     for (const claim of this.#waiting) {
+      if (this.#grantedBytes > grantedBytesMax) break;
       const kind = kindOf(claim.wantedBytes * claim.factor);
       // One that has begun frees its memory only by finishing.
       const mayTry = claim === oldest || claim.bytes > 0 || !isBlocked[kind];

@@ -84,6 +84,17 @@ describe('S17: long requests', () => {
     expect([ask('first', 0.25).verdict, ask('second', 0.25).verdict]).toEqual(['wait', 'wait']);
   });
 
+  test('begin one at a time while others are running, so that short writes do not wait behind them all', async () => {
+    const { time, budget, decided, ask } = fullMember();
+    budget.addRequest(5 * MIB);
+    expect(['first', 'second', 'third'].map((name) => ask(name, 1).verdict)).toEqual([true, 'wait', 'wait']);
+    await time.advance(600);
+    expect(decided).toEqual(['second true']);
+    budget.addRequest(-5 * MIB);
+    await time.advance(10);
+    expect(decided).toEqual(['second true', 'third true']);
+  });
+
   test('of a usual size proceed whatever holds the memory', () => {
     const { budget, ask } = fullMember();
     budget.add('log', 500 * MIB);
