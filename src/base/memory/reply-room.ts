@@ -121,7 +121,7 @@ export class ReplyRoom {
 
   /** Whether a reply of a known length fits now. If not, room is made as if it waited, because its client will ask again. */
   hasRoomFor(bytes: number): boolean {
-    const unreadMax = (): number => Math.max(CROWDED_SHARE * this.#bytesMax, FULL_SHARE * this.#bytesMax - bytes);
+    const unreadMax = (): number => Math.max(CROWDED_SHARE * this.#bytesMax, this.#bytesMax / 2 - bytes);
     if (bytes <= SHORT_REPLY_BYTES || this.#countedBytes <= unreadMax()) return true;
     if (this.#hasRefused) return false;
     this.#hasRefused = this.count() > unreadMax();

@@ -1,4 +1,5 @@
 /** The binary format of Protocol Buffers (protobuf.dev/programming-guides/encoding), for the field types that etcd uses. */
+import { willAllocate } from '../../base/memory/allocations.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import { DEPTH_MAX, safeInteger } from './schema.ts';
 import type { Draft, Kind, MessageType, NamedField } from './schema.ts';
@@ -173,6 +174,7 @@ class Encoder {
   #reserve(count: number): Buffer {
     if (count > this.#at) {
       const length = this.#length;
+      willAllocate(length + count);
       const grown = Buffer.allocUnsafeSlow(Math.max(2 * this.#bytes.length, length + count + scratch.length));
       this.#bytes.copy(grown, grown.length - length, this.#at);
       this.#bytes = grown;

@@ -10,6 +10,7 @@ import { assert } from '../../base/assert.ts';
 import { NULL_ARRAY, OK, arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../../member/limits.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
@@ -234,6 +235,7 @@ export class SessionTransactions {
 
   #commit(transaction: Transaction, bytes: number, copiedBytes: number): void {
     const { watches, inDoubt } = this.#watches;
+    this.#expectWork(transaction);
     const { commands } = transaction;
     this.leave();
     // The user's rules may have changed while EXEC waited for earlier commands.
@@ -243,7 +245,13 @@ export class SessionTransactions {
     else this.#submit(transaction, watches, bytes, copiedBytes);
   }
 
+  /** Unpacking or counting many commands takes long enough for an election (rule S18). */
+  #expectWork({ words }: Transaction): void {
+    if (words * ARGUMENT_MS >= BUSY_NOTICE_MS) this.#environment.expectWork?.(words * ARGUMENT_MS);
+  }
+
   #merge(transaction: Transaction, dataReplies: readonly Reply[]): Reply {
+    this.#expectWork(transaction);
     const replies = transaction.merge(dataReplies);
     for (const [position, { name, words }] of transaction.queued.entries())
       this.#calls.ranQueued(name, words, replies[position] ?? OK);

@@ -5,6 +5,7 @@
  */
 import type { Command } from '../../store/command.ts';
 import { REPLY_BYTES_MAX, STREAMED } from '../../store/limits.ts';
+import { LONG_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import type { ClientState } from './client-state.ts';
 import { CROWDED } from '../../member/calls/command-service.ts';
 import type { OutcomeCallback } from '../../member/calls/command-service.ts';
@@ -61,7 +62,7 @@ export class SessionReads {
       },
       () => {
         beforeRun?.();
-        return this.#replyBytesMax(reservedBytes > 0);
+        return this.#replyBytesMax(reservedBytes);
       },
     );
   }
@@ -101,14 +102,19 @@ export class SessionReads {
     this.#environment.registry.unread.release(REPLY_BYTES_MAX);
   }
 
-  #replyBytesMax(isReserved: boolean): number {
+  #replyBytesMax(reservedBytes: number): number {
     if (this.#isClosed || this.#postponed.length > 0) return 0;
     const { unread, memory } = this.#environment.registry;
     // One confirmation releases all reads of a pipeline, which would add their replies in one step.
     if (this.isBehind && memory.isShort && !this.#hasRoom) return 0;
-    if (isReserved || this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
+    if (this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
+    // It has reserved room for short values only.
+    if (reservedBytes > 0 && unread.shortReplyBytesOf(this.#client) >= LONG_REPLY_BYTES) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
-    return Math.max(0, Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()));
+    return Math.max(
+      reservedBytes,
+      Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()),
+    );
   }
 }
 

@@ -47,13 +47,14 @@ export class Transaction {
   /** The number of the database for the next queued command. A queued SELECT changes it. */
   database: number;
   hasWrites = false;
+  /** Of its data commands. */
+  words = 0;
   /** It has CLIENT TRACKING or CACHING, which only run after its reads. */
   mayChangeTracking = false;
   readonly #isFormat2: boolean;
   #queued: Queued[] = [];
   #packer = new CommandPacker();
   #length = 0;
-  #words = 0;
   #bytes = 0;
   #dataBytes = 0;
   #readKeys = 0;
@@ -88,7 +89,7 @@ export class Transaction {
 
   /** It is copied as any request is, but the log doesn't get the objects of its words. */
   get runningBytes(): number {
-    return (1 + COPIES_PER_REQUEST) * this.#bytes - ARGUMENT_BYTES_OVERHEAD * this.#words;
+    return (1 + COPIES_PER_REQUEST) * this.#bytes - ARGUMENT_BYTES_OVERHEAD * this.words;
   }
 
   /** See `copiedBytesMax`. */
@@ -126,7 +127,7 @@ export class Transaction {
     const bytes = commandBytes(command.arguments);
     if (!this.#queue({ type: 'data', command: this.#packer.pack(command) }, bytes)) return false;
     this.#dataBytes += bytes;
-    this.#words += command.arguments.length;
+    this.words += command.arguments.length;
     this.hasWrites ||= command.action.type === 'write';
     this.#readKeys += readKeyCount(command);
     return true;

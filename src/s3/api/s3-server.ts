@@ -12,6 +12,7 @@ import {
 } from '../../system/streaming-server.ts';
 import { TransferPace } from '../../system/transfer-pace.ts';
 import { RequestBody } from '../http/body.ts';
+import { STALLED_CLIENT_BYTES } from '../../member/limits.ts';
 import { S3_ERROR_STATUS, S3Error } from '../http/errors.ts';
 import { readForm } from '../http/form.ts';
 import { parseRequest, withQueryHeaders } from '../http/request.ts';
@@ -40,6 +41,9 @@ const PRESIGNED_REQUESTS_MAX = 64;
 const UNPACED_BYTES_MAX = 16 * 1024;
 /** What a request takes from the memory budget: the block that it reads, and the one that it writes. */
 const REQUEST_BYTES = 2 * BLOCK_BYTES;
+/** With long keys, these answers have several megabytes. So they wait for room, and only a few are built at once (rule S17). */
+const LISTINGS = new Set(['GET bucket', 'GET bucket versions', 'GET bucket uploads']);
+const BUILT_LISTINGS_MAX = 4;
 
 const NEEDS_TLS = xmlDocument('Error', { Code: 'AccessDenied', Message: 'this server requires TLS; connect with https://' });
 const TLS_REFUSAL = `HTTP/1.1 403 Forbidden\r\nconnection: close\r\ncontent-length: ${NEEDS_TLS.length}\r\n\r\n${NEEDS_TLS}`;
@@ -72,6 +76,7 @@ class S3Api {
   readonly #parts: InterfaceParts;
   readonly #copies: ChunkCopies;
   readonly #requests: RequestMetrics;
+  readonly #listings = new Semaphore(BUILT_LISTINGS_MAX);
   readonly #running = new Semaphore(S3_REQUESTS_MAX);
   readonly #presigned = new Semaphore(PRESIGNED_REQUESTS_MAX);
   /** Running or waiting. A request keeps waiting after its client has disconnected. */
@@ -126,8 +131,16 @@ class S3Api {
     const isPresigned = !head.headers.has('authorization');
     const call = { ...this.#admit(exchange, head, user, isPresigned), openBody };
     exchange.operation = operationOf(call) ?? exchange.operation;
-    const run = (): Promise<void> => this.#run(exchange, () => answerCall(call));
+    const answer = (): Promise<Answer> => (LISTINGS.has(exchange.operation) ? this.#list(call) : answerCall(call));
+    const run = (): Promise<void> => this.#run(exchange, answer);
     await (isPresigned ? this.#runPresigned(run) : run());
+  }
+
+  #list(call: Call): Promise<Answer> {
+    return this.#listings.run(async () => {
+      await new Promise<void>((resolve) => this.#parts.node.memory.replies.whenRoom(resolve));
+      return answerCall(call);
+    });
   }
 
   async #serveForm(exchange: Exchange, head: S3Request): Promise<void> {
@@ -202,7 +215,7 @@ class S3Api {
       const bytes = Buffer.from(body);
       response.writeHead(status, { ...(status === 204 || status === 304 ? {} : { 'content-length': bytes.length }), ...headers });
       if (bytes.length <= UNPACED_BYTES_MAX) response.end(bytes);
-      else if (await write([bytes])) response.end();
+      else await this.#sendCounted(response, bytes, write);
       return;
     }
     for await (const pieces of body) {
@@ -212,6 +225,30 @@ class S3Api {
     }
     if (!response.headersSent) response.writeHead(status, headers);
     response.end();
+  }
+
+  async #sendCounted(
+    response: ServerResponse,
+    bytes: Buffer,
+    write: (pieces: readonly Buffer[]) => Promise<boolean>,
+  ): Promise<void> {
+    const { replies } = this.#parts.node.memory;
+    let at = 0;
+    // Its text stays in memory, too. The count falls with each piece, which shows that the client reads.
+    const reader = {
+      unreadBytes: () => (response.destroyed ? 0 : 2 * bytes.length - at),
+      disconnectSlowReader: () => void response.destroy(),
+    };
+    replies.readers.add(reader);
+    replies.onAdded(reader.unreadBytes());
+    try {
+      for (; at < bytes.length; at += STALLED_CLIENT_BYTES)
+        if (!(await write([bytes.subarray(at, at + STALLED_CLIENT_BYTES)]))) return;
+      response.end();
+    } finally {
+      replies.readers.delete(reader);
+      replies.proceed();
+    }
   }
 
   #s3ErrorOf(error: unknown): S3Error {
