@@ -174,9 +174,10 @@ function parseList(command: CommandArguments): Action {
     } else return invalid(errorReply(`ERR Unknown argument ${textOf(argumentAt(command, at))}`));
   }
   if (pattern && pattern.length > PATTERN_BYTES_MAX) return invalid(PATTERN_TOO_LONG);
-  return read(({ scripts }) => {
+  return read(({ scripts, budget }) => {
     const glob = globOf(pattern);
     const found = scripts.libraries.filter(({ name }) => !glob || glob.matches(lowerCase(name)));
+    if (withCode && !found.every(({ source }) => budget.spendReplyBytes(source.length))) return REPLY_TOO_LONG;
     return arrayReply(found.map((library) => describe(library, withCode)));
   });
 }

@@ -1,6 +1,8 @@
 import { Command } from '../../store/command.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { BufferView, ownCopies } from '../../base/bytes.ts';
+import { willAllocate } from '../../base/memory/allocations.ts';
+import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
 import { SLAB_BYTES_MAX } from '../../system/socket-input.ts';
 
 /**
@@ -53,5 +55,6 @@ function wordsIn(bytes: Buffer, start: number, end: number): Buffer[] {
     words.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, length));
     at += LENGTH_BYTES + length;
   }
+  willAllocate(words.length * ARGUMENT_BYTES_OVERHEAD);
   return words;
 }

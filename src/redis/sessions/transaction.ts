@@ -12,7 +12,7 @@ import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
 import { parseDatabase } from './authentication.ts';
 import { CommandPacker } from './packed-command.ts';
-import { copiedBytesMax, readKeyCount } from './unread-replies.ts';
+import { copiedBytesMax, readKeyCount } from './copied-bytes.ts';
 import { sentArguments } from '../restricted-scripts.ts';
 import { commandBytes } from '../../store/command.ts';
 import { replyBytes } from '../../base/reply-size.ts';

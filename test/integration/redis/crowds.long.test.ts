@@ -1,6 +1,7 @@
 /** Rule S17: no command builds its reply ahead. The replies of each crowd together are larger than the memory that a member has left. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
+import { catalogue } from '../../../src/redis/server-commands/local-commands.ts';
 import { commandsOf, CROWD_CALLS, CROWD_DATA, CROWD_SETUP } from '../../support/crowd-commands.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { takePeakMib } from '../../support/memory-peaks.ts';
@@ -35,7 +36,7 @@ describe.each(['leader', 'follower'])('a crowd on the %s', (role) => {
   afterAll(() => cluster.stop());
 
   test.each(CROWD_CALLS)(
-    'gets all replies to %s',
+    'stays within the memory with %s',
     async (call) => {
       for (const { socket } of clients) socket.destroy();
       [clients, errors] = [[], []];
@@ -48,7 +49,9 @@ describe.each(['leader', 'follower'])('a crowd on the %s', (role) => {
       await Promise.all(crowd.map((client) => client.run([['PING']])));
       const answered = await Promise.all(crowd.map((client) => client.run(commands)));
       expect(takePeakMib(cluster)).toBeLessThan(LIMIT_MIB);
-      expect(answered.filter(Boolean).length).toBe(crowd.length);
+      // Only a read can wait for room. Other replies end their clients if those fall too far behind.
+      if (commands.every(([name]) => catalogue.get(String(name))?.flags.includes('readonly') === true))
+        expect(answered.filter(Boolean).length).toBe(crowd.length);
     },
     180_000,
   );

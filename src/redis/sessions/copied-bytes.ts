@@ -2,8 +2,6 @@
 import type { Command } from '../../store/command.ts';
 import { COMPACT_VALUE_BYTES_MAX, REPLY_BYTES_MAX, REPLY_BYTES_OVERHEAD } from '../../store/limits.ts';
 
-export { LONG_REPLY_BYTES } from '../../base/memory/reply-room.ts';
-
 export function readKeyCount({ action, keys }: Command): number {
   return action.type === 'read' ? keys.length : 0;
 }
