@@ -67,6 +67,8 @@ export class Cache {
   /** Where the search for a victim continues. */
   hand = 0;
   isClosed = false;
+  /** While this is set, every page that is read counts as passing (long-scan.ts). */
+  isScanning = false;
   /** Set during an attempt: the pages to load if it is abandoned. */
   wanted: Reference[] | null = null;
   #framesMax: number;
@@ -124,9 +126,9 @@ export class Cache {
     const { frames } = this;
     let frame = frames.find(number);
     if (frame !== NO_FRAME && frames.stampOf(frame) === stamp) this.counts.hits += 1;
-    else frame = this.#load(number, stamp, isPassing);
+    else frame = this.#load(number, stamp, isPassing || this.isScanning);
     const flags = frames.flagsOf(frame);
-    if ((flags & PASSING) !== 0 && !isPassing) frames.setFlags(frame, flags & ~PASSING);
+    if ((flags & PASSING) !== 0 && !isPassing && !this.isScanning) frames.setFlags(frame, flags & ~PASSING);
     frames.setUsedAt(frame, this.step);
     frames.show(frame, page);
     page.number = number;

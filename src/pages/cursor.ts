@@ -5,15 +5,19 @@ import { path } from './path.ts';
 import { Place } from './place.ts';
 import { countOf, heightOf } from './slots.ts';
 import type { Tree } from './tree.ts';
+import type { Pages } from './pages.ts';
 
 /** A walk through more leaves than this is a scan, whose pages don't displace others. */
 const STAYING_LEAVES_MAX = 16;
 const EXPECTED_LEAVES_MAX = 1024;
 
+/** For each fork, the cursor that has last moved on to another leaf during a long scan (long-scan.ts). */
+export const scanningCursors = new WeakMap<Pages, Cursor>();
+
 export class Cursor extends Place {
   /** That of the current record. */
   rank: number;
-  readonly #tree: Tree;
+  readonly tree: Tree;
   readonly #step: number;
   readonly #leaf = new Page();
   /** The ranks of the leaf's records. */
@@ -25,7 +29,7 @@ export class Cursor extends Place {
   /** The first call of `next` moves it to this rank. */
   constructor(tree: Tree, rank: number, isBackwards = false) {
     super();
-    this.#tree = tree;
+    this.tree = tree;
     this.#step = isBackwards ? -1 : 1;
     this.rank = rank - this.#step;
   }
@@ -46,7 +50,7 @@ export class Cursor extends Place {
 
   /** False if there is no such record. With the current rank, it makes the bytes valid again. */
   moveTo(rank: number): boolean {
-    const tree = this.#tree;
+    const tree = this.tree;
     this.rank = rank;
     if (rank < 0 || rank >= tree.size) return false;
     tree.pages.begin();
@@ -59,6 +63,7 @@ export class Cursor extends Place {
       this.#first = rank - path.stepAt(path.depth);
       this.#count = countOf(this.#leaf);
       this.#changes = tree.changes;
+      if (tree.pages.cache.isScanning && this.#leaves > 1) scanningCursors.set(tree.pages, this);
     }
     this.show(this.#leaf, rank - this.#first);
     return true;
@@ -66,7 +71,7 @@ export class Cursor extends Place {
 
   /** If the next leaf is missing, the walk is expected to continue for twice as long as it has lasted. */
   #expectLeaves(): void {
-    const tree = this.#tree;
+    const tree = this.tree;
     const { cache } = tree.pages;
     const count = Math.min(2 * this.#leaves, EXPECTED_LEAVES_MAX);
     for (let [rank, seen] = [this.rank, 0]; seen < count && rank >= 0 && rank < tree.size; seen += 1) {

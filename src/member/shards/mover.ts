@@ -20,6 +20,7 @@ import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
 import { isPageError } from '../../pages/page-file.ts';
 import { Pages } from '../../pages/pages.ts';
+import { longScan } from '../../pages/long-scan.ts';
 
 /** The slots are sealed once a round has copied no more than this, so that the last one is short. */
 const SEAL_BYTES_MAX = 2 * CHUNK_BYTES;
@@ -176,7 +177,7 @@ class Attempt {
   async #sendChanges(before: Keyspace, now: Keyspace): Promise<number> {
     const open: Promise<Outcome>[] = [];
     let bytes = 0;
-    for (const chunk of changeChunks(before, now, this.#outgoing.slots)) {
+    for await (const chunk of longScan(now.pages, changeChunks(before, now, this.#outgoing.slots), before.size === 0)) {
       open.push(this.#send({ type: 'chunk', token: this.#token, chunks: this.#chunks }, chunk));
       this.#chunks += 1;
       bytes += chunk.length;

@@ -9,6 +9,8 @@ import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import { isPageError } from '../../pages/page-file.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
+import { longScan } from '../../pages/long-scan.ts';
+import { scanningCursors } from '../../pages/cursor.ts';
 
 /** The size of the checksum at the end of a snapshot file. */
 const CHECKSUM_BYTES = 4;
@@ -72,7 +74,8 @@ export interface StreamParts {
 }
 
 export function outgoingStream({ fork, header, stateHash, pageBytes, random }: StreamParts): OutgoingSnapshot {
-  const pieces = encodeSnapshot(header, keyspaceChunks(fork, true));
+  const pieces = encodeSnapshot(header, longScan(fork.pages, keyspaceChunks(fork, true)));
+  let [readBytes, estimatedBytes] = [0, fork.dataBytes];
   let rest: Uint8Array = Buffer.alloc(0);
   const read = async (length: number): Promise<Buffer> => {
     const bytes = Buffer.allocUnsafeSlow(length);
@@ -80,6 +83,7 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
       if (rest.length === 0) {
         const next = await pieces.next();
         if (next.done) {
+          estimatedBytes = readBytes + end;
           fork.end();
           return bytes.subarray(0, end);
         }
@@ -90,6 +94,9 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
       end += part.length;
       rest = rest.subarray(part.length);
     }
+    readBytes += length;
+    const share = walkedShare(fork);
+    if (share > 0) estimatedBytes = Math.round(Math.min(fork.dataBytes, Math.max(fork.dataBytes / 2, readBytes / share)));
     return bytes;
   };
   const { dataBytes } = fork;
@@ -98,5 +105,25 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
     checksum: random.uint32(),
     pageBytes: Math.min(pageBytes, Math.ceil(PAGE_BYTES_PER_DATA_BYTE * dataBytes)),
   };
-  return { base: header.base, stateHash, offer, estimatedBytes: dataBytes, read, close: async () => fork.end() };
+  return {
+    base: header.base,
+    stateHash,
+    offer,
+    get estimatedBytes() {
+      return estimatedBytes;
+    },
+    read,
+    close: async () => fork.end(),
+  };
+}
+
+/** `dataBytes` counts short records nearly twice, so the size of a stream is estimated from its keys so far. 0 unless it is at a key. */
+function walkedShare({ pages, databases, dataBytes }: Keyspace): number {
+  const cursor = scanningCursors.get(pages);
+  let bytes = 0;
+  for (const database of databases) {
+    if (cursor?.tree === database.records) return (bytes + (database.dataBytes * cursor.rank) / cursor.tree.size) / dataBytes;
+    bytes += database.dataBytes;
+  }
+  return 0;
 }

@@ -7,7 +7,7 @@ import { Pages } from '../../pages/pages.ts';
 
 /** Until V8 has compiled the code, one chunk can take 100 ms. So it is decoded in pieces, and other work runs after this time. */
 const TURN_MS_MAX = 10;
-const PIECE_BYTES = 4 * 1024;
+const PIECE_BYTES = 16 * 1024;
 
 /** @throws DiskError if the file cannot be read, or MalformedBytesError if its content is invalid */
 export async function restoreState(

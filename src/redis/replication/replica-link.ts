@@ -13,6 +13,7 @@ import type { Holders } from '../../base/memory/holders.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { Spool } from './spool.ts';
 import type { SpoolDisk } from './spool.ts';
+import { longScan } from '../../pages/long-scan.ts';
 
 /** Ends a connection's session. Resolves with its socket once earlier replies are sent; further input goes to `onInput`. */
 export type TakeOver = (onInput: (bytes: Buffer) => void) => Promise<Socket>;
@@ -97,13 +98,13 @@ export class ReplicaLink implements FeedReader {
     const release = this.#parts.holders.addReader(end);
     try {
       let length = 0;
-      for (const piece of endMark === null ? rdbFile(keyspace, content) : []) {
+      for await (const piece of endMark === null ? longScan(keyspace.pages, rdbFile(keyspace, content)) : []) {
         length += piece.length;
         await nextTurn();
         if (this.#isClosed) return;
       }
       let start: string | null = endMark === null ? `$${length}\r\n` : `$EOF:${endMark}\r\n`;
-      for (const piece of rdbFile(keyspace, content)) {
+      for await (const piece of longScan(keyspace.pages, rdbFile(keyspace, content))) {
         if (piece.length > 0) {
           if (start !== null) await this.#copy.add(Buffer.from(start));
           start = null;
