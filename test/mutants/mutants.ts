@@ -18,7 +18,7 @@ export interface Mutant {
 
 const pages = 'src/pages/pages.ts';
 const cache = 'src/pages/cache.ts';
-const checkpointer = 'src/member/snapshots/checkpointer.ts';
+const checkpointer = 'src/member/member-pages.ts';
 const election = 'src/consensus/raft/election.ts';
 const replication = 'src/consensus/raft/replication.ts';
 const reads = 'src/consensus/common/reads.ts';
@@ -489,8 +489,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M113',
     checkpointer,
-    'const earlier = pages.checkpointPin;',
-    'const earlier = pages.checkpointPin;\n    checkpoint.pin.release();',
+    'const earlier = this.checkpointPin;',
+    'const earlier = this.checkpointPin;\n    checkpoint.pin.release();',
   ),
   one('M114', 'src/pages/layout.ts', "page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version'", 'null'),
   one(
