@@ -1,5 +1,6 @@
 /** Runs test/scenarios/large-data.ts on a real cluster, or with DEVCLUSTER=yes on a devcluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { describe } from '@jest/globals';
 import { KIND } from '../../e2e/support/kubernetes.ts';
 import { startedDevcluster } from '../../scenarios/devcluster/kubernetes.ts';
 import { largeData, NAMESPACE } from '../../scenarios/large-data.ts';
@@ -32,5 +33,9 @@ async function podUsage(): Promise<Usage[]> {
     }));
 }
 
-if (process.env['DEVCLUSTER'] === 'yes') largeData(startedDevcluster(), async () => ownProcesses());
-else largeData(KIND, () => podUsage().catch(() => []));
+const isLocal = process.env['DEVCLUSTER'] === 'yes';
+const kubernetes = isLocal ? startedDevcluster() : KIND;
+
+describe('a cluster with much data', () => {
+  largeData(kubernetes, async () => (isLocal ? ownProcesses() : podUsage().catch(() => [])));
+});
