@@ -1,5 +1,6 @@
 /** A connection to a member of another shard, shared by all clients of this member. */
 import { MalformedBytesError } from '../../base/bytes.ts';
+import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { RequestMap } from '../../base/request-map.ts';
 import { keepReceived } from '../../net/peer/length-prefix.ts';
@@ -41,6 +42,8 @@ export class LinkClient implements ShardLinkEvents {
       readonly parts: Unanswered | undefined;
     }
   >();
+  /** The messages of all clients in one turn of the event loop leave in one system call. */
+  #unsent: BytePart[][] = [];
   #requests = 0;
   #streams = 0;
   #heardAtMs: number;
@@ -151,8 +154,14 @@ export class LinkClient implements ShardLinkEvents {
   }
 
   #send(message: Message): void {
-    if (!this.isClosed) this.#link?.sendParts(messageParts(message));
+    if (!this.isClosed && this.#unsent.push(messageParts(message)) === 1) this.#clock.schedule(0, this.#flush);
   }
+
+  readonly #flush = (): void => {
+    const unsent = this.#unsent;
+    this.#unsent = [];
+    if (!this.isClosed) for (const parts of unsent) this.#link?.sendParts(parts);
+  };
 }
 
 const GONE: ShardOutcome = { type: 'unknown', message: 'the client is gone' };

@@ -33,6 +33,8 @@ import { RemoteShard } from './remote-shard.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
 import type { KeyChanges } from '../key-changes.ts';
+import { commandsIn } from './requests.ts';
+import type { ShardRequest } from './requests.ts';
 
 export interface ShardPartOptions {
   readonly replica: Replica;
@@ -164,6 +166,14 @@ export class ShardPart implements ReplicaComponent {
 
   repeatedOf(command: Command): Command | undefined {
     return this.#parts.waitingReads.repeatedOf(command);
+  }
+
+  /** Loads the pages that a request of another shard is going to need. Null if it needn't wait. */
+  readAhead(request: ShardRequest): Promise<void> | null {
+    const { readAhead } = this.#parts.replica.state;
+    if (!(request.type === 'covering' ? readAhead.hasColdPages : readAhead.isWorthwhile)) return null;
+    const commands = commandsIn(request);
+    return readAhead.load(() => commands.forEach((command) => readAhead.command(command)));
   }
 
   remote(shard: number): RemoteShard {
