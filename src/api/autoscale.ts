@@ -18,7 +18,7 @@ export const autoscaleField = field(
     .object({
       storageSizeMax: field(
         bytes().optional(),
-        'Volumes that are 80% full grow up to this size. Their StorageClass must allow expansion.',
+        'Volumes that are 80% full, or whose data has reached 80% of its limit, grow up to this size. Their StorageClass must allow expansion.',
       ),
       memoryMax: field(
         bytes().optional(),
@@ -26,7 +26,7 @@ export const autoscaleField = field(
       ),
       shardsMax: field(
         shards(),
-        'If the memory cannot be raised, shards are added up to this number, unless clients have sent commands with keys in different slots.',
+        'If the limit for data cannot be raised, shards are added up to this number, unless clients have sent commands with keys in different slots.',
         int32,
       ),
     })

@@ -187,6 +187,8 @@ const nodeStatus = z.object({
   dataBytesMax: count,
   /** Set while this member is far behind. */
   catchUp: catchUp.optional(),
+  /** A larger volume would raise that limit. */
+  isLimitedByVolume: z.boolean().optional(),
   /** The part of `dataBytes` that may be evicted. Missing unless eviction is in force. */
   evictableBytes: count.optional(),
   /** The memory budget (S17), in bytes: its two shares, what each part holds, and what may still be taken. Since release 0.4.0. */
@@ -206,7 +208,9 @@ const nodeStatus = z.object({
     .optional(),
   diskFreeBytes: count.nullable(),
   diskTotalBytes: count.nullable(),
-  /** What is full; while it is, writes that need more space are rejected (S17). */
+  /** The free space that objects don't use. Absent up to 0.4.0. */
+  diskReserveBytes: count.optional(),
+  /** What is full; while it is, writes that need more space are rejected (S17). `memory`: the data is at its limit. */
   full: z.enum(['no', 'memory', 'disk']),
   /** Offset of this member's clock from the cluster's log time; null if unknown (S13). */
   clockOffsetMs: z.number().nullable(),

@@ -42,7 +42,7 @@ const limitsSchema = z.object({
   ),
   memory: field(
     bytes().default(DEFAULT_MEMORY_LIMIT),
-    'Memory limit of a member. It also determines how much data a member can hold, see spec.limits.dataBytesMax. Use at least 512Mi, because the runtime needs about half of that.',
+    'Memory limit of a member. It determines how much of the data is cached, and how much a cluster with spec.eviction holds. Use at least 512Mi, because the runtime needs about half of that.',
     {
       rules: [
         {

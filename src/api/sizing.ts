@@ -11,7 +11,14 @@ const MIB = 1024 * 1024;
 /** The share of the memory limit that keys and values always get, and the most before release 0.4.0. Every volume has room for it. */
 export const DATA_MEMORY_FRACTION = 0.4;
 
-/** The most for keys and values is a share of the memory limit, less a fixed part: 40% of 512Mi, 56% of 1Gi, 64% of 2Gi, and 70% from 8Gi on. */
+/** From feature level 4 on, keys and values get this share of the volume by default. */
+export const DATA_VOLUME_FRACTION = 0.4;
+/** The same share of what a member sees, because a file system keeps up to 7% of its volume. */
+export const DATA_SHARE_OF_FILE_SYSTEM = 0.43;
+/** Pages are about two thirds full. */
+export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
+
+/** In memory, the most for keys and values is a share of the memory limit, less a fixed part: 40% of 512Mi, 56% of 1Gi, 64% of 2Gi, and 70% from 8Gi on. */
 export const DATA_SHARE = { most: 0.7, slope: 0.72, fixedBytes: 164 * MIB } as const;
 
 export function mostDataBytesOf(memoryBytes: number): number {
@@ -77,19 +84,28 @@ export const MEMORY_LIMIT_MIN = '512Mi';
 export const MEMORY_LIMIT_ACCEPTED_MIN = '256Mi';
 export const STORAGE_SIZE_MIN = '1Gi';
 
+/** From the status of a member. */
+export interface SizedMember {
+  readonly dataBytesMax: number;
+  readonly isLimitedByVolume?: boolean | undefined;
+  readonly diskReserveBytes?: number | undefined;
+}
+
 interface SizedSpec {
   readonly limits: { readonly dataBytesMax?: string | undefined };
   readonly podTemplate: { readonly spec: { readonly resources: { readonly limits: { readonly memory: string } } } };
 }
 
 /**
- * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the memory limit.
+ * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the volume or of the memory limit.
  *
- * @param reported the limits of running members. Their default also depends on their release and their volume
+ * @param members those that run. Their default also depends on their release, their feature level and their volume
  */
-export function dataBytesMaxOf(spec: SizedSpec, reported: readonly number[] = []): number {
+export function dataBytesMaxOf(spec: SizedSpec, members: readonly SizedMember[] = []): number {
   const chosen = spec.limits.dataBytesMax;
   if (chosen !== undefined) return bytesOf(chosen);
+  const reported = members.map(({ dataBytesMax }) => dataBytesMax);
+  if (members.some(({ isLimitedByVolume }) => isLimitedByVolume)) return Math.min(...reported);
   const { memory } = spec.podTemplate.spec.resources.limits;
   const least = reported.length === 0 ? 0 : Math.min(mostDataBytesOf(bytesOf(memory)), ...reported);
   return Math.max(dataBytesMaxOfMemory(memory), least);
@@ -110,9 +126,9 @@ export function dataBytesOfVolume(volumeBytes: number): number {
   return Math.floor((volumeBytes - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE);
 }
 
-/** The free space of a volume that objects may use. They leave enough for the log and the snapshots. */
-export function objectFreeBytes(diskFreeBytes: number, dataBytesMax: number): number {
-  return Math.max(0, diskFreeBytes - volumeBytesMin(dataBytesMax));
+/** The free space of a member's volume that objects may use. Up to release 0.4.0, members don't report their reserve. */
+export function objectFreeBytes(diskFreeBytes: number, { dataBytesMax, diskReserveBytes }: SizedMember): number {
+  return Math.max(0, diskFreeBytes - (diskReserveBytes ?? volumeBytesMin(dataBytesMax)));
 }
 
 function bytesOf(quantity: string): number {

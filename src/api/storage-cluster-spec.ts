@@ -58,7 +58,7 @@ const storageSizeRules: readonly ValidationRule[] = [
 const storageSchema = z.object({
   size: field(
     bytes().default(DEFAULT_STORAGE_SIZE),
-    "Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that a volume still has. It must be at least three times the data that a member may hold (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that keeps deletes and snapshots possible when the disk is full.",
+    "Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that a volume still has. By default, keys and values may use 40% of it. It must be at least three times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.",
     { rules: storageSizeRules },
   ),
   storageClassName: field(
@@ -308,7 +308,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third of the volume, whatever the memory; before, at most 40% of the memory limit. The default is what fits into memory: 40% of 512Mi, and more of a higher limit if the volume has room.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third of the volume, whatever the memory; before, at most 40% of the memory limit. The default is 40% of the volume. With spec.eviction, or below feature level 4, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

@@ -16,7 +16,7 @@ export type NodeConfig = Omit<NodeSettings, 'clientPasswordFile' | 'memoryLimitB
   readonly clientPasswordFile: string | null;
   readonly memoryLimitBytes?: number | null;
   readonly limits: NodeLimits;
-  /** Whether `limits.dataBytesMax` was not set, and may still rise (`withVolume`). */
+  /** Whether `limits.dataBytesMax` was not set. It is then what fits into memory, and the limit in force may be higher (capacity.ts). */
   readonly hasDefaultDataLimit?: boolean;
 };
 

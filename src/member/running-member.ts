@@ -71,6 +71,7 @@ import type { OwnCatchUp } from './snapshots/catch-up.ts';
 import { LogKeeper } from './snapshots/log-keeper.ts';
 import { SnapshotInstaller } from './snapshots/installer.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
+import type { Capacity } from './capacity.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -104,6 +105,7 @@ export interface RunningMemberParts {
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
   readonly ownCatchUp: OwnCatchUp;
+  readonly capacity: Capacity;
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;
@@ -583,6 +585,9 @@ export class RunningMember implements PeerHandler {
       : this.diskWatch.isTight;
     if (lacksRoom && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
     if (this.#stopped) return;
+    const { totalBytes, spareBytes } = this.diskWatch;
+    if (totalBytes !== null && spareBytes !== null)
+      this.#parts.capacity.measured(totalBytes, spareBytes, this.replica.state.dataBytes);
     const isFull = this.diskWatch.isFull || this.#pages.store.cache.isStuck;
     this.#taker.check(this.diskWatch.isTight);
     if (isFull) this.#parts.memory.holders.endReaders();

@@ -38,6 +38,7 @@ import { MemoryBudget } from '../base/memory/budget.ts';
 import { fenceReasonOf, fenceText } from '../disk/fence.ts';
 import { discardData, recordDamagedPages, repairPages } from './integrity/page-repair.ts';
 import { OwnCatchUp } from './snapshots/catch-up.ts';
+import { Capacity } from './capacity.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -68,6 +69,7 @@ export class StorageNode {
   /** Kept while `#serving` is replaced: calls wait while the member reopens its data. */
   readonly admission: Admission;
   readonly memory: MemoryBudget;
+  readonly capacity: Capacity;
   readonly writeGaps: WriteGaps;
   readonly ownCatchUp: OwnCatchUp;
   readonly subscriptions: Subscriptions;
@@ -100,6 +102,7 @@ export class StorageNode {
     this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
     this.subscriptions = new Subscriptions(this.memory.dataBytesMax, this.memory);
     this.ownCatchUp = new OwnCatchUp(this.ports.clock);
+    this.capacity = new Capacity(parts.config);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
@@ -315,7 +318,7 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     const { identity } = this.#dataFolder;
-    const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp } = this;
+    const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp, capacity } = this;
     const isStopping = (): boolean => this.#stopping;
     const failed = (error: Error): void => this.#events().pagesFailed(error);
     const isRepaired = await repairPages({
@@ -332,7 +335,7 @@ export class StorageNode {
     // Without its data, the log would count as damaged.
     if (!isRepaired && isStopping()) return;
     const target = new NodeService(this, 0);
-    const clients = { admission, memory: this.memory, subscriptions, spaceListeners, freeze, ownCatchUp, target };
+    const clients = { admission, memory: this.memory, capacity, subscriptions, spaceListeners, freeze, ownCatchUp, target };
     const parts = {
       config,
       catalog: this.catalog,

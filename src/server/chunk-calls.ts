@@ -1,6 +1,6 @@
 /** Gives the archiver the chunks of this member, and receives those of a restore. */
 import type { ChunkRequest, RestoreChunkRequest } from '../api/admin-calls.ts';
-import { volumeBytesMin } from '../api/sizing.ts';
+import { VOLUME_BYTES_FIXED } from '../api/sizing.ts';
 import { allBlocks, ChunkError } from '../s3/chunks/blocks.ts';
 import { ChunkStore } from '../s3/chunks/chunk-store.ts';
 import { joinBlocks, splitBlocks } from '../s3/chunks/whole-chunk.ts';
@@ -39,7 +39,7 @@ export class ChunkCalls {
     return this.#inTurn(async () => {
       const folder = `${clusterId}/${memberId}`;
       if (this.#receiving?.folder !== folder) {
-        const reserveBytes = volumeBytesMin(config.limits.dataBytesMax);
+        const reserveBytes = (): number => VOLUME_BYTES_FIXED;
         this.#receiving = { folder, store: await ChunkStore.open({ disk: ports.disk, clusterId, memberId, reserveBytes }) };
       }
       await this.#receiving.store.write(chunk, splitBlocks(chunk, bytes));

@@ -293,7 +293,7 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async site(request: SiteRequest): Promise<AdminOutcome> {
-    const { dataBytesMax } = this.#parts.node.config.limits;
+    const dataBytesMax = this.#parts.node.capacity.incomingBytesMax;
     if (request.type === 'read' && request.complete) this.#completeness = request.complete;
     return this.#ask(
       (serving) => answerSiteCall(serving, request, dataBytesMax),
@@ -344,7 +344,7 @@ export class NodeHttpBackend implements HttpBackend {
 
   async restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome> {
     const { node } = this.#parts;
-    const { dataBytesMax } = node.config.limits;
+    const dataBytesMax = node.capacity.incomingBytesMax;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
     if (request.dataBytes > dataBytesMax) {
       return notRestorable(
@@ -358,7 +358,7 @@ export class NodeHttpBackend implements HttpBackend {
   async restoreReplay(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[] = []): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    const answer = await (await this.#openUpload()).replay.answer(request, body, node.config.limits.dataBytesMax);
+    const answer = await (await this.#openUpload()).replay.answer(request, body, node.capacity.incomingBytesMax);
     return answer.ok ? { ok: true, body: answer.value } : { ok: false, status: 409, ...answer.reason, leader: null };
   }
 

@@ -108,8 +108,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
-  const fitted = memoryLimitBytes ? withVolume(config, (await disk.space()).totalBytes) : config;
+  const { totalBytes } = await disk.space();
+  const fitted = withVolume(config, totalBytes);
   const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
+  node.capacity.measured(totalBytes, totalBytes, 0);
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
   meter?.reportTo(node.memory, (limitBytes) => sharesOf(limitBytes, fitted.limits.dataBytesMax));
   parts.created?.(node);

@@ -55,6 +55,8 @@ export interface EntryStart {
   readonly dataBytesMax: number;
   /** From the leader's configuration. */
   readonly eviction?: EvictionSettings;
+  /** See `EvictionSettings.limit`. */
+  readonly evictionBytes?: number;
   /** Its first operation is a tick. No later one may be. */
   readonly hasTick: boolean;
 }
@@ -138,7 +140,7 @@ export class Drafts {
     const logsCommands = keyspace.featureLevel === 1;
     keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
     this.#open = { undo, term: start.term, commands: logsCommands ? new CommandsDraft(keyspace, this.#format2, start) : null };
-    if (!logsCommands) this.#executor.beginEntry(start.timeMs, start.dataBytesMax, start.hasTick, start.eviction);
+    if (!logsCommands) this.#executor.beginEntry(start);
   }
 
   /** Runs an operation as part of the open entry. @param origin who forwarded it, and has to learn its outcome from the log */

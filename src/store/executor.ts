@@ -39,6 +39,7 @@ import { LONG_ARGUMENT_BYTES_MIN } from './limits.ts';
 import { WakeAllowance } from '../base/wake-allowance.ts';
 import { replyBytes } from '../base/reply-size.ts';
 import { sweepNext } from './sweeps.ts';
+import type { EntryStart } from './drafts.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -142,7 +143,7 @@ export abstract class Executor {
         keyspace.notifiedEvents = NotifiedEvents.parse(operation.flags) ?? keyspace.notifiedEvents;
         return OK;
       case 'eviction':
-        keyspace.eviction = keyspace.eviction.with(operation.text) ?? keyspace.eviction;
+        this.changeEviction(keyspace.eviction.with(operation.text) ?? keyspace.eviction);
         return OK;
       case 'primary-site':
         return this.#changeRole(operation);
@@ -151,6 +152,10 @@ export abstract class Executor {
       case 'space':
         return keyspace.spacesForChange().apply(operation, keyspace, this.isAnswered);
     }
+  }
+
+  protected changeEviction(settings: EvictionSettings): void {
+    this.keyspace.eviction = settings;
   }
 
   /** No element may go to a blocked client of the other site. */
@@ -275,23 +280,33 @@ export class LeaderExecutor extends Executor {
   readonly #reserve = new WorkerReserve(this.keyspace, this.budget);
   protected override readonly allowance = new WakeAllowance();
   #memberBytesMax = 0;
+  #evictionBytes: number | undefined;
 
-  /**
-   * The keyspace must record its changes and their inverses from now on.
-   *
-   * @param configured the leader's configuration; without it, the settings stay as they are
-   */
-  beginEntry(timeMs: number, dataBytesMax: number, hasTick: boolean, configured?: EvictionSettings): void {
+  /** The keyspace must record its changes and their inverses from now on. Without a configuration for eviction, its settings stay as they are. */
+  beginEntry({ timeMs, dataBytesMax, hasTick, eviction: configured, evictionBytes }: EntryStart): void {
     const { keyspace } = this;
-    if (configured && keyspace.eviction.origin !== configured.origin) keyspace.eviction = configured;
     this.#memberBytesMax = dataBytesMax;
-    this.budget.dataBytesMax = keyspace.eviction.limit(dataBytesMax);
+    this.#evictionBytes = evictionBytes;
+    if (configured && keyspace.eviction.origin !== configured.origin) this.changeEviction(configured);
+    this.budget.dataBytesMax = this.#limitOf(keyspace.eviction);
     this.beginOperation(false);
     this.expire(timeMs, hasTick);
     for (const key of keyspace.waiters.takePostponed(keyspace.nowMs))
       keyspace.waiters.keyChanged(key, keyspace.find(key)?.type ?? null);
     if (hasTick) sweepNext(keyspace);
     if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
+  }
+
+  #limitOf(settings: EvictionSettings): number {
+    return settings.limit(this.#memberBytesMax, this.#evictionBytes);
+  }
+
+  /** Choosing a policy must not evict all data that doesn't fit into memory. Then the limit stays, as `maxmemory`. */
+  protected override changeEviction(settings: EvictionSettings): void {
+    const { eviction, dataBytes } = this.keyspace;
+    const bytesMax = this.#limitOf(eviction);
+    const wouldShrink = settings.bytesMax === 0 && this.#limitOf(settings) < Math.min(bytesMax, dataBytes);
+    super.changeEviction((wouldShrink ? settings.with(JSON.stringify({ bytesMax })) : null) ?? settings);
   }
 
   /** Like `beginEntry`, without advancing the time or limiting the data. */
@@ -302,7 +317,7 @@ export class LeaderExecutor extends Executor {
 
   override run(operation: Operation): Reply {
     const { eviction } = this.keyspace;
-    this.budget.dataBytesMax = eviction.limit(this.#memberBytesMax);
+    this.budget.dataBytesMax = this.#limitOf(eviction);
     if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation);
     // A chunk of a move that finds no room ends the attempt.
     const neededBytes = operation.type === 'shard' && operation.step.type === 'chunk' ? operation.payload.length : 0;
@@ -313,7 +328,7 @@ export class LeaderExecutor extends Executor {
 
   /** Like `run`, for a direct write. */
   runDirect(call: DirectCall, out: ReplySink): boolean {
-    this.budget.dataBytesMax = this.keyspace.eviction.limit(this.#memberBytesMax);
+    this.budget.dataBytesMax = this.#limitOf(this.keyspace.eviction);
     this.beginOperation(false);
     const evicts = this.keyspace.eviction.isEnabled;
     if (evicts) this.#evictor.begin();

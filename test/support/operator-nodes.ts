@@ -82,7 +82,7 @@ export class FakeNodes {
   readonly #groups = new Map<string, Group>();
   /** By current member id. */
   /** What every member reports. */
-  usage: Partial<Pick<NodeStatus, 'dataBytes' | 'dataBytesMax' | 'diskFreeBytes' | 'diskTotalBytes'>> = {};
+  usage: Partial<Pick<NodeStatus, 'dataBytes' | 'dataBytesMax' | 'isLimitedByVolume' | 'diskFreeBytes' | 'diskTotalBytes'>> = {};
   readonly #disks = new Map<MemberId, Disk>();
   readonly calls: string[] = [];
   /** Called before a configuration change is checked, so that a test can act as a second operator first. */

@@ -119,7 +119,9 @@ spec:
                   type: object
                   properties:
                     storageSizeMax:
-                      description: Volumes that are 80% full grow up to this size. Their StorageClass must allow expansion.
+                      description: >-
+                        Volumes that are 80% full, or whose data has reached 80% of its limit, grow up to this size. Their
+                        StorageClass must allow expansion.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -142,8 +144,8 @@ spec:
                           message: a size this large is not supported; the limit is 4Pi
                     shardsMax:
                       description: >-
-                        If the memory cannot be raised, shards are added up to this number, unless clients have sent commands with
-                        keys in different slots.
+                        If the limit for data cannot be raised, shards are added up to this number, unless clients have sent
+                        commands with keys in different slots.
                       type: integer
                       minimum: 1
                       maximum: 1000
@@ -220,9 +222,8 @@ spec:
                     size:
                       description: >-
                         Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that
-                        a volume still has. It must be at least three times the data that a member may hold
-                        (spec.limits.dataBytesMax) plus 256Mi: for a snapshot, the log, and a reserve that keeps deletes and
-                        snapshots possible when the disk is full.
+                        a volume still has. By default, keys and values may use 40% of it. It must be at least three times
+                        spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.
                       type: string
                       default: 10Gi
                       maxLength: 32
@@ -1518,8 +1519,9 @@ spec:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
                         OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third
-                        of the volume, whatever the memory; before, at most 40% of the memory limit. The default is what fits into
-                        memory: 40% of 512Mi, and more of a higher limit if the volume has room.
+                        of the volume, whatever the memory; before, at most 40% of the memory limit. The default is 40% of the
+                        volume. With spec.eviction, or below feature level 4, it is what fits into memory: 40% of 512Mi, and up to
+                        70% of a higher limit.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -2133,8 +2135,8 @@ spec:
                                         2"
                                 memory:
                                   description: >-
-                                    Memory limit of a member. It also determines how much data a member can hold, see
-                                    spec.limits.dataBytesMax. Use at least 512Mi, because the runtime needs about half of that.
+                                    Memory limit of a member. It determines how much of the data is cached, and how much a cluster
+                                    with spec.eviction holds. Use at least 512Mi, because the runtime needs about half of that.
                                   type: string
                                   default: 512Mi
                                   maxLength: 32

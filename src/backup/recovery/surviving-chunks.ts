@@ -70,7 +70,7 @@ export async function collectChunks(parts: CollectParts): Promise<Result<Recover
   const { disk, clusterId, state, sources, reserveBytes } = parts;
   const view = state.spaces.view('objects');
   if (view.bytes === 0) return succeed(undefined);
-  const store = await ChunkStore.open({ disk, clusterId, memberId: COLLECTED_FOLDER, reserveBytes });
+  const store = await ChunkStore.open({ disk, clusterId, memberId: COLLECTED_FOLDER, reserveBytes: () => reserveBytes });
   const lostBlobs = new Set<string>();
   let copiedChunks = 0;
   const verifies = (blob: string): boolean => parts.verifiesChunks === true || !holdersOf(view, blob)?.includes(parts.memberId);

@@ -97,7 +97,7 @@ export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, s
   if (source.featureLevel > featureLevelMax)
     return `the other site has feature level ${source.featureLevel}, but this version supports only ${featureLevelMax}; raise spec.version`;
   if (source.dataBytes > DATA_SLACK * dataBytesMax)
-    return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${dataBytesMax}; raise the memory limit or spec.limits.dataBytesMax`;
+    return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   return null;
 }
 

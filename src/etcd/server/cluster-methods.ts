@@ -49,7 +49,7 @@ export function clusterMethods(backend: Backend, access: Access): Method[] {
           version: COMPATIBLE_ETCD_VERSION,
           dbSize: bytes,
           dbSizeInUse: bytes,
-          dbSizeQuota: Math.max(0, node.config.limits.dataBytesMax - (state.dataBytes - state.evictableBytes - bytes)),
+          dbSizeQuota: Math.max(0, node.capacity.limitOf(state) - (state.dataBytes - state.evictableBytes - bytes)),
           leader: status.leader ? memberNumber(status.leader.id) : 0n,
           raftIndex: status.commitIndex,
           raftTerm: status.term,

@@ -73,6 +73,8 @@ export interface NodeFacts {
   /** `maxmemory`, which CONFIG SET can lower below the limit of the member. */
   readonly dataBytesMax: number;
   readonly memberDataBytesMax: number;
+  /** The default of `maxmemory` while keys are evicted, if that differs. */
+  readonly evictionBytes?: number;
   readonly evictionPolicy: string;
   readonly evictedKeys: number;
   /** Number of expired keys that this member has deleted. */

@@ -35,6 +35,7 @@ import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import { spanOf, withoutRun } from '../runs/sent-run.ts';
+import type { Capacity } from '../capacity.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -56,6 +57,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #admission: Admission;
   readonly #memory: MemoryBudget;
   readonly #freeze: Freeze;
+  readonly #capacity: Capacity;
   readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
   #arrived: WaitingOperation[] = [];
@@ -76,7 +78,7 @@ export class CommandHandler implements ReplicaComponent {
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
   constructor(
     leader: Leader,
-    { replica, numbers, ports, limits, admission, memory, freeze, watchdog }: LeaderParts,
+    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog }: LeaderParts,
     firstFeatureLevel: number,
   ) {
     this.#watchdog = watchdog;
@@ -85,6 +87,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#admission = admission;
     this.#memory = memory;
     this.#freeze = freeze;
+    this.#capacity = capacity;
     this.#clock = ports.clock;
     this.#limits = limits;
     this.#firstFeatureLevel = firstFeatureLevel;
@@ -121,7 +124,7 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   get dataBytesMax(): number {
-    return this.#replica.state.eviction.limit(this.#limits.dataBytesMax);
+    return this.#capacity.limitOf(this.#replica.state);
   }
 
   setDiskFull(full: boolean): void {

@@ -36,6 +36,7 @@ import { REPLY_TOO_LONG } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
+import type { Capacity } from '../capacity.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -47,6 +48,7 @@ export interface LeaderParts {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
+  readonly capacity: Capacity;
   readonly watchdog: Watchdog;
   readonly log: Log;
 }
@@ -117,7 +119,7 @@ export class Leader implements ReplicaComponent {
     const { state } = this.#replica;
     const { eviction, dataBytes } = state;
     if (eviction.origin !== this.#parts.eviction.origin) return state.featureLevel > 1;
-    return eviction.isEnabled && dataBytes > eviction.limit(this.#parts.limits.dataBytesMax) && state.evictableBytes > 0;
+    return eviction.isEnabled && dataBytes > this.#parts.capacity.limitOf(state) && state.evictableBytes > 0;
   }
 
   /** A script has paused halfway, so nothing may read the keys. */
@@ -323,12 +325,21 @@ export class Leader implements ReplicaComponent {
   #begin(hasTick: boolean): void {
     const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
-    const { dataBytesMax } = this.#parts.limits;
+    const dataBytesMax = this.#parts.capacity.ceilingAt(state.featureLevel);
+    const evictionBytes = this.#parts.limits.dataBytesMax;
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
-    state.drafts.begin({ term: this.round.term, index: lastIndex + unproposed + 1, timeMs, dataBytesMax, hasTick, eviction });
+    state.drafts.begin({
+      term: this.round.term,
+      index: lastIndex + unproposed + 1,
+      timeMs,
+      dataBytesMax,
+      hasTick,
+      eviction,
+      evictionBytes,
+    });
   }
 
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */

@@ -4,7 +4,7 @@
  */
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
-import { memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
+import { DATA_VOLUME_FRACTION, memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
   dataBytesMaxOf,
@@ -53,10 +53,10 @@ export function planAutoscale(
 
 function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
   const size = bytesOf(spec.storage.size);
-  const full = reports.find(({ diskFreeBytes: free, diskTotalBytes: total, dataBytesMax, objects }) => {
+  const full = reports.find(({ diskFreeBytes: free, diskTotalBytes: total, objects, ...member }) => {
     if (free === null || total === null || Math.abs(total - size) > size * SIZE_TOLERANCE) return false;
     // Uploads fail once only the reserve for the log is free, so it counts as used.
-    return total - (objects ? objectFreeBytes(free, dataBytesMax) : free) > total * FILL_MAX;
+    return total - (objects ? objectFreeBytes(free, member) : free) > total * FILL_MAX;
   });
   if (full === undefined || spec.autoscale?.storageSizeMax === undefined) return null;
   const observed = `The volume of ${full.name} is more than ${percent(FILL_MAX)} full${full.objects ? ', counting the reserve for the log' : ''}`;
@@ -79,17 +79,27 @@ function planData(
   sizeMax: number,
   isRolledBack: boolean,
 ): AutoscalePlan | null {
-  const { memoryMax, shardsMax } = spec.autoscale ?? {};
+  const { storageSizeMax, memoryMax, shardsMax } = spec.autoscale ?? {};
   // After a rollback, the members don't get the memory that was decided.
   const reported = reports.flat().map(({ dataBytesMax }) => dataBytesMax);
-  const limit = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reported);
+  const inMemory = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reports.flat());
+  const isOnVolume = spec.limits.dataBytesMax === undefined && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
+  const size = bytesOf(spec.storage.size);
+  const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : inMemory;
   // A cache is meant to be full.
   const data = reports.map((members) =>
     Math.max(0, ...members.map(({ dataBytes, evictableBytes = 0 }) => dataBytes - evictableBytes)),
   );
   const [fullest, total] = [Math.max(...data), data.reduce((sum, bytes) => sum + bytes, 0)];
-  if (fullest <= limit * FILL_MAX || (memoryMax === undefined && shardsMax === undefined)) return null;
+  if (fullest <= limit * FILL_MAX || (memoryMax ?? shardsMax ?? (isOnVolume ? storageSizeMax : undefined)) === undefined)
+    return null;
   const observed = `The data of a shard exceeds ${percent(FILL_MAX)} of its limit`;
+  if (isOnVolume && sizeMax > size) {
+    const storageSize = quantityOf(Math.min(sizeMax, Math.max(size * GROWTH_MIN, fullest / FILL_WANTED / DATA_VOLUME_FRACTION)));
+    const because = `${observed}, so the volumes grow from ${spec.storage.size} to ${storageSize}.`;
+    return { type: 'grow', decisions: { storageSize }, because };
+  }
+  const bound = `spec.autoscale.${isOnVolume ? 'storageSizeMax' : 'memoryMax'}`;
 
   const { memory: given } = spec.podTemplate.spec.resources.limits;
   const most = (read: (report: NodeStatus) => number): number => Math.max(0, ...(reports[0] ?? []).map(read));
@@ -99,7 +109,7 @@ function planData(
   const fitsVolume = memoryFor((sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE);
   const wanted = Math.max(bytesOf(given) * GROWTH_MIN, memoryFor(fullest / FILL_WANTED));
   const memory = quantityOf(Math.max(0, Math.min(wanted, fitsVolume, bytesOf(memoryMax))));
-  if (!isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
+  if (!isOnVolume && !isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
     const sizeMin =
       volumeBytesMin(usesMore ? mostDataBytesOf(bytesOf(memory)) : bytesOf(memory) * DATA_MEMORY_FRACTION) + chunkBytes;
     const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;
@@ -111,12 +121,12 @@ function planData(
   if (most(({ objects, etcd }) => (objects?.memoryBytes ?? 0) + (etcd?.memoryBytes ?? 0)) > limit * FILL_MAX)
     return {
       type: 'limited',
-      because: `${observed}, but no shard is added: the data of spec.interfaces stays in shard 0. Raise spec.autoscale.memoryMax.`,
+      because: `${observed}, but no shard is added: the data of spec.interfaces stays in shard 0. Raise ${bound}.`,
     };
   const needed = Math.ceil(total / (limit * FILL_WANTED));
   // The shards have room together, so rebalancing helps, unless a single slot is too large.
   if (needed <= spec.shards) return null;
-  if (spec.shards >= (shardsMax ?? 1)) return { type: 'limited', because: `${observed}. Raise the bounds in spec.autoscale.` };
+  if (spec.shards >= (shardsMax ?? 1)) return { type: 'limited', because: `${observed}. Raise ${bound} or shardsMax.` };
   const hasCrossSlot =
     status?.crossSlotWarning !== undefined || reports.flat().some(({ crossSlotCommands = 0 }) => crossSlotCommands > 0);
   if (spec.shards === 1 && hasCrossSlot)

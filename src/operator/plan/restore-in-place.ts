@@ -26,6 +26,7 @@ import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import { copyAllowanceMs } from './copy-time.ts';
+import type { SizedMember } from '../../api/sizing.ts';
 
 /** How long writes may be rejected for the final backup of small data. */
 export const FROZEN_MS_MAX = 3_600_000;
@@ -44,7 +45,7 @@ interface Evidence {
   /** Absent without `spec.sites`. */
   readonly link: Result<LinkReport, string> | undefined;
   /** The limits for data that members report. The new members will have the same. */
-  readonly dataLimits?: readonly number[];
+  readonly dataLimits?: readonly SizedMember[];
   readonly allowanceMs?: number;
 }
 
@@ -78,7 +79,7 @@ export function nextRestoreState(seen: ClusterObservation, nowMs: number): Resto
   const report = shards[0]?.archiver;
   if (restore !== before || report === undefined || (restore?.state !== 'Checking' && restore?.state !== 'Frozen'))
     return restore;
-  const dataLimits = shards.flatMap(({ members }) => members.flatMap((member) => answerOf(member)?.dataBytesMax ?? []));
+  const dataLimits = shards.flatMap(({ members }) => members.flatMap((member) => answerOf(member) ?? []));
   const frozenTerms =
     restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
   const link = cluster.spec.sites && (shards[0]?.link ?? refuse('the link has not started yet'));
@@ -197,7 +198,7 @@ function misfitOf(
 ): string | null {
   const dataBytesMax = dataBytesMaxOf(spec, dataLimits);
   if (dataBytes > dataBytesMax)
-    return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise the memory limit or spec.limits.dataBytesMax`;
+    return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';
   const fits = contentBytes <= (quantityToInteger(spec.storage.size) ?? Infinity);
   return fits ? null : `a member would get ${contentBytes} bytes of S3 objects; raise spec.storage.size (${spec.storage.size})`;

@@ -426,6 +426,8 @@ function fullOf(member: MemberObservation): string | null {
   const full = answerOf(member)?.full ?? 'no';
   if (full === 'no' && answerOf(member)?.objects?.isFull === true)
     return `the disk of ${member.name} has no room for more objects`;
+  if (full === 'memory' && answerOf(member)?.isLimitedByVolume === true)
+    return `the data of ${member.name} fills its share of the volume, so it rejects writes that add data`;
   return full === 'no' ? null : `the ${full} of ${member.name} is full, so it rejects writes that add data`;
 }
 

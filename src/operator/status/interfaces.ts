@@ -41,11 +41,11 @@ export function interfacesStatusOf({
 }
 
 function s3StatusOf(objects: NodeObjects, answers: readonly NodeStatus[]): Interfaces['s3'] {
-  const volumes = answers.flatMap(({ diskFreeBytes: free, diskTotalBytes: total, dataBytesMax }) =>
+  const volumes = answers.flatMap(({ diskFreeBytes: free, diskTotalBytes: total, ...member }) =>
     free === null || total === null
       ? []
       : {
-          freeBytes: whole(objectFreeBytes(free, dataBytesMax)),
+          freeBytes: whole(objectFreeBytes(free, member)),
           volumeUsedBytes: whole(total - free),
           volumeBytes: whole(total),
         },

@@ -89,7 +89,8 @@ function messageOf(facts: Facts, member: MemberObservation): string | null {
   if (pod.sidecarProblem !== undefined) return pod.sidecarProblem;
   const catchUp = facts.leader?.replication.progress.find(({ id }) => id === status.memberId)?.catchUp ?? status.catchUp;
   if (catchUp) return catchUpText(catchUp);
-  if (status.full !== 'no') return `${status.full} full: writes that add data are rejected`;
+  if (status.full !== 'no')
+    return `${status.isLimitedByVolume === true ? 'disk' : status.full} full: writes that add data are rejected`;
   if (status.asideFolder !== null) return `an older data folder is kept on its volume: ${status.asideFolder}`;
   return null;
 }

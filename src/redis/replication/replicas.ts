@@ -65,7 +65,7 @@ export class Replicas {
       newName: () => `spool-${node.ports.random.hex(16)}`,
       takeSpace: (bytes) => {
         const hasRoom =
-          this.#spareDiskBytes >= bytes && this.#spooledBytes < SPOOLED_PER_DATA_BYTE * node.config.limits.dataBytesMax;
+          this.#spareDiskBytes >= bytes && this.#spooledBytes < SPOOLED_PER_DATA_BYTE * node.capacity.incomingBytesMax;
         if (hasRoom) this.#spooledBytes += bytes;
         return hasRoom;
       },

@@ -13,7 +13,7 @@ export function isMemorySetting(name: string): boolean {
 /** At feature level 1, only the current values are accepted, and the change is empty. */
 export function memoryChange(name: string, value: string, facts: NodeFacts | null): Result<EvictionChange, string> {
   if (!facts) return refuse('this member has not loaded its data yet');
-  const change = name === 'maxmemory' ? limitChange(value, facts.memberDataBytesMax) : policyChange(value);
+  const change = name === 'maxmemory' ? limitChange(value, facts) : policyChange(value);
   if (!change.ok || facts.featureLevel > 1) return change;
   const { policy = 'noeviction', bytesMax = 0 } = change.value;
   return policy === 'noeviction' && bytesMax === 0 ? succeed({}) : refuse('it needs feature level 2; see the guide to upgrades');
@@ -24,11 +24,14 @@ function policyChange(value: string): Result<EvictionChange, string> {
   return policy ? succeed({ policy }) : refuse(`argument(s) must be one of the following: ${EVICTION_POLICIES.join(', ')}`);
 }
 
-function limitChange(value: string, memberBytesMax: number): Result<EvictionChange, string> {
+function limitChange(
+  value: string,
+  { memberDataBytesMax: memberBytesMax, evictionBytes = memberBytesMax }: NodeFacts,
+): Result<EvictionChange, string> {
   const bytes = parseRedisSize(value);
   if (bytes === null) return refuse('argument must be a memory value');
-  if (bytes <= memberBytesMax) return succeed({ bytesMax: bytes === memberBytesMax ? 0 : bytes });
+  if (bytes <= memberBytesMax) return succeed({ bytesMax: bytes === memberBytesMax && bytes === evictionBytes ? 0 : bytes });
   return refuse(
-    `the members allow at most ${memberBytesMax} bytes; raise their memory, and spec.limits.dataBytesMax or --maxmemory`,
+    `the members allow at most ${memberBytesMax} bytes; enlarge their volumes, or raise spec.limits.dataBytesMax or --maxmemory`,
   );
 }

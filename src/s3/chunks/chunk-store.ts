@@ -37,7 +37,7 @@ export interface ChunkStoreOptions {
   readonly clusterId: string;
   readonly memberId: string;
   /** Free space that is reserved for the log and the snapshots (rule S17). */
-  readonly reserveBytes: number;
+  readonly reserveBytes: () => number;
 }
 
 export type ReadOnlyChunkStore = Pick<ChunkStore, 'read' | 'hasFile' | 'damageOf'>;
@@ -79,7 +79,7 @@ export class ChunkStore {
   static async inspect(disk: Disk, clusterId: string): Promise<ReadOnlyChunkStore> {
     const parent = `chunks/${clusterId}`;
     const [first = parent, ...others] = await foldersIn(disk, parent);
-    return new ChunkStore({ disk, clusterId, memberId: '', reserveBytes: 0 }, first, others);
+    return new ChunkStore({ disk, clusterId, memberId: '', reserveBytes: () => 0 }, first, others);
   }
 
   get hasInherited(): boolean {
@@ -95,7 +95,7 @@ export class ChunkStore {
   async hasRoom(bytes: number): Promise<boolean> {
     // Uploads that wait for the disk at the same time share one measurement.
     const { freeBytes } = await (this.#nextSpace ??= this.#measureSpace());
-    return freeBytes - this.#writingBytes - bytes >= this.#options.reserveBytes;
+    return freeBytes - this.#writingBytes - bytes >= this.#options.reserveBytes();
   }
 
   async #measureSpace(): ReturnType<Disk['space']> {

@@ -1,7 +1,6 @@
 /** Gives access to the chunks of this member and of the other members. */
 import { dialMember } from '../../net/peer/tcp-transport.ts';
 import { PORTS } from '../../api/constants.ts';
-import { volumeBytesMin } from '../../api/sizing.ts';
 import { BLOCK_BYTES, ChunkError, chunksOf, nameOf } from '../chunks/blocks.ts';
 import type { Block, BlockRange, Chunk } from '../chunks/blocks.ts';
 import { ChunkClient } from '../chunks/chunk-client.ts';
@@ -92,11 +91,11 @@ export class ChunkCopies {
    * checksums show whether that is intact. @throws DiskError
    */
   async store(use: 'read' | 'write' = 'write'): Promise<ChunkStore | null> {
-    const { dataFolder, ports, config } = this.node;
+    const { dataFolder, ports, capacity } = this.node;
     const { memberId, membership } = dataFolder.identity;
     if (membership === null || (this.node.halt !== null && use === 'write')) return null;
     if (this.#opened?.memberId !== memberId) {
-      const reserveBytes = volumeBytesMin(config.limits.dataBytesMax);
+      const reserveBytes = (): number => capacity.reserveBytes(this.node.serving?.replica.state);
       this.#opened = {
         memberId,
         store: ChunkStore.open({ disk: ports.disk, clusterId: membership.clusterId, memberId, reserveBytes }),

@@ -1,6 +1,5 @@
 /** The Prometheus metrics of objects. */
 import type { NodeObjects } from '../../api/node-status.ts';
-import { objectFreeBytes } from '../../api/sizing.ts';
 import type { Metrics } from '../../member/metric.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { MetricTable } from '../../system/metrics.ts';
@@ -69,9 +68,9 @@ export const VOLUME_METRICS: Metrics<StorageNode> = {
   quorate_chunk_free_bytes: { kind: 'gauge',
     help: 'Free bytes of the volume that objects may use, after the reserve for the log; NaN while unknown.',
     check: 'near 0: uploads will fail with status 507',
-    read: ({ serving, config }) => {
+    read: ({ serving, capacity }) => {
       const freeBytes = serving?.diskWatch.freeBytes ?? null;
-      return freeBytes === null ? NaN : objectFreeBytes(freeBytes, config.limits.dataBytesMax);
+      return freeBytes === null ? NaN : Math.max(0, freeBytes - capacity.reserveBytes(serving?.replica.state));
     } },
 };
 

@@ -59,8 +59,7 @@ export class ObjectSpace {
     if (outcome.type === 'unknown') throw new ObjectsError('unknown', `the outcome is unknown: ${outcome.message}`);
     if (outcome.type === 'refused') throw new ObjectsError(outcome.code === 'OOM' ? 'full' : 'unavailable', outcome.message);
     const reply = JSON.parse(outcome.reply.toString()) as OperationReply;
-    if (reply.rejection === 'memory-full')
-      throw new ObjectsError('full', 'the data has reached its memory limit (limits.dataBytesMax)');
+    if (reply.rejection === 'memory-full') throw new ObjectsError('full', 'the data has reached its limit (limits.dataBytesMax)');
     return reply;
   }
 }

@@ -8,7 +8,7 @@ import type { EvictionChoice, EvictionPolicy } from '../../base/eviction-policy.
 /** What CONFIG SET can change. */
 export interface EvictionChange {
   readonly policy?: EvictionPolicy;
-  /** `maxmemory`, if it is below the members' limit; otherwise 0. */
+  /** `maxmemory`, or 0 for the default. */
   readonly bytesMax?: number;
 }
 
@@ -73,9 +73,10 @@ export class EvictionSettings {
     return this.isEnabled && (this.#configured.databases?.includes(number) ?? true);
   }
 
-  /** The limit for data that is in force on a member with this limit. */
-  limit(memberBytesMax: number): number {
-    return this.bytesMax > 0 ? Math.min(this.bytesMax, memberBytesMax) : memberBytesMax;
+  /** The limit for data that is in force on a member with this limit. @param evictionBytes the default while keys are evicted */
+  limit(memberBytesMax: number, evictionBytes = memberBytesMax): number {
+    if (this.bytesMax > 0) return Math.min(this.bytesMax, memberBytesMax);
+    return this.isEnabled ? evictionBytes : memberBytesMax;
   }
 }
 

@@ -79,7 +79,7 @@ class Filler {
 
 /** Returns the size of the data at the end. */
 async function staysWithinLimit(act: (filler: Filler) => Promise<void>, memoryLimit = MEMORY_LIMIT_MIN): Promise<number> {
-  const limits = { segmentBytes: 16 * 1024 * 1024 };
+  const limits = { dataBytesMax: dataBytesMaxOfMemory(memoryLimit), segmentBytes: 16 * 1024 * 1024 };
   const cluster = await LocalCluster.create({ program, members: 1, memoryLimit, limits });
   try {
     const member = await cluster.leader();

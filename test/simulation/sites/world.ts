@@ -63,7 +63,12 @@ export function contentOf(node: StorageNode) {
   let opened: Promise<ChunkStore> | null = null;
   const store = (): Promise<ChunkStore> => {
     const { memberId, membership } = node.dataFolder.identity;
-    return (opened ??= ChunkStore.open({ disk: node.ports.disk, clusterId: membership!.clusterId, memberId, reserveBytes: 0 }));
+    return (opened ??= ChunkStore.open({
+      disk: node.ports.disk,
+      clusterId: membership!.clusterId,
+      memberId,
+      reserveBytes: () => 0,
+    }));
   };
   if (!contents.has(node)) contents.set(node, { store, files: new SiteFiles(node, store) });
   return contents.get(node)!;

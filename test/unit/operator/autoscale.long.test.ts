@@ -59,6 +59,17 @@ test('the volumes of members that use more than 40% of their memory grow for tha
   expect(model.status().autoscale).toEqual({ memory: '3Gi', storageSize: '6400Mi' });
 });
 
+test('if the volume limits the data, only the volumes grow for it, and then shards are added', async () => {
+  await ready({ memoryMax: '4Gi', storageSizeMax: '2Gi', shardsMax: 2 });
+  model.nodes.usage = { dataBytes: 340 * MIB, dataBytesMax: 420 * MIB, isLimitedByVolume: true };
+  await model.until('the claim has grown', () => claimSize() === '1536Mi');
+  await model.untilReconciled();
+  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi' });
+  model.nodes.usage = { dataBytes: 700 * MIB, dataBytesMax: 840 * MIB, isLimitedByVolume: true };
+  await model.until('there are two shards', () => model.slots().length === 2);
+  expect(model.status().autoscale).toEqual({ storageSize: '2Gi', shards: 2 });
+});
+
 test('full volumes grow up to their bound, and not again while they are being resized', async () => {
   await ready({ storageSizeMax: '2Gi' });
   model.nodes.usage = { diskTotalBytes: GIB, diskFreeBytes: 100 * MIB };

@@ -20,7 +20,7 @@ test('a running member replaces the file of a blob that it has reported as damag
   const content = { id, holders: [memberId], epoch: 0 };
   apply({ type: 'put', bucket, key: 'photo', description: { headers: [] }, conditions: {}, etag: 'etag', content });
   const parts = { disk: new SimulatedDisk(), clusterId: 'cluster', memberId, reserveBytes: 0 };
-  await (await ChunkStore.open(parts)).write(chunk, intact());
+  await (await ChunkStore.open({ ...parts, reserveBytes: () => 0 })).write(chunk, intact());
   await (await parts.disk.open(`chunks/cluster/${memberId}/11/${id}.0`)).write(100, [Buffer.of(0)]);
   const collect = () => collectChunks({ ...parts, state: driver.state, sources: [intact] });
 

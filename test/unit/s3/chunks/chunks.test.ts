@@ -27,7 +27,7 @@ const chunk: Chunk = { blob: '12'.repeat(16), index: 0, size: content.length };
 const PATH = `chunks/cluster/${ID}/12/${chunk.blob}.0`;
 
 const open = (disk: SimulatedDisk, memberId = ID, reserveBytes = 0) =>
-  ChunkStore.open({ disk, clusterId: 'cluster', memberId, reserveBytes });
+  ChunkStore.open({ disk, clusterId: 'cluster', memberId, reserveBytes: () => reserveBytes });
 const blocksOf = (each: Chunk, bytes = content) => sealBlocks(each, new ByteSource(Readable.from([bytes])));
 
 async function hasContent(blocks: AsyncIterable<Block>): Promise<boolean> {

@@ -1,0 +1,84 @@
+/** By default, the volume limits the data, and the memory only that of a cache (rule S17). */
+import { expect, test } from '@jest/globals';
+import { present } from '../../../src/base/assert.ts';
+import { Capacity } from '../../../src/member/capacity.ts';
+import { defaultLimits } from '../../../src/member/limits.ts';
+import { EvictionSettings } from '../../../src/store/eviction/settings.ts';
+import { MemberClient } from '../../support/member-client.ts';
+import { NodeGroup } from '../../support/node-group.ts';
+
+const [MIB, GIB] = [2 ** 20, 2 ** 30];
+const VALUE = 'v'.repeat(32 * 1024);
+
+/** One member whose memory has room for 1 MiB. */
+async function start(featureLevel = 4, hasDefaultDataLimit = true) {
+  const volume = { capacityBytes: 12 * MIB };
+  const group = await NodeGroup.create(
+    1,
+    { dataBytesMax: MIB, snapshotLogBytes: MIB / 2 },
+    () => volume,
+    undefined,
+    featureLevel,
+  );
+  const member = present(group.leader(), 'a leader');
+  Object.assign(present(member.node, 'it runs').config, { hasDefaultDataLimit });
+  await group.time.advance(1100);
+  let keys = 0;
+  /** Writes this many MiB, and returns how many the member then holds. */
+  const write = async (mebibytes: number): Promise<number> => {
+    for (let left = 32 * mebibytes; left > 0; left -= 1) {
+      await group.run(member, 'SET', `key${(keys += 1)}`, VALUE);
+      await group.time.advance(50);
+    }
+    await group.time.advance(1100);
+    return Math.round(group.servingOf(member).replica.state.dataBytes / MIB);
+  };
+  return { group, member, volume, write, client: new MemberClient(group, member) };
+}
+
+test('the data takes 40% of the volume, and more once that has grown', async () => {
+  const { volume, write } = await start();
+  expect(await write(7)).toBe(5);
+  volume.capacityBytes = 16 * MIB;
+  expect(await write(4)).toBe(7);
+});
+
+test('a limit that was set stays', async () => {
+  expect(await (await start(4, false)).write(2)).toBe(1);
+});
+
+test('a cluster gets that room when its feature level is raised', async () => {
+  const { group, member, write } = await start(3);
+  expect(await write(2)).toBe(1);
+  group.servingOf(member).commands.proposeOperation({ type: 'raise-feature-level', level: 4 }, () => undefined);
+  expect(await write(2)).toBe(3);
+});
+
+test('a cache evicts at the size of its memory, unless maxmemory asks for more', async () => {
+  const { client, write } = await start();
+  await client.send('CONFIG SET maxmemory-policy allkeys-lru');
+  expect(await write(3)).toBe(1);
+  await client.send('CONFIG SET maxmemory 2mb', 'CONFIG SET maxmemory 6mb');
+  expect(await write(3)).toBe(2);
+  expect(client.take()).toEqual(['+OK', '+OK', expect.stringContaining('the members allow at most')]);
+});
+
+test('choosing a policy evicts nothing of data that already exceeds the memory', async () => {
+  const { client, write } = await start();
+  await write(3);
+  await client.send('CONFIG SET maxmemory-policy allkeys-lru');
+  expect(await write(0)).toBe(3);
+  await client.send('CONFIG SET maxmemory 0');
+  expect(await write(4)).toBe(5);
+});
+
+test('objects and keys share the volume', () => {
+  const capacity = new Capacity({ hasDefaultDataLimit: true, limits: defaultLimits(null) } as never);
+  const state = { featureLevel: 4, dataBytes: 0, eviction: EvictionSettings.none };
+  // The file system of a volume of 10Gi.
+  capacity.measured(9.7 * GIB, 9.2 * GIB, 0);
+  expect(capacity.limitOf(state)).toBeGreaterThan(4 * GIB);
+  expect(capacity.reserveBytes(state)).toBe(256 * MIB);
+  capacity.measured(9.7 * GIB, 1.5 * GIB, 0);
+  expect(capacity.limitOf(state) / GIB).toBeCloseTo(1, 1);
+});
