@@ -5,6 +5,9 @@ import { runInNewContext } from 'node:vm';
 /** About how long a full collection takes. */
 const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
 
+/** V8 keeps the pages that a collection frees, where no buffer can use them. Only its slowest kind of collection returns them. */
+const POOLED_BYTES_MAX = 32 * 1024 * 1024;
+
 export interface Heap {
   /** Of objects and buffers, including the garbage. */
   usedBytes(): number;
@@ -16,19 +19,25 @@ export interface Heap {
 export function processHeap(expectWork: (ms: number) => void = () => undefined): Heap {
   // Only a process that couldn't restart with its flags sets these two late (v8-flags.ts).
   if (!globalThis.gc) setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  /** The largest size of the heap since it last returned its pages. */
+  let peakBytes = 0;
   return {
     usedBytes: () => {
-      const { used_heap_size: objectBytes, external_memory: bufferBytes } = getHeapStatistics();
+      const { used_heap_size: objectBytes, external_memory: bufferBytes, total_heap_size: heapBytes } = getHeapStatistics();
+      peakBytes = Math.max(peakBytes, heapBytes);
       return objectBytes + bufferBytes;
     },
     collect: (type) => {
       if (type === 'major') expectWork(getHeapStatistics().used_heap_size * COLLECT_MS_PER_HEAP_BYTE);
       collect(type);
+      if (type === 'minor' || peakBytes - getHeapStatistics().total_heap_size < POOLED_BYTES_MAX) return;
+      peakBytes = 0;
+      collector?.({ type, execution: 'sync', flavor: 'last-resort' });
     },
   };
 }
 
-let collector: ((options?: { readonly type: 'minor' }) => void) | null = null;
+let collector: ((options?: Readonly<Record<string, string>>) => void) | null = null;
 
 function collect(type: 'minor' | 'major'): void {
   if (collector === null && !globalThis.gc) setFlagsFromString('--expose-gc');

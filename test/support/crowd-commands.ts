@@ -79,14 +79,14 @@ json.set|json.mset|json.merge|json.numincrby|json.nummultby|json.numpowby json $
 json.arrappend|json.arrindex json $.a 1; json.arrinsert|json.arrtrim json $.a 0 1; json.objkeys|json.objlen object; json.debug MEMORY json
 ping|echo <text>; select 1; acl CAT; client LIST; command DOCS; info everything; config GET *; slowlog GET -1; commandlog GET -1 slow
 module LIST; latency HISTOGRAM; replconf capa eof; pubsub CHANNELS; wait 0 1; waitaof 0 0 1
-dbsize|randomkey|hello|role|lolwut|time|save|bgsave|bgrewriteaof|lastsave|readonly|readwrite|unwatch|reset|monitor|quit
+dbsize|randomkey|hello|role|lolwut|time|save|bgsave|bgrewriteaof|lastsave|unwatch|reset|monitor|quit
 subscribe|unsubscribe|psubscribe|punsubscribe|ssubscribe|sunsubscribe news
 multi & lrange list 0 -1 & exec; multi & incr new & lrange list 0 -1 & exec; multi & discard; incr new & lrange list 0 -1
 flushdb|flushall`;
 
 /** Commands that this crowd can't call, with what limits their replies. */
 export const UNCALLED: Readonly<Record<string, readonly string[]>> = {
-  'a status': ['auth', 'restore', 'restore-asking', 'migrate', 'asking'],
+  'a status': ['auth', 'restore', 'restore-asking', 'migrate', 'asking', 'readonly', 'readwrite'],
   'eight copies per member, which wait on disk': ['sync', 'psync'],
   'only on the port for cluster clients, where they read like SCAN': ['cluster', 'clusterscan'],
 };

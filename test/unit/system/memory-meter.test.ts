@@ -139,3 +139,13 @@ test('S17: a collection needs no option on the command line', async () => {
   processHeap().collect('major');
   expect(garbage.deref()).toBeUndefined();
 });
+
+test('S17: a full collection returns the memory of many freed objects to the kernel', () => {
+  const [heap, charged] = [processHeap(), new ChargedMemory(LIMIT)];
+  const objects = Array.from({ length: 25_000 }, () => new Array<number>(1000).fill(1));
+  expect(heap.usedBytes()).toBeGreaterThan(180 * MIB);
+  const before = charged.processBytes();
+  objects.length = 0;
+  heap.collect('major');
+  expect(before - charged.processBytes()).toBeGreaterThan(90 * MIB);
+});
