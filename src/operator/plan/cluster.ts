@@ -56,8 +56,8 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   if (hashOf([hibernation]) !== hashOf([cluster.status?.hibernation])) return recordingHibernation(hibernation);
   const autoscale = planAutoscale(cluster, seen.shards);
   if (autoscale?.type === 'grow') {
-    const { decisions, because } = autoscale;
-    return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because }]] };
+    const decisions = { ...cluster.status?.autoscale, ...autoscale.decisions };
+    return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because: autoscale.because }]] };
   }
   const members =
     sharding === null

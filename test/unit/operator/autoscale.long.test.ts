@@ -67,6 +67,7 @@ test('if the volume limits the data, only the volumes grow for it, and then shar
   expect(model.status().autoscale).toEqual({ storageSize: '1536Mi' });
   model.nodes.usage = { dataBytes: 700 * MIB, dataBytesMax: 840 * MIB, isLimitedByVolume: true };
   await model.until('there are two shards', () => model.slots().length === 2);
+  await model.untilReconciled();
   expect(model.status().autoscale).toEqual({ storageSize: '2Gi', shards: 2 });
 });
 
