@@ -22,7 +22,7 @@ export const autoscaleField = field(
       ),
       memoryMax: field(
         bytes().optional(),
-        'If the data of a shard reaches 80% of its limit, the memory limit is raised up to this value, and the members restart one at a time. It has no effect with limits.dataBytesMax.',
+        'If commands keep waiting for pages from the disk, or the data reaches 80% of a limit that follows the memory, the memory limit is raised up to this value. The members restart one at a time.',
       ),
       shardsMax: field(
         shards(),

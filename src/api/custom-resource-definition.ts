@@ -60,6 +60,12 @@ const printerColumns = [
       'Time since the operator last observed the cluster; if it is more than 5 minutes, no operator is running and the other columns are outdated',
   },
   { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+  ...[
+    { name: 'Volume%', jsonPath: '.status.storage.volumeUsedPercent', description: 'Used space on the fullest volume' },
+    { name: 'Data%', jsonPath: '.status.storage.dataUsedPercent', description: 'Data as a share of its limit' },
+    { name: 'Hits%', jsonPath: '.status.storage.cacheHitPercent', description: 'Pages that commands found in memory' },
+    { name: 'Wait%', jsonPath: '.status.storage.pageWaitPercent', description: 'Time in which commands waited for pages' },
+  ].map((column) => ({ ...column, type: 'integer', priority: 1 })),
 ];
 
 export function customResourceDefinition(): JsonObject {

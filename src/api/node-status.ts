@@ -153,6 +153,17 @@ const etcd = z.object({
   watches: index,
 });
 
+const cache = z.object({
+  /** Of the pages that commands and entries used in the last minute; 1 if there were none. */
+  hitRatio: count,
+  /** The share of that minute in which any of them waited for a page. */
+  waitShare: count,
+  /** They have waited most of the time for ten minutes, and not because the cache was cold. */
+  isTooSmall: z.boolean(),
+  /** It determines the size of the cache; 0 if there is none. */
+  memoryLimitBytes: count,
+});
+
 const nodeStatus = z.object({
   formatVersion: z.literal(1),
   name: printableText,
@@ -206,6 +217,8 @@ const nodeStatus = z.object({
       free: count,
     })
     .optional(),
+  /** The cache of pages. Absent if no data is open, and up to 0.4.0. */
+  cache: cache.optional(),
   diskFreeBytes: count.nullable(),
   diskTotalBytes: count.nullable(),
   /** The free space that objects don't use. Absent up to 0.4.0. */
@@ -252,6 +265,7 @@ const nodeStatus = z.object({
 
 export type NodeStatus = DeepReadonly<z.output<typeof nodeStatus>>;
 export type NodeObjects = DeepReadonly<z.output<typeof objects>>;
+export type NodeCache = Readonly<z.output<typeof cache>>;
 export type WriteGap = Readonly<z.output<typeof writeGap>>;
 export type NodeState = NodeStatus['state'];
 export type Halt = NonNullable<NodeStatus['halt']>;

@@ -9,6 +9,7 @@ import { CONDITION_STATUSES, PHASES } from './conditions.ts';
 import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } from './conditions.ts';
 import { clusterId, memberId } from './identity.ts';
 import { endpointsField, interfacesStatusField } from './interfaces.ts';
+import { storageUsageField } from './storage-usage.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 import { sitesStatusSchema } from './site-fields.ts';
@@ -269,6 +270,7 @@ export const storageClusterStatusSchema = field(
     binding: bindingField,
     endpoints: endpointsField,
     interfaces: interfacesStatusField,
+    storage: storageUsageField,
     users: userStatusesField,
     retainedVolumes: field(
       z.array(retainedVolumeSchema).max(MEMBERS_MAX).optional(),

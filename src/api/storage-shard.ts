@@ -58,6 +58,7 @@ export const CLUSTER_WIDE_STATUS = {
   restoreDrill: true,
   binding: true,
   interfaces: true,
+  storage: true,
   users: true,
   sharding: true,
   crossSlotWarning: true,

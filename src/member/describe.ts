@@ -40,6 +40,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     ...(serving?.replica.state.isStandby && { isStandby: true }),
     catchUp: node.ownCatchUp.progress ?? undefined,
     memory: node.memory.report(),
+    ...(serving && { cache: { ...serving.pageKeeper.usage.recent, memoryLimitBytes: config.memoryLimitBytes ?? 0 } }),
     diskFreeBytes: serving?.diskWatch.freeBytes ?? null,
     diskTotalBytes: serving?.diskWatch.totalBytes ?? null,
     diskReserveBytes: node.capacity.reserveBytes(serving?.replica.state),

@@ -2,9 +2,11 @@
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
 import type { PageDamagedError } from '../pages/page-file.ts';
 import type { PageStore } from '../pages/page-store.ts';
 import type { Pages } from '../pages/pages.ts';
+import { CacheUsage } from './cache-usage.ts';
 import type { Log } from './log.ts';
 import type { Replica } from './replica.ts';
 import type { Watchdog } from './watchdog.ts';
@@ -33,7 +35,9 @@ export type CacheReport = Readonly<
 >;
 
 export class PageKeeper {
+  readonly usage = new CacheUsage();
   readonly #parts: PageKeeperParts;
+  #hits = 0;
   #waitedMs = 0;
   #waitingSinceMs = 0;
   #willClean = false;
@@ -45,19 +49,21 @@ export class PageKeeper {
     parts.store.cache.events = {
       damaged: parts.damaged,
       blocking: (isWaiting) => this.#onBlocking(isWaiting),
+      missing: (isWaiting) => this.usage.onWait(isWaiting, parts.clock.monotonicMs()),
       crowded: () => this.#cleanSoon(),
     };
   }
 
   get report(): CacheReport {
     const { cache, usedBytes, fileBytes } = this.#parts.store;
-    const { hits, misses, readAhead } = cache.counts;
-    // The first use of a page that was read ahead is no hit.
-    const counts = { hits: Math.max(0, hits - readAhead), misses: misses + readAhead };
+    const { misses, readAhead } = cache.awaited;
+    // The first use of a page that was read ahead is no hit. That use comes later, but a counter must never fall.
+    this.#hits = Math.max(this.#hits, cache.counts.hits - readAhead);
     return {
       bytes: cache.bytes,
       bytesMax: cache.bytesMax,
-      ...counts,
+      hits: this.#hits,
+      misses: misses + readAhead,
       waitedMs: Math.floor(this.#waitedMs),
       usedBytes,
       fileBytes,
@@ -90,7 +96,8 @@ export class PageKeeper {
   }
 
   onSecond(): void {
-    const { store, log } = this.#parts;
+    const { store, log, clock } = this.#parts;
+    this.usage.onSecond(this.report, store.cache.bytesMax / PAGE_BYTES, clock.monotonicMs());
     store.leases.expire();
     const error = store.cache.writeError?.message ?? null;
     if (error !== null && error !== this.#reportedWriteError)
@@ -108,10 +115,10 @@ export class PageKeeper {
     const { store, clock, replica } = this.#parts;
     this.#isCollecting = true;
     while (garbage.count > 0 && !replica.isStopped) {
-      if (garbage.free(FREED_PAGES_PER_TURN, false) === 0) {
+      if (store.cache.uncounted(() => garbage.free(FREED_PAGES_PER_TURN, false)) === 0) {
         await store.background.load(garbage.unread(GARBAGE_READS_MAX), true);
         // The page may be damaged, or evicted again.
-        if (!store.cache.isClosed) garbage.free(1, true);
+        if (!store.cache.isClosed) store.cache.uncounted(() => garbage.free(1, true));
       }
       await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }

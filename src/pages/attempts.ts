@@ -76,7 +76,7 @@ export class Attempts {
     const missing = this.#missing.sort((one, other) => one.number - other.number);
     this.#missing = [];
     this.#roundsLeft -= 1;
-    return this.#store.background.load(missing, isPassing);
+    return this.#store.background.load(missing, isPassing, true);
   }
 }
 

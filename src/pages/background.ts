@@ -33,8 +33,11 @@ export class Background {
   /**
    * Brings pages into the cache; neighbours in the file take one call. It never rejects, and promises nothing: a page may have been
    * evicted again, or be damaged, which only a blocking read reports.
+   *
+   * @param isAwaited a command or an entry waits for them
    */
-  async load(pages: readonly Reference[], isPassing = false): Promise<void> {
+  async load(pages: readonly Reference[], isPassing = false, isAwaited = false): Promise<void> {
+    const { awaited, events } = this.#cache;
     const waits: Promise<void>[] = [];
     let run: Reference[] = [];
     for (const page of pages) {
@@ -46,9 +49,12 @@ export class Background {
         run = [];
       }
       run.push(page);
+      if (isAwaited) awaited.readAhead += 1;
     }
     if (run.length > 0) waits.push(this.#read(run, isPassing));
+    if (isAwaited) events.missing(true);
     await (waits.length === 1 ? waits[0] : Promise.all(waits));
+    if (isAwaited) events.missing(false);
   }
 
   #read(run: readonly Reference[], isPassing: boolean): Promise<void> {

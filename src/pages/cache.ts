@@ -38,11 +38,18 @@ export interface CacheEvents {
   damaged(error: PageDamagedError): void;
   /** Called before and after the thread waits for the disk. */
   blocking(isWaiting: boolean): void;
+  /** Called before and after a command or an entry waits for pages, whether or not that blocks the thread. */
+  missing(isWaiting: boolean): void;
   /** Frames are being reused, so changed pages should be written before their turn comes. */
   crowded(): void;
 }
 
-export const NO_EVENTS: CacheEvents = { damaged: () => undefined, blocking: () => undefined, crowded: () => undefined };
+export const NO_EVENTS: CacheEvents = {
+  damaged: () => undefined,
+  blocking: () => undefined,
+  missing: () => undefined,
+  crowded: () => undefined,
+};
 
 /** Ends an attempt (attempts.ts). There is only one, because a stack trace takes longer than most attempts. */
 export const ABANDONED = new Error('a page is not cached');
@@ -58,6 +65,8 @@ export class Cache {
   dirtyFrames = 0;
   /** Since the start. */
   readonly counts = { hits: 0, misses: 0, readAhead: 0, written: 0 };
+  /** Those of the `misses` and of the pages read ahead that commands and entries have waited for. */
+  readonly awaited = { misses: 0, readAhead: 0 };
   /** The pages that are being written in the background. Their numbers aren't written again meanwhile (rule S31). */
   readonly writing = new Set<number>();
   /** Why the last write failed; null if it succeeded. */
@@ -71,6 +80,7 @@ export class Cache {
   isScanning = false;
   /** Set during an attempt: the pages to load if it is abandoned. */
   wanted: Reference[] | null = null;
+  #isCounting = true;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
   readonly #sequential: SequentialReads;
@@ -113,6 +123,19 @@ export class Cache {
       for (let frame = frames.count - frames.arenaFrames; frame < frames.count; frame += 1)
         if (frames.numberOf(frame) !== NO_PAGE && !this.#evict(frame)) return;
       frames.removeArena();
+    }
+  }
+
+  /** Runs work that says nothing about how well the cache serves commands. */
+  uncounted<Value>(work: () => Value): Value {
+    const { hits } = this.counts;
+    const wasCounting = this.#isCounting;
+    this.#isCounting = false;
+    try {
+      return work();
+    } finally {
+      this.counts.hits = hits;
+      this.#isCounting = wasCounting;
     }
   }
 
@@ -247,6 +270,10 @@ export class Cache {
     this.counts.misses += 1;
     this.readAtStep = this.step;
     let damage: string | null = null;
+    if (this.#isCounting) {
+      this.awaited.misses += 1;
+      this.events.missing(true);
+    }
     this.events.blocking(true);
     try {
       if (!this.#sequential.read(number, stamp, target)) {
@@ -257,6 +284,7 @@ export class Cache {
       damage = errorMessage(error);
     }
     this.events.blocking(false);
+    if (this.#isCounting) this.events.missing(false);
     if (damage === null) return;
     const error = new PageDamagedError(number, damage);
     this.events.damaged(error);

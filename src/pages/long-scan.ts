@@ -51,7 +51,7 @@ export async function* longScan<Piece>(
 function passing<Value>({ cache }: Pages, act: () => Value): Value {
   cache.isScanning = true;
   try {
-    return act();
+    return cache.uncounted(act);
   } finally {
     cache.isScanning = false;
   }
@@ -63,7 +63,7 @@ async function loadWindow(tree: Tree, start: number, last: Window): Promise<Wind
   const pagesMax = Math.ceil(Math.min(WINDOW_PAGES_MAX, (WINDOW_SHARE_OF_CACHE * pages.cache.bytesMax) / PAGE_BYTES));
   const count = Math.ceil(Math.max(1, last.end - last.start) * Math.min(8, Math.max(1 / 2, pagesMax / last.pages)));
   const end = Math.min(tree.size, start + count);
-  const leaves = leavesOf(tree, start, end).slice(0, 2 * pagesMax);
+  const leaves = pages.cache.uncounted(() => leavesOf(tree, start, end)).slice(0, 2 * pagesMax);
   await load(pages, leaves);
   let loaded = leaves.length;
   let level = referencesIn(pages, leaves, ({ from, to }, visit) =>
@@ -111,7 +111,7 @@ function referencesIn<Parent extends Reference>(
   for (const parent of parents.toReversed()) {
     if (isBare(parent.stamp) || !pages.cache.has(parent.number, parent.stamp)) continue;
     pages.begin();
-    pages.cache.read(parent.number, parent.stamp, view, true);
+    pages.cache.uncounted(() => pages.cache.read(parent.number, parent.stamp, view, true));
     list(parent, (number, stamp) => found.push({ number, stamp }));
   }
   return found.filter(({ number }) => number !== NO_PAGE).reverse();

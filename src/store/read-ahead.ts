@@ -89,7 +89,7 @@ export class ReadAhead {
   async #loadAll(first: readonly Reference[], search: () => void): Promise<void> {
     const { background } = this.#keyspace.pages.store;
     for (let [missing, round] = [first, 1]; missing.length > 0; round += 1) {
-      await background.load(missing);
+      await background.load(missing, false, true);
       if (round === ROUNDS_MAX) return;
       missing = this.#search(search);
     }
@@ -98,7 +98,7 @@ export class ReadAhead {
 
   #search(search: () => void): readonly Reference[] {
     const missing: Reference[] = (this.#missing = []);
-    if (this.#keyspace.pages.isOpen) search();
+    if (this.#keyspace.pages.isOpen) this.#keyspace.pages.cache.uncounted(search);
     if (missing.length > 0) this.#rehearsed = [];
     return missing;
   }
@@ -110,7 +110,10 @@ export class ReadAhead {
     const attempts = new Attempts(keyspace.pages.store);
     const round = (operations: readonly Rehearsed[]): Promise<void> | null => {
       const abandoned = operations.filter(
-        (each) => keyspace.pages.isOpen && !attempts.areSpent && !attempts.run(() => rehearse(keyspace, each)),
+        (each) =>
+          keyspace.pages.isOpen &&
+          !attempts.areSpent &&
+          !attempts.run(() => keyspace.pages.cache.uncounted(() => rehearse(keyspace, each))),
       );
       return abandoned.length === 0 ? null : attempts.load().then(() => round(abandoned) ?? undefined);
     };

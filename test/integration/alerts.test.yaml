@@ -282,3 +282,40 @@ tests:
             exp_annotations:
               summary: files-0 will soon reject writes, because its memory or disk is almost full
               runbook_url: http://localhost:8642/runbooks#quoratealmostfull
+  - name: members fill up and miss pages, unlike a steady one, a cache, and one that warms up
+    interval: 1m
+    input_series:
+      - { series: 'quorate_data_bytes{pod="keys-0"}', values: 600+1x60 }
+      - { series: 'quorate_evictable_bytes{pod="keys-0"}', values: 0x60 }
+      - { series: 'quorate_data_bytes_max{pod="keys-0"}', values: 1000x60 }
+      - { series: 'quorate_data_bytes{pod="steady-0"}', values: 700x60 }
+      - { series: 'quorate_evictable_bytes{pod="steady-0"}', values: 0x60 }
+      - { series: 'quorate_data_bytes_max{pod="steady-0"}', values: 1000x60 }
+      - { series: 'quorate_data_bytes{pod="cache-0"}', values: 600+1x60 }
+      - { series: 'quorate_evictable_bytes{pod="cache-0"}', values: 600+1x60 }
+      - { series: 'quorate_data_bytes_max{pod="cache-0"}', values: 1000x60 }
+      - { series: 'quorate_disk_free_bytes{pod="files-0"}', values: 400-1x60 }
+      - { series: 'quorate_disk_total_bytes{pod="files-0"}', values: 1000x60 }
+      - { series: 'quorate_cache_miss_wait_seconds_total{pod="keys-0"}', values: 0+45x60 }
+      - { series: 'quorate_cache_miss_wait_seconds_total{pod="steady-0"}', values: 0+60x20 1206+6x40 }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: QuorateCacheMisses }
+      - { eval_time: 50m, alertname: QuorateAlmostFull }
+      - eval_time: 50m
+        alertname: QuorateFillingUp
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: keys-0 }
+            exp_annotations:
+              summary: keys-0 will be full within a day if its data keeps growing
+              runbook_url: http://localhost:8642/runbooks#quoratefillingup
+          - exp_labels: { severity: warning, pod: files-0 }
+            exp_annotations:
+              summary: files-0 will be full within a day if its data keeps growing
+              runbook_url: http://localhost:8642/runbooks#quoratefillingup
+      - eval_time: 50m
+        alertname: QuorateCacheMisses
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: keys-0 }
+            exp_annotations:
+              summary: Commands on keys-0 wait for pages from the disk 75% of the time
+              runbook_url: http://localhost:8642/runbooks#quoratecachemisses

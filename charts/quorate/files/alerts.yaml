@@ -40,6 +40,23 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} will soon reject writes, because its memory or disk is almost full'
           runbook_url: http://localhost:8642/runbooks#quoratealmostfull
+      - alert: QuorateFillingUp
+        expr: >-
+          (predict_linear(quorate_data_bytes[6h], 86400) > quorate_data_bytes_max
+          and quorate_data_bytes - quorate_evictable_bytes > 0.6 * quorate_data_bytes_max)
+          or (predict_linear(quorate_disk_free_bytes[6h], 86400) < 0 and quorate_disk_free_bytes < 0.4 * quorate_disk_total_bytes)
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.pod }} will be full within a day if its data keeps growing'
+          runbook_url: http://localhost:8642/runbooks#quoratefillingup
+      - alert: QuorateCacheMisses
+        expr: rate(quorate_cache_miss_wait_seconds_total[5m]) > 0.5
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Commands on {{ $labels.pod }} wait for pages from the disk {{ $value | humanizePercentage }} of the time'
+          runbook_url: http://localhost:8642/runbooks#quoratecachemisses
       - alert: QuorateLostWrites
         expr: increase(quorate_discarded_commands[15m]) > 0
         labels: { severity: warning }

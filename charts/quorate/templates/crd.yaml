@@ -55,6 +55,26 @@ spec:
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Volume%
+          jsonPath: .status.storage.volumeUsedPercent
+          description: Used space on the fullest volume
+          type: integer
+          priority: 1
+        - name: Data%
+          jsonPath: .status.storage.dataUsedPercent
+          description: Data as a share of its limit
+          type: integer
+          priority: 1
+        - name: Hits%
+          jsonPath: .status.storage.cacheHitPercent
+          description: Pages that commands found in memory
+          type: integer
+          priority: 1
+        - name: Wait%
+          jsonPath: .status.storage.pageWaitPercent
+          description: Time in which commands waited for pages
+          type: integer
+          priority: 1
       schema:
         openAPIV3Schema:
           description: A replicated, Redis-compatible store. It acknowledges a write once a majority of its members has it on disk.
@@ -132,8 +152,8 @@ spec:
                           message: a size this large is not supported; the limit is 4Pi
                     memoryMax:
                       description: >-
-                        If the data of a shard reaches 80% of its limit, the memory limit is raised up to this value, and the
-                        members restart one at a time. It has no effect with limits.dataBytesMax.
+                        If commands keep waiting for pages from the disk, or the data reaches 80% of a limit that follows the
+                        memory, the memory limit is raised up to this value. The members restart one at a time.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3874,6 +3894,37 @@ spec:
                         - leases
                         - watches
                         - memoryBytes
+                storage:
+                  description: >-
+                    Usage of the volumes and caches in all shards at observedAt; absent unless a member of version 0.5.0 or later
+                    answers. Changes appear within about a minute.
+                  type: object
+                  properties:
+                    volumeUsedPercent:
+                      description: Used space on the fullest volume.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    dataUsedPercent:
+                      description: Data of the fullest member, as a share of its limit. At 100, writes fail or evict keys.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    cacheHitPercent:
+                      description: Share of the pages that commands found in memory during a minute, on the member with the lowest.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    pageWaitPercent:
+                      description: Share of that minute in which any command waited for a page, on the member with the highest.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                  required:
+                    - volumeUsedPercent
+                    - dataUsedPercent
+                    - cacheHitPercent
+                    - pageWaitPercent
                 users:
                   description: The users, including the default user.
                   type: array

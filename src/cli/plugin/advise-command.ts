@@ -2,11 +2,13 @@ import { writeFileSync } from 'node:fs';
 import { Option, InvalidArgumentError } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { createInterface } from 'node:readline/promises';
-import { API_VERSION, KIND, REPLICA_COUNTS } from '../../api/storage-cluster.ts';
+import { API_VERSION, DATA_MEMORY_FRACTION, KIND, REPLICA_COUNTS } from '../../api/storage-cluster.ts';
 import { bestImprovement, choiceOf, rank } from '../../advisor/advice.ts';
 import type { Needs } from '../../advisor/advice.ts';
 import { ISOLATED } from '../../advisor/forecast.ts';
 import type { Setup } from '../../advisor/forecast.ts';
+import { sizesFor } from '../../advisor/sizes.ts';
+import type { DataSet, Sizes } from '../../advisor/sizes.ts';
 import { present } from '../../base/assert.ts';
 import { BUILD_VERSION, CHART_SCRIPT } from '../../base/build.ts';
 import { errorMessage } from '../../base/error-message.ts';
@@ -46,6 +48,23 @@ const REPAIR = new Option('--repair-time <DURATION>', 'until a failed member is 
   .argParser(duration)
   .default(600_000, '10m');
 
+const DATA_SIZE = new Option('--data-size <SIZE>', 'size of all keys and values; adds advice on memory and volume').argParser(
+  byteCount,
+);
+const HOT_SHARE = new Option('--hot-share <PERCENT>', 'share of the keys that gets 99% of the requests')
+  .argParser(share)
+  .default(0.1, '10%');
+const DISK_IOPS = new Option('--disk-iops <PER_SECOND>', 'reads and writes of 4 KiB that a volume allows')
+  .argParser(wholeNumber(1, 10_000_000))
+  .default(3_000);
+
+/** The sign is required, because 0.5 could mean a half or half a percent. */
+function share(text: string): number {
+  const percent = Number(/^(\d+(?:\.\d{1,6})?)%$/.exec(text)?.[1]);
+  if (percent > 0 && percent <= 100) return percent / 100;
+  throw new InvalidArgumentError('Expected a percentage above 0% and up to 100%, such as 10% or 0.5%.');
+}
+
 const QUESTIONS = [
   { option: WRITES, text: 'Writes per second' },
   { option: READS, text: 'Reads per second' },
@@ -60,10 +79,13 @@ const QUESTIONS = [
 export function addAdviseCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
     .command('advise')
-    .description('recommend a protocol and a number of members for a workload')
+    .description('recommend a protocol, a number of members and their size')
     .addOption(WRITES)
     .addOption(READS)
     .addOption(VALUE_SIZE)
+    .addOption(DATA_SIZE)
+    .addOption(HOT_SHARE)
+    .addOption(DISK_IOPS)
     .addOption(MAX_LOSS)
     .addOption(MAX_STALENESS)
     .addOption(MAX_DOWNTIME)
@@ -92,6 +114,7 @@ Permissions: only with --live: \`get\` on \`storageclusters.quorate.io\`, \`list
 
 Examples:
   kubectl quorate advise --writes 500 --zones 3 --latency 2ms
+  kubectl quorate advise --data-size 20Gi --hot-share 1% --disk-iops 3000
   kubectl quorate advise --cache --max-downtime 4h
   kubectl quorate advise --live orders
   kubectl quorate advise --chart charts.html`,
@@ -119,12 +142,16 @@ Examples:
       };
       const counts = REPLICA_COUNTS.filter((count) => options.members === undefined || count === options.members);
       if (counts.length === 0) throw new UsageError(`--members must be 1, 3, 5 or 7 (got ${String(options.members)})`);
+      const { dataSize, hotShare, diskIops } = options;
+      if (dataSize === undefined && (isGiven('hotShare') || isGiven('diskIops')))
+        throw new UsageError('--hot-share and --disk-iops need --data-size');
+      const dataSet = dataSize === undefined ? null : { bytes: dataSize, hotShare, diskIops };
       const answer = async (advice: Advice): Promise<void> => {
         if (options.chart !== undefined) writeChart(options.chart, advice, context);
         else await show(options, context, () => Promise.resolve({ value: advice, text: adviceText(advice, painterOf(context)) }));
       };
       const { live } = options;
-      if (live === undefined) return answer(adviceOn(needs, counts, null));
+      if (live === undefined) return answer(adviceOn(needs, counts, null, dataSet));
       return withAccess(options, context, async (access) => {
         const cluster = await measureCluster(access, live, needs.site, context);
         const workload = {
@@ -137,15 +164,17 @@ Examples:
             { ...needs, workload, site: cluster.site, limits: limitsOf(options.cache ?? cluster.isCache) },
             counts,
             cluster,
+            dataSet,
           ),
         );
       });
     });
 }
 
-function adviceOn(needs: Needs, counts: readonly number[], cluster: LiveCluster | null): Advice {
+function adviceOn(needs: Needs, counts: readonly number[], cluster: LiveCluster | null, dataSet: DataSet | null): Advice {
   const choices = rank(needs, counts, cluster?.setup.protocol);
   const best = present(choices[0], 'there is a choice');
+  const sizes = dataSet && sizesFor(dataSet, needs.workload, best.members);
   const improvement =
     cluster || best.exceeds.length > 0 ? bestImprovement(cluster ? choiceOf(cluster.setup, needs) : best, needs) : null;
   return {
@@ -154,7 +183,8 @@ function adviceOn(needs: Needs, counts: readonly number[], cluster: LiveCluster 
     reason: [reasonFor(best, needs), ...(needs.limits.isCache ? cacheNotes(choices) : [])].join(' '),
     improvement: improvement && improvementText(improvement),
     live: cluster && { name: cluster.name, measuredSeconds: cluster.measuredSeconds, comparisons: cluster.comparisons },
-    manifest: manifestOf(best, cluster, needs.limits.isCache === true),
+    sizes,
+    manifest: manifestOf(best, cluster, needs.limits.isCache === true, sizes),
   };
 }
 
@@ -163,12 +193,29 @@ function manifestOf(
   { protocol, members: replicas, minReplicasToAck }: Setup,
   cluster: LiveCluster | null,
   isCache: boolean,
+  sizes: Sizes | null,
 ): object {
   const replication = minReplicasToAck > 0 ? { protocol, minReplicasToAck } : { protocol };
   const metadata = cluster ? { name: cluster.name, namespace: cluster.namespace } : { name: 'my-cluster' };
-  const fresh = { replicas, version: BUILD_VERSION, ...(isCache && { eviction: { policy: 'allkeys-lru' } }) };
+  const fresh = {
+    replicas,
+    version: BUILD_VERSION,
+    ...(isCache && { eviction: { policy: 'allkeys-lru' } }),
+    ...(sizes && sizedSpec(sizes, isCache)),
+  };
   const spec = { ...(cluster ? cluster.spec : fresh), replicas, replication };
   return { apiVersion: API_VERSION, kind: KIND, metadata, spec };
+}
+
+function sizedSpec({ memoryBytes, volumeBytes, dataBytes }: Sizes, isCache: boolean): object {
+  const quantityOf = (bytes: number): string =>
+    bytes % 2 ** 30 === 0 ? `${bytes / 2 ** 30}Gi` : `${Math.floor(bytes / 2 ** 20)}Mi`;
+  return {
+    storage: { size: quantityOf(volumeBytes) },
+    // By default, a cache evicts at the size of its memory.
+    ...(isCache && dataBytes > DATA_MEMORY_FRACTION * memoryBytes && { limits: { dataBytesMax: quantityOf(dataBytes) } }),
+    podTemplate: { spec: { resources: { limits: { memory: quantityOf(memoryBytes) } } } },
+  };
 }
 
 function writeChart(file: string, { needs: { workload, site }, choices }: Advice, { stdout }: CommandContext): void {

@@ -16,7 +16,7 @@ interface Props {
 
 export function Overview({ place, cluster }: Props) {
   const plan = useQuery('plan', place, REFRESH_MS.slow);
-  const { ready, quorum, leader, term, protocol, observedAt, sharding, tls } = cluster;
+  const { ready, quorum, leader, term, protocol, observedAt, sharding, tls, storage } = cluster;
   return (
     <>
       <Facts
@@ -29,6 +29,16 @@ export function Overview({ place, cluster }: Props) {
           Observed: <Time at={observedAt} />,
         }}
       />
+      {storage && (
+        <Facts
+          facts={{
+            'Fullest volume': `${storage.volumeUsedPercent}%`,
+            'Data limit used': `${storage.dataUsedPercent}%`,
+            'Cache hits': `${storage.cacheHitPercent}%`,
+            'Waiting for pages': `${storage.pageWaitPercent}% of the time`,
+          }}
+        />
+      )}
       <Members place={place} cluster={cluster} />
       {cluster.sites && <Sites sites={cluster.sites} />}
       <Card title="Plan" hint="What the operator will do next, and why">

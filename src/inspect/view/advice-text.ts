@@ -3,6 +3,8 @@ import { dump } from 'js-yaml';
 import { assertNever } from '../../base/assert.ts';
 import type { Choice, Exceeded, Improvement, Needs, Setting } from '../../advisor/advice.ts';
 import type { Loss } from '../../advisor/forecast.ts';
+import type { Sizes } from '../../advisor/sizes.ts';
+import { bytesText } from './bytes.ts';
 import { latencyText, minutesText } from './charts.ts';
 import type { Cell } from './layout.ts';
 import type { Paint } from './paint.ts';
@@ -31,10 +33,12 @@ export interface Advice {
     readonly measuredSeconds: number;
     readonly comparisons: readonly Comparison[];
   } | null;
+  /** Only with `--data-size`. */
+  readonly sizes: Sizes | null;
   readonly manifest: object;
 }
 
-export function adviceText({ needs, choices, reason, improvement, live, manifest }: Advice, paint: Paint): string {
+export function adviceText({ needs, choices, reason, improvement, live, sizes, manifest }: Advice, paint: Paint): string {
   const { workload, site } = needs;
   const distance = `${latencyText(site.roundTripMs)} apart, with disks that sync in ${latencyText(site.syncMs)}`;
   const lines = [
@@ -43,12 +47,26 @@ export function adviceText({ needs, choices, reason, improvement, live, manifest
     ...choiceTable(shortList(choices), paint),
     '',
     paint('strong', reason),
+    ...(sizes === null ? [] : ['', ...sizeLines(sizes, paint)]),
     ...(live === null ? [] : ['', ...liveLines(live, paint)]),
     ...(improvement === null ? [] : ['', improvement]),
     '',
     dump(manifest, { lineWidth: -1, noRefs: true }).trimEnd(),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+function sizeLines(sizes: Sizes, paint: Paint): readonly string[] {
+  const { memoryBytes, volumeBytes, dataBytes, pageBytes, hotPageBytes, missesPerRequest, iops, copyMs } = sizes;
+  return [
+    paint('strong', `Give each member ${bytesText(memoryBytes)} of memory and a volume of ${bytesText(volumeBytes)}.`),
+    `The data counts as ${bytesText(dataBytes)}. It takes ${bytesText(pageBytes)} of pages, of which ${bytesText(hotPageBytes)} hold hot keys.`,
+    `A request reads ${missesPerRequest.toFixed(2)} pages from the disk, which takes ${countText(iops)} IOPS and adds to the latencies above.`,
+    `A member that loses its volume copies the data in about ${shortTime(copyMs)}. A restart needs no copy.`,
+    ...(sizes.isDiskTooSlow
+      ? [paint('warning', 'Misses take more than a quarter of --disk-iops: use faster disks, or add shards.')]
+      : []),
+  ];
 }
 
 /** The best choice for each protocol, and for each number of members. */

@@ -62,6 +62,7 @@ export interface ClusterView {
   readonly users?: StorageClusterStatus['users'];
   readonly endpoints?: StorageClusterStatus['endpoints'];
   readonly interfaces?: StorageClusterStatus['interfaces'];
+  readonly storage?: StorageClusterStatus['storage'];
   /** Present with several shards. Then `leader`, `term` and `members` are those of shard 0. */
   readonly sharding?: StorageClusterStatus['sharding'];
   readonly crossSlotWarning?: string | undefined;
@@ -97,6 +98,7 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
       tls: status.tls,
       users: status.users,
       interfaces: status.interfaces,
+      storage: status.storage,
     }),
     endpoints: status.endpoints,
     restore: status.restore,

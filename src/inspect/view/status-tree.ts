@@ -26,6 +26,7 @@ export function statusTree(view: ClusterView, paint: Paint, nowMs: number): stri
         paint,
       ),
     },
+    ...(view.storage ? [storageBranch(view.storage)] : []),
     ...(view.endpoints?.s3 ? [s3Branch(view.endpoints.s3, view.interfaces?.s3, paint)] : []),
     ...(view.endpoints?.etcd || view.interfaces?.etcd ? [etcdBranch(view.endpoints?.etcd, view.interfaces?.etcd, paint)] : []),
     ...(view.tls ? [tlsBranch(view.tls)] : []),
@@ -70,6 +71,13 @@ function shardsBranch(name: string, { shards, slotsMin, slotsMax, moves = [] }: 
     branches: moves.map((move) => ({
       text: `${move.slots} slots from shard ${move.source} to shard ${move.target}: ${move.phase}`,
     })),
+  };
+}
+
+function storageBranch(usage: NonNullable<ClusterView['storage']>): Branch {
+  const space = `volume ${usage.volumeUsedPercent}% full, data at ${usage.dataUsedPercent}% of its limit`;
+  return {
+    text: `Storage  ${space}, ${usage.cacheHitPercent}% cache hits, waiting for pages ${usage.pageWaitPercent}% of the time`,
   };
 }
 

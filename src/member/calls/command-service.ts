@@ -6,6 +6,7 @@ import type { Halt } from '../../api/node-status.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
+import type { PageKeeper } from '../page-keeper.ts';
 import type { ClusterClient } from '../shards/topology.ts';
 import type { Command } from '../../store/command.ts';
 import { REPLY_TOO_LONG } from '../../store/errors.ts';
@@ -77,6 +78,9 @@ export interface NodeFacts {
   readonly evictionBytes?: number;
   readonly evictionPolicy: string;
   readonly evictedKeys: number;
+  /** Null until it is measured. */
+  readonly volume?: Readonly<Record<'freeBytes' | 'totalBytes', number | null>>;
+  readonly cache?: Pick<PageKeeper, 'report' | 'usage'>;
   /** Number of expired keys that this member has deleted. */
   readonly expiredKeys: number;
   /** Number of keys that reads on this member found and did not find. */

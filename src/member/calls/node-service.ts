@@ -143,6 +143,8 @@ export class NodeService implements RequestTarget, LocalNode {
       evictionBytes: config.limits.dataBytesMax,
       evictionPolicy: state.eviction.policy,
       ...state.counts,
+      volume: serving.diskWatch,
+      cache: serving.pageKeeper,
       uptimeSeconds: Math.max(0, Math.floor((ports.clock.wallMs() - startedAtMs) / 1000)),
       tcpPort: config.clientPort,
       processId: this.#processId,

@@ -4,7 +4,7 @@
  */
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
-import { DATA_VOLUME_FRACTION, memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
+import { DATA_VOLUME_FRACTION, dataBytesOfVolume, memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
   dataBytesMaxOf,
@@ -47,7 +47,12 @@ export function planAutoscale(
   const size = bytesOf(spec.storage.size);
   const isGrowable = shards.every(({ members }) => members.every(({ claim }) => claim?.growable !== false));
   const sizeMax = Math.max(size, isGrowable ? bytesOf(quantityOf(bytesOf(spec.autoscale.storageSizeMax))) : 0);
-  const plans = [planData(cluster, reports, sizeMax, isRolledBack), planVolumes(cluster, reports.flat(), sizeMax)];
+  const isHealthy = reports.every((members) => members.filter(({ ready }) => ready).length >= spec.replicas);
+  const plans = [
+    planData(cluster, reports, sizeMax, isRolledBack),
+    planVolumes(cluster, reports.flat(), sizeMax),
+    isHealthy && !isRolledBack ? planCache(cluster, reports.flat(), sizeMax) : null,
+  ];
   return plans.find((plan) => plan?.type === 'grow') ?? plans.find((plan) => plan !== null) ?? null;
 }
 
@@ -70,6 +75,35 @@ function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], s
     type: 'grow',
     decisions: { storageSize },
     because: `${observed}, so the volumes grow from ${spec.storage.size} to ${storageSize}.`,
+  };
+}
+
+function planCache({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
+  const { memory: given } = spec.podTemplate.spec.resources.limits;
+  const hasLimit = spec.limits.dataBytesMax !== undefined;
+  // If the limit for data follows the memory, more memory would only bring more data.
+  const slow = reports.find(
+    ({ cache, dataBytesMax }) => cache?.isTooSmall && (hasLimit || dataBytesMax > mostDataBytesOf(bytesOf(given))),
+  );
+  const isRolledOut = reports.every(({ cache }) => cache !== undefined && cache.memoryLimitBytes >= bytesOf(given));
+  if (slow === undefined || !isRolledOut || spec.autoscale?.memoryMax === undefined) return null;
+  const observed = `Commands on ${slow.name} keep waiting for pages that don't fit into its cache`;
+  const memoryMax = bytesOf(spec.autoscale.memoryMax);
+  const fitsVolume = hasLimit ? Infinity : dataBytesOfVolume(sizeMax - MIB) / DATA_MEMORY_FRACTION;
+  const memory = quantityOf(Math.min(bytesOf(given) * GROWTH_MIN, memoryMax, fitsVolume));
+  if (bytesOf(memory) <= bytesOf(given))
+    return {
+      type: 'limited',
+      because: `${observed}. Raise spec.autoscale.${fitsVolume < memoryMax ? 'storageSizeMax' : 'memoryMax'}.`,
+    };
+  const because = `${observed}, so the memory grows from ${given} to ${memory}`;
+  const sizeMin = hasLimit ? 0 : volumeBytesMin(bytesOf(memory) * DATA_MEMORY_FRACTION);
+  if (sizeMin <= bytesOf(spec.storage.size)) return { type: 'grow', decisions: { memory }, because: `${because}.` };
+  const storageSize = quantityOf(sizeMin + MIB);
+  return {
+    type: 'grow',
+    decisions: { memory, storageSize },
+    because: `${because}, and the volumes from ${spec.storage.size} to ${storageSize}.`,
   };
 }
 

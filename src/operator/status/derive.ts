@@ -4,6 +4,7 @@
  */
 import { BLOCKED_BY_MAX, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, StorageClusterStatus } from '../../api/storage-cluster.ts';
+import { storageUsageOf } from '../../api/storage-usage.ts';
 import { withWithdrawals } from '../plan/annotations.ts';
 import { confirmationsOf } from '../plan/confirmations.ts';
 import { configurationOf, factsOf, votersOf } from '../plan/facts.ts';
@@ -45,6 +46,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
   const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, users: usersStatus.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
   const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(facts.shard, site.sites, nowMs)];
+  const storage = storageUsageOf(observation.members.flatMap((member) => answerOf(member) ?? []));
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
     ...countsOf(facts),
@@ -57,6 +59,7 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...usersStatus,
     ...endpointsOf(observation),
     ...interfacesStatusOf(observation),
+    ...(storage && { storage }),
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
@@ -75,11 +78,18 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {
-  const { observedAt, interfaces, sites } = previous;
+  const { observedAt, interfaces, sites, storage } = previous;
   const isRecent = nowMs - Date.parse(observedAt ?? '') < INTERFACES_REFRESH_MS;
   const keepsNumbers = interfaces !== undefined && isRecent && differsOnlyInNumbers(interfaces, next.interfaces);
   const keepsLag = sites !== undefined && isRecent && differsOnlyInLag(sites, next.sites);
-  const unchanged = { ...next, observedAt, ...(keepsNumbers && { interfaces }), ...(keepsLag && { sites }) };
+  const keepsUsage = storage !== undefined && isRecent && next.storage !== undefined;
+  const unchanged = {
+    ...next,
+    observedAt,
+    ...(keepsNumbers && { interfaces }),
+    ...(keepsLag && { sites }),
+    ...(keepsUsage && { storage }),
+  };
   return isFresh(previous, unchanged, nowMs) ? unchanged : { ...next, observedAt: timestampOf(nowMs) };
 }
 

@@ -14,6 +14,8 @@ import type { Finding } from './conditions.ts';
 import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
 import { truncate } from './text.ts';
+import { storageUsageOf } from '../../api/storage-usage.ts';
+import { answerOf } from '../plan/observation.ts';
 import { interfacesStatusOf } from './interfaces.ts';
 import { firstShard } from '../shard.ts';
 
@@ -88,6 +90,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     ...shards[0]?.status,
     ready,
     interfaces: shardedInterfaces(shards.map(({ facts }) => facts)),
+    storage: storageUsageOf(shards.flatMap(({ facts }) => facts.observation.members.flatMap((member) => answerOf(member) ?? []))),
     quorum: weakestQuorum(shards.filter(hasDataIn(snapshot))),
     version: versions.sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))[0],
     sharding,

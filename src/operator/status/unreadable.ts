@@ -35,6 +35,7 @@ const OBSERVED_FIELDS = [
   'backup',
   'sites',
   'interfaces',
+  'storage',
   'slots',
 ] as const;
 

@@ -200,6 +200,23 @@ function keyspaceFields(_environment: SessionEnvironment, facts: NodeFacts | nul
   ]);
 }
 
+function storageFields({ volume, cache }: NodeFacts): readonly Field[] {
+  if (!volume || !cache) return [];
+  const [totalBytes, freeBytes] = [volume.totalBytes ?? 0, volume.freeBytes ?? 0];
+  const { report, usage } = cache;
+  return [
+    ['volume_bytes', totalBytes],
+    ['volume_used_bytes', totalBytes - freeBytes],
+    ['page_cache_bytes', report.bytes],
+    ['page_cache_bytes_max', report.bytesMax],
+    ['page_cache_hits', report.hits],
+    ['page_cache_misses', report.misses],
+    ['page_cache_hit_ratio', usage.recent.hitRatio.toFixed(4)],
+    ['page_wait_ms', Math.floor(usage.waitedMs)],
+    ['page_wait_ratio', usage.recent.waitShare.toFixed(4)],
+  ];
+}
+
 function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const halt = service.halt();
   if (halt !== null)
@@ -227,6 +244,7 @@ function quorateFields({ service, registry }: SessionEnvironment, facts: NodeFac
     ['last_cross_slot_client', registry.commands.lastCrossSlot.address],
     ['data_bytes', facts.dataBytes],
     ['data_bytes_max', facts.dataBytesMax],
+    ...storageFields(facts),
   ];
 }
 

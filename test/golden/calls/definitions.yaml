@@ -98,3 +98,25 @@
   unseen: true
 - until: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.golden.quorate.io
   holds: { code: 404 }
+# A column for `-o wide`. The answer is not recorded; the next step checks that it was stored.
+- POST: /apis/apiextensions.k8s.io/v1/customresourcedefinitions?fieldManager=helm
+  body:
+    apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata: { name: columns.wide.quorate.io }
+    spec:
+      group: wide.quorate.io
+      names: { kind: Column, listKind: ColumnList, plural: columns, singular: column }
+      scope: Cluster
+      versions:
+        - name: v1
+          served: true
+          storage: true
+          additionalPrinterColumns: [{ name: Used%, type: integer, jsonPath: .used, priority: 1 }]
+          schema: { openAPIV3Schema: { type: object, properties: { used: { type: integer } } } }
+  unseen: true
+- until: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/columns.wide.quorate.io
+  holds: { spec.versions.0.additionalPrinterColumns.0.priority: 1, status.acceptedNames.kind: Column }
+# Only cleans up.
+- DELETE: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/columns.wide.quorate.io
+  unseen: true

@@ -23,6 +23,23 @@
       confirmations: null
       sentinelWarning: null
       replaceRequests: [{ request: orders-shard-0-0, memberId: 00000000000000aa }]
+# The answers to these two patches are not recorded. The step after each checks that it was stored.
+- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  as: merge
+  body: { status: { storage: { volumeUsedPercent: 30, dataUsedPercent: 60, cacheHitPercent: 99, pageWaitPercent: 2 } } }
+  unseen: true
+- until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
+  holds:
+    status.storage.volumeUsedPercent: 30
+    status.storage.dataUsedPercent: 60
+    status.storage.cacheHitPercent: 99
+    status.storage.pageWaitPercent: 2
+- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  as: merge
+  body: { status: { storage: null, phase: Unknown } }
+  unseen: true
+- until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
+  holds: { status.phase: Unknown }
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   unseen: true

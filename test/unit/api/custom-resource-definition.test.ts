@@ -207,8 +207,9 @@ describe('printed columns and subresources', () => {
   test('kubectl get shows READY LEADER TERM QUORUM VERSION PHASE OBSERVED AGE from existing fields', () => {
     expect(version.additionalPrinterColumns.map(({ name }) => name.toUpperCase())).toEqual([
       ...['READY', 'LEADER', 'TERM', 'QUORUM', 'VERSION', 'PHASE', 'OBSERVED', 'AGE'],
+      ...['VOLUME%', 'DATA%', 'HITS%', 'WAIT%'],
     ]);
-    for (const { jsonPath } of version.additionalPrinterColumns.slice(0, -1)) {
+    for (const { jsonPath } of version.additionalPrinterColumns.filter(({ name }) => name !== 'Age')) {
       expect(nodes.map(([path]) => path)).toContain(jsonPath);
     }
   });

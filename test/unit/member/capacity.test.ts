@@ -82,3 +82,15 @@ test('objects and keys share the volume', () => {
   capacity.measured(9.7 * GIB, 1.5 * GIB, 0);
   expect(capacity.limitOf(state) / GIB).toBeCloseTo(1, 1);
 });
+
+test('used_memory reaches maxmemory when writes begin to fail', async () => {
+  const { client, write } = await start();
+  const fillAfter = async (mebibytes: number): Promise<number> => {
+    await write(mebibytes);
+    await client.send('INFO memory');
+    const [, used, most] = /used_memory:(\d+).*maxmemory:(\d+)/s.exec(client.take().join()) ?? [];
+    return Number(used) / Number(most);
+  };
+  expect(await fillAfter(2.5)).toBeCloseTo(0.5, 1);
+  expect(await fillAfter(4)).toBeCloseTo(1, 1);
+});

@@ -176,3 +176,19 @@ test('reads and writes of a space load their pages in the background, on every m
     expect(countsOf(member).misses - (before[at]?.misses ?? 0)).toBeLessThan(3);
   }
 });
+
+test('INFO shows recent misses, and waits that have not blocked the thread', async () => {
+  const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${VALUE}`);
+  const info = async (name: string): Promise<number> =>
+    Number(new RegExp(`${name}:([\\d.]+)`).exec((await run(['INFO quorate'])).join())?.[1]);
+  await group.time.advance(63_000);
+  expect([await info('page_cache_hit_ratio'), await info('page_wait_ratio')]).toEqual([1, 0]);
+  const { file } = group.servingOf(leader).replica.state.pages.cache;
+  const readLater = file.readLater.bind(file);
+  file.readLater = (...call) => new Promise<void>((resolve) => group.time.schedule(600, resolve)).then(() => readLater(...call));
+  await run(some(5, (key) => `GET k${key}`));
+  await group.time.advance(1100);
+  expect(await info('page_cache_hit_ratio')).toBeLessThan(0.9);
+  expect(await info('page_wait_ratio')).toBeGreaterThanOrEqual(0.009);
+  expect(await info('volume_used_bytes')).toBeGreaterThan(KEYS * VALUE.length);
+});

@@ -163,3 +163,25 @@ describe('the charts', () => {
     rmSync(folder, { recursive: true });
   });
 });
+
+test('with the size of the data, the manifest has the memory and the volume that the guide names', async () => {
+  const words = '--data-size 20Gi --hot-share 1% --disk-iops 3000 --reads 9000 --writes 500'.split(' ');
+  const { out } = await runQuorate(['advise', ...words]);
+  const lines = /^Give each member.*?\n(?=\n)/ms.exec(out)?.[0] ?? out;
+  expect(readFileSync('docs/guides/choose.md', 'utf8')).toContain(lines);
+  const [, memory, size] = /(\w+) of memory and a volume of (\w+)/.exec(lines) ?? [];
+  const specOf = async (...more: string[]) => parseSpec(((await advice(...words, ...more)).manifest as { spec: unknown }).spec);
+  expect(await specOf()).toMatchObject({
+    value: { storage: { size }, podTemplate: { spec: { resources: { limits: { memory } } } } },
+  });
+  expect(await specOf('--cache')).toMatchObject({ value: { limits: { dataBytesMax: expect.stringMatching(/^3\d{4}Mi$/) } } });
+});
+
+test.each([
+  '--hot-share 5%',
+  '--data-size 1Gi --hot-share 0.5',
+  '--data-size 1Gi --hot-share 0%',
+  '--data-size 1Gi --disk-iops 0',
+])('%s is rejected', async (words) => {
+  expect((await runQuorate(['advise', ...words.split(' ')])).code).toBe(2);
+});

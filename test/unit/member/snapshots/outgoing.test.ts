@@ -34,12 +34,14 @@ test.each([700, 12_000])(
     hotMisses();
     const header = { featureLevel: 4, base: { index: 1, term: 1, configuration: EMPTY_CONFIGURATION } };
     const stream = outgoingStream({ fork: state.fork(), header, stateHash: '', pageBytes: 0, random: new SeededRandom(1) });
-    const { misses } = counts;
+    const { misses, hits } = counts;
+    const awaited = { ...store.cache.awaited };
     const first = await stream.read(3 * MIB);
     const { estimatedBytes } = stream;
     const rest = await stream.read(20 * MIB);
     expect(estimatedBytes / (first.length + rest.length)).toBeCloseTo(1, 1);
     expect(counts.readAhead).toBeGreaterThan(4 * (counts.misses - misses));
+    expect([counts.hits, store.cache.awaited]).toEqual([hits, awaited]);
     expect([hotMisses(), state.pages.counts.pins]).toEqual([0, 0]);
   },
 );

@@ -1,0 +1,67 @@
+/** What the operator reports and decides about volumes and caches. */
+import { expect, test } from '@jest/globals';
+import type { NodeCache } from '../../../../src/api/node-status.ts';
+import type { StorageClusterSpecInput, StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
+import { clusterView } from '../../../../src/inspect/view/cluster-view.ts';
+import { plain } from '../../../../src/inspect/view/paint.ts';
+import { statusTree } from '../../../../src/inspect/view/status-tree.ts';
+import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
+import type { Observation } from '../../../../src/operator/plan/observation.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
+import { deriveStatus } from '../../../../src/operator/status/derive.ts';
+import { statusPatch } from '../../../../src/operator/status/difference.ts';
+import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
+import { answered, healthy, nodeStatus, NOW_MS, planOf } from '../../../support/operator-observation.ts';
+
+const [MIB, GIB] = [2 ** 20, 2 ** 30];
+const WARM: NodeCache = { hitRatio: 1, waitShare: 0, isTooSmall: false, memoryLimitBytes: 512 * MIB };
+
+/** Member 1 has this cache, and member 2 the fullest volume. */
+function observed(cache: Partial<NodeCache>, spec: StorageClusterSpecInput = {}, dataBytesMax = 4 * GIB): Observation {
+  const reportOf = (ordinal: number) => ({
+    ...{ dataBytes: 100 * MIB, dataBytesMax, diskTotalBytes: 10 * GIB, diskFreeBytes: (9 - ordinal) * GIB },
+    cache: ordinal === 1 ? { ...WARM, ...cache } : WARM,
+  });
+  return healthy(3, spec, (ordinal) => ({ node: answered(nodeStatus(ordinal, reportOf(ordinal))) }));
+}
+
+function statusOf(observation: Observation, previous = observation.shard.cluster.status, afterMs = 0): StorageClusterStatus {
+  const later = { ...observation, shard: firstShard({ ...observation.shard.cluster, status: previous }) };
+  return deriveStatus(later, planOf(later), NOTHING_DONE, NOW_MS + afterMs);
+}
+
+test('the status and its tree show the worst of each number', () => {
+  const status = statusOf(observed({ hitRatio: 0.912, waitShare: 0.2 }));
+  expect(statusTree(clusterView({ ...observed({}).shard.cluster, status }, NOW_MS), plain, NOW_MS)).toContain(
+    'Storage  volume 30% full, data at 2% of its limit, 91% cache hits, waiting for pages 20% of the time\n',
+  );
+});
+
+test('the numbers cause a write at most once a minute, and none if they hardly change (S20)', () => {
+  const first = statusOf(observed({}));
+  expect(statusPatch(first, statusOf(observed({ hitRatio: 0.8 }), first, 59_000))).toBeNull();
+  expect(statusOf(observed({ hitRatio: 0.8 }), first, 60_000).storage?.cacheHitPercent).toBe(80);
+  expect(statusPatch(first, statusOf(observed({ hitRatio: 0.999, waitShare: 0.001 }), first, 200_000))).toBeNull();
+});
+
+test('the memory grows for misses, within its bounds and once for each rollout', () => {
+  const plan = (cache: Partial<NodeCache>, spec: StorageClusterSpecInput = {}, dataBytesMax?: number) => {
+    const observation = observed(cache, { storage: { size: '10Gi' }, autoscale: { memoryMax: '4Gi' }, ...spec }, dataBytesMax);
+    const planned = planAutoscale(observation.shard.cluster, [observation]);
+    return planned?.type === 'grow' ? planned.decisions : (planned?.because ?? null);
+  };
+  const small = { isTooSmall: true };
+  expect(plan({ hitRatio: 0.5, waitShare: 1 })).toBeNull();
+  expect(plan(small)).toEqual({ memory: '768Mi' });
+  expect(plan(small, { autoscale: { memoryMax: '600Mi' } })).toEqual({ memory: '600Mi' });
+  expect(plan(small, { autoscale: { memoryMax: '512Mi' } })).toContain('Raise spec.autoscale.memoryMax');
+  expect(plan(small, { autoscale: { shardsMax: 2 } })).toBeNull();
+  expect(plan(small, { storage: { size: '1Gi' }, autoscale: { memoryMax: '4Gi', storageSizeMax: '2Gi' } })).toEqual({
+    memory: '768Mi',
+    storageSize: '1178Mi',
+  });
+  const raised = { podTemplate: { spec: { resources: { limits: { memory: '768Mi' } } } } };
+  expect(plan({ ...small, memoryLimitBytes: 768 * MIB }, raised)).toBeNull();
+  // Its data would grow with the memory.
+  expect(plan(small, {}, 204 * MIB)).toBeNull();
+});
