@@ -98,6 +98,9 @@ export function lifecycle(kubernetes: Kubernetes, { writesMin, histories: folder
       expect(row.slice(0, 2)).toEqual(['orders', '3/3']);
       expect(row.slice(4, 7)).toEqual(['3/3', VERSION, 'Ready']);
       expect(row[2]).toMatch(/^orders-shard-0-[012]$/);
+      await waitFor('the usage is reported', async () => (await orders.get()).status?.storage ?? null);
+      const wide = await orders.kubectl('get', 'stc', 'orders', '-o', 'wide');
+      expect(wide.trim()).toMatch(/AGE +VOLUME% +DATA% +HITS% +WAIT%\n.*( +\d+){4}$/);
       expect(status?.clusterId).toBe((await orders.get()).metadata.uid);
       password = await orders.password();
       addresses = await orders.expose();

@@ -36,10 +36,10 @@
     status.storage.pageWaitPercent: 2
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
   as: merge
-  body: { status: { storage: null, phase: Unknown } }
+  body: { status: { storage: null } }
   unseen: true
 - until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  holds: { status.phase: Unknown }
+  holds: { code: 200, status.storage: null }
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   unseen: true
