@@ -95,6 +95,8 @@ export interface Scannable {
   /** The part that MATCH compares. */
   readonly name: Buffer;
   readonly rest: Buffer | null;
+  /** It only counts towards COUNT, which would otherwise not limit the work. */
+  readonly isDeleted?: boolean;
 }
 
 /** Like Redis, HSCAN, SSCAN and ZSCAN ignore COUNT if a collection has no more elements than this, and no longer ones. */
@@ -138,7 +140,7 @@ export function parseCollectionScan(
         : all.filter(({ position }) => position >= cursor).sort((one, other) => one.position - other.position);
     }
     let [looked, last, next] = [0, -1, 0];
-    for (const { position, name, rest: stored } of elements) {
+    for (const { position, name, rest: stored, isDeleted } of elements) {
       const rest = options.onlyNames ? null : stored;
       if (!isWhole && looked >= options.count && position !== last) {
         next = position;
@@ -148,7 +150,7 @@ export function parseCollectionScan(
       last = position;
       const matchSteps = glob ? name.length * Math.ceil((options.pattern?.length ?? 0) / 32) : 0;
       if (!view.budget.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
-      if (glob && !glob.matches(name)) continue;
+      if (isDeleted || (glob && !glob.matches(name))) continue;
       if (!view.budget.spendReplyBytes(name.length + (rest?.length ?? 0), rest ? 2 : 1)) return REPLY_TOO_LONG;
       found.push(bulkReply(name));
       if (rest) found.push(bulkReply(rest));

@@ -10,7 +10,7 @@ import { NOT_A_FLOAT, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } f
 import { hashOf } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
-import type { Scored } from '../../store/values/sorted-set.ts';
+import type { Scanned, Scored } from '../../store/values/sorted-set.ts';
 import { choiceAt, collectionAt, countAt, editable, indexAt, parseCollectionScan, parseFloat64, take } from './collections.ts';
 import type { Scannable } from './collections.ts';
 import { parseMpopOptions } from './lists.ts';
@@ -250,9 +250,9 @@ function parseZscan(command: CommandArguments, keys: readonly Key[], hasNewOptio
   );
 }
 
-function* scannable(view: KeyspaceView, members: Iterable<Scored>): Generator<Scannable, void, undefined> {
-  for (const { member, score } of members)
-    yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(view, score), 'latin1') };
+function* scannable(view: KeyspaceView, members: Iterable<Scanned>): Generator<Scannable, void, undefined> {
+  for (const { member, score, isDeleted = false } of members)
+    yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(view, score), 'latin1'), isDeleted };
 }
 
 const BLOCKING = ['write', 'blocking'];

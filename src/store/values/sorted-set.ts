@@ -24,6 +24,10 @@ export interface Scored {
   readonly score: number;
 }
 
+export interface Scanned extends Scored {
+  readonly isDeleted?: boolean;
+}
+
 const NO_BYTES: Buffer = Buffer.alloc(0);
 const SCORE_BYTES = 8;
 
@@ -238,14 +242,14 @@ export class SortedSetValue extends Collection {
     else yield* scoredIn(this.packed, rank, isBackwards);
   }
 
-  /** For ZSCAN: members by hash, starting at `position`. Small sets have no positions. */
-  *byPosition(position: number): Generator<Scored, void, undefined> {
+  /** For ZSCAN: members and leftovers by hash, starting at `position`. Small sets have no positions. */
+  *byPosition(position: number): Generator<Scanned, void, undefined> {
     if (this.packed) yield* scoredIn(this.packed, 0);
     else {
       const members = this.#members;
       for (const { key, value } of members.from(members.rankOf(position))) {
         const score = decodeScore(value);
-        if (!this.#isLeftover(key, score)) yield { member: key, score };
+        yield { member: key, score, isDeleted: this.#isLeftover(key, score) };
       }
     }
   }

@@ -122,3 +122,19 @@ test('a hash whose field expires at the end of time is not taken for a set that 
   expect(driver.line(`HPEXPIREAT h ${2 ** 48 - 1} FIELDS 1 f`)).toEqual([':1']);
   expect(driver.state.hasBacklog).toBe(false);
 });
+
+test('COUNT limits the work of ZSCAN while most records are leftovers', () => {
+  const driver = withMembers(16_000, 4);
+  driver.line('ZREMRANGEBYRANK z 0 -601');
+  const { counts } = driver.state.pages.cache;
+  const found: string[] = [];
+  let cursor = '0';
+  do {
+    const before = counts.hits + counts.misses;
+    const [next = '0', ...members] = [driver.read(`ZSCAN z ${cursor} COUNT 200 NOSCORES`)].flat(2).map(String);
+    expect(counts.hits + counts.misses - before).toBeLessThan(2000);
+    found.push(...members);
+    cursor = next;
+  } while (cursor !== '0');
+  expect(found.sort()).toEqual([driver.read('ZRANGE z 0 -1')].flat().map(String).sort());
+});
