@@ -118,6 +118,10 @@ export class Run {
     return found.views();
   }
 
+  parsed(): Command[] {
+    return this.commands.map((_, place) => this.commandAt(place));
+  }
+
   /** Its action is `invalid` if its arguments are. */
   commandAt(place: number): Command {
     const { definition, position } = this.at(place);

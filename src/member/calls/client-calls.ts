@@ -260,7 +260,7 @@ export class ClientCalls implements ShardService {
     // A forwarded read may have seen more than this member has applied.
     const wasReadHere = isReadCall(request) || (onlyReads && call.deadlineMs === Infinity);
     if (!wasReadHere && result.type !== 'refused') this.#wrote(call, term);
-    const outcome = onlyReads ? outcomeOfRead(result) : result;
+    const outcome = onlyReads ? asRepeatable(result) : result;
     if (outcome.type !== 'refused') this.#carriedOut(call, outcome);
     else if (outcome.code !== 'LOADING' || this.#isClosed) this.#end(call, outcome);
     else if (call.number < this.#newestDone) this.#refuse(call, OVERTAKEN);
@@ -320,7 +320,7 @@ function partOf(call: Call, part: Run | undefined): Call {
 }
 
 /** A read changes nothing, so it is safe to retry even if the leader failed before it replied. */
-function outcomeOfRead(outcome: Outcome): Outcome {
+function asRepeatable(outcome: Outcome): Outcome {
   return outcome.type === 'unknown' ? { type: 'refused', code: 'LOADING', message: outcome.message } : outcome;
 }
 

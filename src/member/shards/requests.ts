@@ -66,7 +66,7 @@ export function runOf(request: ShardRequest): Run | undefined {
 }
 
 export function commandsIn(request: ShardRequest): readonly Command[] {
-  if ('run' in request) return request.run.commands.map((_, place) => request.run.commandAt(place));
+  if ('run' in request) return request.run.parsed();
   if (request.type === 'command') return [request];
   return 'command' in request ? [request.command] : 'commands' in request ? request.commands : [];
 }

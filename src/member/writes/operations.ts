@@ -93,7 +93,7 @@ export function keysBytes(keys: readonly Key[]): number {
 /** The commands whose keys it uses. */
 export function commandsOf(operation: WaitingOperation['operation']): readonly Command[] {
   if (operation.type === 'command') return [operation];
-  if (operation.type === 'run') return operation.run.commands.map((_, place) => operation.run.commandAt(place));
+  if (operation.type === 'run') return operation.run.parsed();
   if (operation.type === 'transaction') return operation.commands;
   return operation.type === 'blocking' || operation.type === 'read-after-write' ? [operation.command] : [];
 }

@@ -12,6 +12,7 @@ import type { OutcomeCallback } from '../../member/calls/command-service.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { keepCommand } from './packed-command.ts';
 import { Run } from '../../store/run.ts';
+import { releaseReply } from '../../base/reply.ts';
 
 /** No further command starts while the client has this many unread bytes. */
 const UNREAD_BYTES_SOFT_MAX = 1024 * 1024;
@@ -55,8 +56,9 @@ export class SessionReads {
         this.#open -= part?.count ?? 1;
         if (this.#hasRoom) this.#useRoom();
         const isCrowded = outcome.type === 'refused' && outcome.code === CROWDED;
-        if (isCrowded || (outcome.type === 'replied' && this.#postponed.length > 0))
-          this.#postpone({ command: kept(part ?? command), done, reservedBytes, beforeRun });
+        const isEarly = outcome.type === 'replied' && this.#postponed.length > 0;
+        if (isEarly) releaseReply(outcome.reply);
+        if (isCrowded || isEarly) this.#postpone({ command: kept(part ?? command), done, reservedBytes, beforeRun });
         else done(outcome, part);
         this.resume();
       },

@@ -85,6 +85,7 @@ describe('discovery', () => {
       'Phase',
       'Observed',
       'Age',
+      ...['Volume%', 'Data%', 'Hits%', 'Wait%'],
     ]);
     expect(field(table, 'rows.0.cells.0')).toBe('orders');
   });
