@@ -25,6 +25,8 @@ export interface InstallerParts extends IncomingParts {
 
 export class SnapshotInstaller {
   readonly #parts: InstallerParts;
+  /** What the last stream had taken when the disk was full. With a lower estimate, the next one would fail in the same way. */
+  #pageBytesMin = 0;
 
   constructor(parts: InstallerParts) {
     this.#parts = parts;
@@ -34,11 +36,13 @@ export class SnapshotInstaller {
   async accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
     const { replica, pages, needsReopening } = this.#parts;
     const { pageBytes, position } = offer;
-    const missingBytes = pageBytes === undefined ? 0 : await this.#missingBytes(pageBytes);
-    if (missingBytes <= 0) return acceptSnapshot(this.#parts, offer);
+    const missingBytes = pageBytes === undefined ? 0 : await this.#missingBytes(Math.max(pageBytes, this.#pageBytesMin));
+    this.#pageBytesMin = 0;
+    const { usedBytes } = pages.store;
+    const filledDisk = (): void => void (this.#pageBytesMin = pages.store.usedBytes - usedBytes);
+    if (missingBytes <= 0) return acceptSnapshot({ ...this.#parts, filledDisk }, offer);
     // A majority has committed a later entry without this member. The sender's estimate may be too high.
-    if (position.index > replica.status.lastIndex && missingBytes <= pages.store.usedBytes + (pageBytes ?? 0) / 4)
-      needsReopening(true);
+    if (position.index > replica.status.lastIndex && missingBytes <= usedBytes + (pageBytes ?? 0) / 4) needsReopening(true);
     throw new DiskError('ENOSPC', `the disk lacks ${Math.ceil(missingBytes)} bytes for a second copy of the data`);
   }
 

@@ -14,7 +14,7 @@ import { scanningCursors } from '../../pages/cursor.ts';
 
 /** The size of the checksum at the end of a snapshot file. */
 const CHECKSUM_BYTES = 4;
-/** At most, when a snapshot is loaded. */
+/** A loaded snapshot rarely takes more. */
 export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
 
 /** Its owner must close it. */

@@ -1,0 +1,66 @@
+/** A member whose disk can't hold its old data and a snapshot (rule S17). */
+import { expect, test } from '@jest/globals';
+import { present } from '../../../../src/base/assert.ts';
+import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
+import type { ProtocolName } from '../../../../src/base/protocol-name.ts';
+import { NodeGroup } from '../../../support/node-group.ts';
+import type { GroupMember } from '../../../support/node-group.ts';
+
+const MIB = 1024 * 1024;
+const LIMITS = { keptLogBytesMax: 0, logMemoryBytesMax: 32 * 1024, segmentBytes: 32 * 1024, snapshotLogBytes: 1 };
+/** It takes a whole page, which is more than a sender estimates. */
+const VALUE = 'v'.repeat(2050);
+
+interface Scene {
+  readonly group: NodeGroup;
+  readonly leader: GroupMember;
+  readonly laggard: GroupMember;
+}
+
+/** The laggard has 300 of the keys. */
+async function returned(keys: number, freeBytes: number, protocol?: ProtocolName): Promise<Scene> {
+  const capacities = new Map<number, number>();
+  const group = await NodeGroup.create(
+    3,
+    LIMITS,
+    (position) => ({
+      get capacityBytes() {
+        return capacities.get(position) ?? 2 ** 40;
+      },
+    }),
+    protocol,
+  );
+  const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
+  const fill = async (from: number, to: number): Promise<void> => {
+    for (let first = from; first < to; first += 100)
+      await group.run(leader, 'MSET', ...Array.from({ length: 100 }, (_, at) => [`k${first + at}`, VALUE]).flat());
+    await group.run(leader, 'SET', 'last', String(to));
+    await group.time.advance(3000);
+  };
+  await fill(0, 300);
+  await group.stop(laggard);
+  await fill(300, keys);
+  capacities.set(group.members.indexOf(laggard), laggard.disk.usedBytes + freeBytes);
+  await group.start(laggard);
+  return { group, leader, laggard };
+}
+
+test('it deletes its old data once the snapshot turns out larger than estimated', async () => {
+  const { group, laggard } = await returned(5000, 19 * MIB);
+  const failures = (): number => laggard.logged.filter((event) => event === 'snapshot-not-received').length;
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 5001 || failures() > 3);
+  expect([failures(), laggard.node?.serving?.replica.state.keys, laggard.fatal]).toEqual([2, 5001, []]);
+});
+
+test.each(PROTOCOL_NAMES)('%s: without its old data, it survives a crash and the loss of the leader', async (protocol) => {
+  const { group, leader, laggard } = await returned(500, 2.5 * MIB, protocol);
+  group.passes = ({ frame }) => frame.type !== 'snapshot-chunk' || frame.offset === 0;
+  await group.until('it asks for a snapshot', () => laggard.logged.includes('pages-repairing'));
+  await group.time.advance(500);
+  await group.kill(laggard);
+  await group.kill(leader);
+  group.passes = () => true;
+  await Promise.all([group.start(laggard), group.time.advance(15_000)]);
+  expect([await group.run(laggard, 'INCR', 'last'), await group.run(laggard, 'GET', 'k0')]).toEqual(['501', VALUE]);
+  expect(laggard.logged).not.toContain('log-rebuilt');
+});
