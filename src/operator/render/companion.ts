@@ -20,7 +20,8 @@ import { compareQuantities } from '../../api/quantity.ts';
 
 export const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
-const SCRATCH_PATH = '/scratch';
+/** The name and the path of a member's volume, which no volume of the user can have. */
+const SCRATCH = { name: 'data', mountPath: '/data' } as const;
 /** These releases keep their copy of the data in memory. */
 const WITHOUT_PAGES = /^v?0\.[1-4]\./;
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
@@ -105,7 +106,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     ...environmentOfMemory(resources.limits['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
     ...identityEnvironment(storage),
-    ...(hasPages && { TMPDIR: SCRATCH_PATH }),
+    ...(hasPages && { TMPDIR: SCRATCH.mountPath }),
   };
   return {
     ...serviceAccountFields(storage.serviceAccountName ?? pod.serviceAccountName),
@@ -192,7 +193,7 @@ function mountsOf(
     }));
   const readOnly = archive?.isReadOnly === true ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  if (hasPages) mounts.push({ name: 'scratch', mountPath: SCRATCH_PATH, readOnly: undefined, source: { emptyDir: {} } });
+  if (hasPages) mounts.push({ ...SCRATCH, readOnly: undefined, source: { emptyDir: {} } });
   return [...mounts, ...identityMounts(archive?.storage ?? {})];
 }
 

@@ -123,10 +123,20 @@ test.each([
   [{ requests: { memory: '9Gi' } }, { requests: { cpu: '50m', memory: '9Gi' }, limits: { memory: '9Gi' } }],
 ])('the archiver has its own resources, and a disk for its copy: %j', (chosen, expected) => {
   expect(field(podWith('0.5.0', chosen), 'containers.0.resources')).toEqual(expected);
-  expect(field(podWith('0.5.0', chosen), 'volumes')).toContainEqual({ name: 'scratch', emptyDir: {} });
+  expect(field(podWith('0.5.0', chosen), 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
 });
 
 test('an archiver of an older release keeps the memory of a member', () => {
   expect(field(podWith('0.4.0'), 'containers.0.resources.requests.memory')).toBe('8Gi');
-  expect(JSON.stringify(podWith('0.4.0'))).not.toContain('scratch');
+  expect(JSON.stringify(podWith('0.4.0'))).not.toContain('emptyDir');
+});
+
+test("the disk for the copy doesn't collide with a volume of the user", () => {
+  const spec = { volumes: [{ name: 'scratch', emptyDir: {} }], volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] };
+  const { cluster } = healthy(3, { version: '0.5.0', backup: { storage: { s3 } }, podTemplate: { spec } }).shard;
+  const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
+  const archiver = archiverDeployment({ ...cluster, status: { ...cluster.status, version: '0.5.0' } }, members, null);
+  const mounts = field(archiver?.spec, 'template.spec.containers.0.volumeMounts');
+  expect(JSON.stringify(mounts).match(/scratch/g)).toHaveLength(2);
+  expect(mounts).toContainEqual({ name: 'data', mountPath: '/data' });
 });
