@@ -31,7 +31,8 @@ const MARKER_RULES = `~${IMPORT_KEY_PREFIX}* +@transaction +get +set +del +sadd 
 
 /** Errors that would affect all further commands. */
 const FATAL = /^(MISCONF|NOAUTH) /;
-const FULL_ADVICE = 'The target is full and has only a part of the data. Give it more memory, and import again.';
+const FULL_ADVICE =
+  'The target is full and has only a part of the data. Raise its limit for data, usually with a larger volume, and import again.';
 
 export interface TargetCommand {
   readonly words: Words;

@@ -1,11 +1,9 @@
 /** How much a member may store (rule S17). From feature level 4 on, that follows its volume, unless `limits.dataBytesMax` is set. */
-import { DATA_SHARE_OF_FILE_SYSTEM, PAGE_BYTES_PER_DATA_BYTE, volumeBytesMin } from '../api/sizing.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM, PAGE_BYTES_PER_DATA_BYTE, VOLUME_LEVEL, volumeBytesMin } from '../api/sizing.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { NodeConfig } from './node-config.ts';
 
-/** Before it, every snapshot holds all data, and a member may go back to a release that keeps it in memory. */
-const VOLUME_LEVEL = 4;
 /** A limit that follows the free space changes in this many steps. They are rounded up, so the disk is full first. */
 const STEPS = 128;
 

@@ -107,6 +107,11 @@ function planCache({ spec }: StorageCluster, reports: readonly NodeStatus[], siz
   };
 }
 
+/** Whether more memory wouldn't raise the member's limit for data, as with a high `maxmemory`. */
+function exceedsMemory({ cache, dataBytesMax }: NodeStatus): boolean {
+  return cache !== undefined && cache.memoryLimitBytes > 0 && dataBytesMax > mostDataBytesOf(cache.memoryLimitBytes);
+}
+
 function planData(
   { spec, status }: StorageCluster,
   reports: readonly (readonly NodeStatus[])[],
@@ -119,7 +124,8 @@ function planData(
   const inMemory = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reports.flat());
   const isOnVolume = spec.limits.dataBytesMax === undefined && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
   const size = bytesOf(spec.storage.size);
-  const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : inMemory;
+  const chosen = spec.limits.dataBytesMax === undefined ? reports.flat().find(exceedsMemory)?.dataBytesMax : inMemory;
+  const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : (chosen ?? inMemory);
   // A cache is meant to be full.
   const data = reports.map((members) =>
     Math.max(0, ...members.map(({ dataBytes, evictableBytes = 0 }) => dataBytes - evictableBytes)),
@@ -143,7 +149,7 @@ function planData(
   const fitsVolume = memoryFor((sizeMax - VOLUME_BYTES_FIXED - chunkBytes) / VOLUME_BYTES_PER_DATA_BYTE);
   const wanted = Math.max(bytesOf(given) * GROWTH_MIN, memoryFor(fullest / FILL_WANTED));
   const memory = quantityOf(Math.max(0, Math.min(wanted, fitsVolume, bytesOf(memoryMax))));
-  if (!isOnVolume && !isRolledBack && spec.limits.dataBytesMax === undefined && bytesOf(memory) > bytesOf(given)) {
+  if (!isOnVolume && !isRolledBack && chosen === undefined && bytesOf(memory) > bytesOf(given)) {
     const sizeMin =
       volumeBytesMin(usesMore ? mostDataBytesOf(bytesOf(memory)) : bytesOf(memory) * DATA_MEMORY_FRACTION) + chunkBytes;
     const storageSize = sizeMin > bytesOf(spec.storage.size) ? quantityOf(sizeMin + MIB) : undefined;

@@ -26,6 +26,7 @@ import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import { copyAllowanceMs } from './copy-time.ts';
+import { DATA_VOLUME_FRACTION, VOLUME_LEVEL } from '../../api/sizing.ts';
 import type { SizedMember } from '../../api/sizing.ts';
 
 /** How long writes may be rejected for the final backup of small data. */
@@ -190,13 +191,22 @@ function doubtAboutRole(
   };
 }
 
+/** What an empty member accepts. The old members may be down, or have another limit because of CONFIG SET. */
+export function restorableBytesOf({ spec, status }: StorageCluster, members: readonly SizedMember[] = []): number {
+  const evicts = (spec.eviction?.policy ?? 'noeviction') !== 'noeviction';
+  const reported = dataBytesMaxOf(spec, evicts ? members.map(({ dataBytesMax }) => ({ dataBytesMax })) : members);
+  if (evicts || spec.limits.dataBytesMax !== undefined || (status?.featureLevel ?? 0) < VOLUME_LEVEL) return reported;
+  return Math.max(reported, Math.floor(DATA_VOLUME_FRACTION * (quantityToInteger(spec.storage.size) ?? 0)));
+}
+
 /** The new members would reject such data, but only after the old ones are gone. */
 function misfitOf(
-  { spec }: StorageCluster,
+  cluster: StorageCluster,
   { dataBytes = 0, objects = 0, contentBytes = 0 }: CheckResult,
   { dataLimits }: Evidence,
 ): string | null {
-  const dataBytesMax = dataBytesMaxOf(spec, dataLimits);
+  const { spec } = cluster;
+  const dataBytesMax = restorableBytesOf(cluster, dataLimits);
   if (dataBytes > dataBytesMax)
     return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';

@@ -308,7 +308,14 @@ function slotGates(
   }
   if (withoutRoom.length > 0) {
     const message = `The keys of ${shardsText(withoutRoom)} do not fit into the ${seen.cluster.spec.shards} remaining shards.`;
-    gates.push(gate('ShardRoom', null, message, 'Delete keys, raise the memory limit, or raise spec.shards again.'));
+    gates.push(
+      gate(
+        'ShardRoom',
+        null,
+        message,
+        'Delete keys, raise their limit (usually with spec.storage.size), or raise spec.shards again.',
+      ),
+    );
   }
   if (withObjects.length > 0) gates.push(objectsGate(withObjects));
   const failing = moves.find(({ problem }) => problem !== undefined);

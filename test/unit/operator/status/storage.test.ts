@@ -1,12 +1,14 @@
 /** What the operator reports and decides about volumes and caches. */
 import { expect, test } from '@jest/globals';
 import type { NodeCache } from '../../../../src/api/node-status.ts';
+import type { SizedMember } from '../../../../src/api/sizing.ts';
 import type { StorageClusterSpecInput, StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import { clusterView } from '../../../../src/inspect/view/cluster-view.ts';
 import { plain } from '../../../../src/inspect/view/paint.ts';
 import { statusTree } from '../../../../src/inspect/view/status-tree.ts';
 import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
+import { restorableBytesOf } from '../../../../src/operator/plan/restore-in-place.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
@@ -64,4 +66,26 @@ test('the memory grows for misses, within its bounds and once for each rollout',
   expect(plan({ ...small, memoryLimitBytes: 768 * MIB }, raised)).toBeNull();
   // Its data would grow with the memory.
   expect(plan(small, {}, 204 * MIB)).toBeNull();
+});
+
+test.each([
+  [1, null],
+  [3.5, { shards: 2 }],
+])('%d GiB of data are measured against a maxmemory above the memory', (data, expected) => {
+  const report = { dataBytes: data * GIB, dataBytesMax: 4 * GIB, cache: WARM };
+  const observation = healthy(3, { autoscale: { memoryMax: '4Gi', shardsMax: 20 } }, (ordinal) => ({
+    node: answered(nodeStatus(ordinal, report)),
+  }));
+  const planned = planAutoscale(observation.shard.cluster, [observation]);
+  expect(planned?.type === 'grow' ? planned.decisions : planned).toEqual(expected);
+});
+
+test('a restore in place may have as much data as a new member accepts, whatever the old ones report', () => {
+  const restorableMib = (spec: StorageClusterSpecInput, featureLevel: number, ...members: readonly SizedMember[]): number => {
+    const { cluster } = healthy(3, { storage: { size: '10Gi' }, ...spec }).shard;
+    return Math.round(restorableBytesOf({ ...cluster, status: { ...cluster.status, featureLevel } }, members) / MIB);
+  };
+  expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB }), restorableMib({}, 3)]).toEqual([4096, 4096, 205]);
+  expect(restorableMib({ limits: { dataBytesMax: '1Gi' } }, 4)).toBe(1024);
+  expect(restorableMib({ eviction: { policy: 'allkeys-lru' } }, 4, { dataBytesMax: 4 * GIB, isLimitedByVolume: true })).toBe(205);
 });
