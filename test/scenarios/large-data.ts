@@ -19,8 +19,7 @@ const GIB = 1024 * MIB;
 const LIMIT_GIB = Math.ceil((1.2 * DATA_BYTES) / GIB);
 const SPEC = {
   version: VERSION,
-  storage: { size: `${3 * LIMIT_GIB + 1}Gi`, retention: { whenDeleted: 'Delete' } },
-  limits: { dataBytesMax: `${LIMIT_GIB}Gi` },
+  storage: { size: `${Math.ceil(LIMIT_GIB / 0.4)}Gi`, retention: { whenDeleted: 'Delete' } },
   podTemplate: { spec: { resources: { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '512Mi' } } } },
 };
 const STORAGE = { volume: { claimName: 'archive' } };
