@@ -7,7 +7,7 @@ import { fencingEpoch, followedShards, isDispensable, isSiteEmpty, mismatchIn, s
 import type { ShardStates } from './shard-states.ts';
 import { obstacleOf } from './site-state.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
-import { PAGE_BYTES_PER_DATA_BYTE } from '../../member/snapshots/outgoing.ts';
+import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 
 /** A primary only stops its writes for a standby that is this close, so that the pause is short. */
 export const SWITCHOVER_LAG_MS_MAX = 2000;

@@ -8,7 +8,7 @@ import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import { acceptSnapshot } from './incoming.ts';
 import type { DurableSnapshot, IncomingParts, IncomingSnapshot } from './incoming.ts';
-import { PAGE_BYTES_PER_DATA_BYTE } from './outgoing.ts';
+import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 import { restoreState } from './state.ts';
 import type { SnapshotTaker } from './taker.ts';
 

@@ -11,11 +11,10 @@ import type { Keyspace } from '../../store/keyspace.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import { longScan } from '../../pages/long-scan.ts';
 import { scanningCursors } from '../../pages/cursor.ts';
+import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 
 /** The size of the checksum at the end of a snapshot file. */
 const CHECKSUM_BYTES = 4;
-/** A loaded snapshot rarely takes more. */
-export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
 
 /** Its owner must close it. */
 export interface OutgoingSnapshot {

@@ -58,15 +58,18 @@ async function outrun(limits: { readonly writeBytesPerSecondMin: number }) {
 test('S17: the leader slows down writes that outpace a member until it has caught up', async () => {
   const { group, behind, writer, catchUp, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
   await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
-  const { member, bytesPerSecond } = present(catchUp.writeLimit, 'a limit');
-  expect(member).toBe(group.idOf(behind));
+  expect(catchUp.writeLimit?.member).toBe(group.idOf(behind));
   const { answered } = writer;
-  const startedMs = group.time.monotonicMs();
+  let allowedBytes = 0;
+  // The limit follows the progress of the copy.
+  for (let limit = catchUp.writeLimit, ticks = 0; limit && ticks < 400; limit = catchUp.writeLimit, ticks += 1) {
+    allowedBytes += (limit.bytesPerSecond * TICK_MS) / 1000;
+    await group.time.advance(TICK_MS);
+  }
+  const writtenBytes = (writer.answered - answered) * VALUE.length;
+  expect(writtenBytes / allowedBytes).toBeGreaterThan(0.7);
+  expect(writtenBytes / allowedBytes).toBeLessThan(1.3);
   await group.until('it has caught up', isCaughtUp);
-  const seconds = (group.time.monotonicMs() - startedMs) / 1000;
-  const writtenPerSecond = ((writer.answered - answered) * VALUE.length) / seconds;
-  expect(writtenPerSecond / bytesPerSecond).toBeGreaterThan(0.7);
-  expect(writtenPerSecond / bytesPerSecond).toBeLessThan(1.3);
   await group.time.advance(1000);
   expect([catchUp.writeLimit, isCaughtUp()]).toEqual([null, true]);
   expect(behind.logged.filter((event) => event === 'snapshot-received')).toHaveLength(1);
