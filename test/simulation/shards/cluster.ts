@@ -25,7 +25,6 @@ const LIMITS = {
   segmentBytes: 128 * KIB,
   snapshotLogBytes: 256 * KIB,
   keptLogBytesMax: 16 * 1024,
-  cacheBytesMax: 256 * KIB,
   trailingEntries: 20,
   trailingBytesMax: 64 * KIB,
 };
