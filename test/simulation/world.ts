@@ -61,6 +61,8 @@ const LIMITS: NodeConfig['limits'] = {
   scriptMsMax: 10_000,
 };
 
+/** A cache has much more data, so the plan's lowest rate would make its snapshots take minutes. */
+const CACHE_COPY_SECONDS = 4;
 /** How long it takes to create a cluster without faults. */
 const BOOTSTRAP_MS = 3000;
 const BOOTSTRAP_RETRY_MS = 300;
@@ -125,8 +127,11 @@ export class World implements MachineWorld {
 
   constructor(builds: Builds, plan: Plan, options: RunOptions) {
     this.plan = plan;
-    const dataBytesMax = plan.isCache === true ? CACHE_DATA_BYTES_MAX : LIMITS.dataBytesMax;
-    this.limits = { ...LIMITS, ...plan.copies, dataBytesMax, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
+    const ofCache = plan.isCache === true && {
+      dataBytesMax: CACHE_DATA_BYTES_MAX,
+      snapshotBytesPerSecond: CACHE_DATA_BYTES_MAX / CACHE_COPY_SECONDS,
+    };
+    this.limits = { ...LIMITS, ...plan.copies, ...ofCache, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
     this.eviction = plan.isCache === true ? CACHE_EVICTION : undefined;
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
