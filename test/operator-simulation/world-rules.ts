@@ -14,16 +14,21 @@ export interface RestWrite {
 const LOOK_MS = 240_000;
 /** The times of an archive may be updated after each upload of the log. */
 const PROGRESS_MS = 5_000;
+/** `status.storage` may be updated a minute after `observedAt`, which is in whole seconds. */
+const USAGE_MS = 59_000;
 
-/** S20: while the cluster is idle, the operator writes only its Lease, and `observedAt` about every five minutes. */
+/** S20: while the cluster is idle, the operator writes only its Lease, measurements, and `observedAt` about every five minutes. */
 export function checkRest(writes: readonly RestWrite[], durationMs: number): string | null {
-  const others = writes.filter((write) => write.type !== 'lease' && !isLook(write) && !isProgress(write));
+  const others = writes.filter((write) => write.type !== 'lease' && !isLook(write) && !isProgress(write) && !isUsage(write));
   const [first] = others;
   if (first !== undefined)
     return `S20: while idle, the operator writes ${others.length} times, first ${first.type} ${first.fields.join(', ')}`;
   const looks = mostOfOneObject(writes.filter(isLook));
   if (looks > Math.ceil(durationMs / LOOK_MS))
     return `S20: observedAt is written ${looks} times in ${durationMs / 1000} s of idle time`;
+  const usages = mostOfOneObject(writes.filter(isUsage));
+  if (usages > Math.ceil(durationMs / USAGE_MS))
+    return `S20: storage is written ${usages} times in ${durationMs / 1000} s of idle time`;
   const reports = mostOfOneObject(writes.filter(isProgress));
   if (reports > Math.ceil(durationMs / PROGRESS_MS))
     return `S20: progress is written ${reports} times in ${durationMs / 1000} s of idle time`;
@@ -35,8 +40,12 @@ function mostOfOneObject(writes: readonly RestWrite[]): number {
 }
 
 function isProgress({ type, fields }: RestWrite): boolean {
-  const changed = fields.filter((name) => name !== 'observedAt');
+  const changed = fields.filter((name) => name !== 'observedAt' && name !== 'storage');
   return type === 'status' && changed.length > 0 && changed.every((name) => name === 'backup' || name === 'sites');
+}
+
+function isUsage({ type, fields }: RestWrite): boolean {
+  return ['status', 'shard-status'].includes(type) && fields.toSorted().join() === 'observedAt,storage';
 }
 
 function isLook({ type, fields }: RestWrite): boolean {
