@@ -27,6 +27,13 @@ describe('S20: an idle cluster', () => {
   test('writing observedAt in every reconcile is a violation', () => {
     expect(checkRest([look, look], 11_000)).toMatch(/observedAt is written 2 times/);
   });
+
+  test('storage may be written once a minute, and excuses no other field', () => {
+    const usage = { type: 'status', fields: ['observedAt', 'storage'] };
+    expect(checkRest([usage, usage], 110_000)).toBeNull();
+    expect(checkRest([usage, usage, usage], 110_000)).toMatch(/storage is written 3 times/);
+    expect(checkRest([{ ...usage, fields: [...usage.fields, 'ready'] }], 110_000)).toMatch(/^S20: while idle/);
+  });
 });
 
 describe('the lease', () => {
