@@ -520,15 +520,12 @@ export class RunningMember implements PeerHandler {
     this.watchdog.beforeTick(nowMs);
     this.replica.onTick();
     this.#taker.checkMemory();
-    this.memory.onTick(nowMs);
+    this.memory.onTick(nowMs, this.catchUp.writeLimit?.bytesPerSecond);
     this.pageKeeper.onTick();
     if (this.#needsCheckpointFirst && this.#taker.mayRetry) void this.#taker.take();
     this.#logKeeper.onTick(nowMs);
     this.catchUp.onTick(nowMs);
-    this.leader.expire(
-      nowMs,
-      Math.min(this.#parts.memory.writeBytesPerSecondMax, this.catchUp.writeLimit?.bytesPerSecond ?? Infinity),
-    );
+    this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.#failedWaiters.expire();

@@ -8,6 +8,8 @@ import type { MemoryBudget } from '../../base/memory/budget.ts';
 const RESERVE_BYTES = 1024 * 1024;
 
 export class Admission {
+  /** While writes are slowed, how much may wait for them (write-pace.ts). */
+  backlogBytesMax = Infinity;
   readonly #callsMax: number;
   readonly #bytesMax: number;
   readonly #memory: MemoryBudget | undefined;
@@ -35,6 +37,15 @@ export class Admission {
 
   get isFull(): boolean {
     return this.#calls >= this.#callsMax || this.#bytes >= this.#bytesMax || this.#takesShortMemory(this.#bytes);
+  }
+
+  get areWritesSlowed(): boolean {
+    return this.backlogBytesMax < Infinity;
+  }
+
+  /** Like `isFull`, but only for the connections that write. */
+  get isBacklogged(): boolean {
+    return this.#bytes > this.backlogBytesMax;
   }
 
   /** Pipelines of short commands continue, whoever has made the memory short. */

@@ -1,7 +1,13 @@
-/** Slows writers down so that a member can catch up (snapshots/catch-up.ts), or to save memory (memory-keeper.ts). */
+/**
+ * Slows writers down so that a member can catch up (snapshots/catch-up.ts), or to save memory (memory-keeper.ts). The leader delays the
+ * writes, and every member leaves the rest of a pipeline in its connection.
+ */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { Admission } from './admission.ts';
 import { HOLD_MS, TICK_MS } from '../limits.ts';
+
+/** A member takes in the writes for this long. Those of seven members then still pass within HOLD_MS. */
+const BACKLOG_MS = 250;
 
 export class WriteThrottler {
   readonly #admission: Admission;
@@ -18,8 +24,9 @@ export class WriteThrottler {
 
   /** @param elapsedMs since the last tick. A busy member has fewer ticks, which must not slow its writes even further */
   tick(bytesPerSecondMax: number, elapsedMs = TICK_MS): void {
-    // However many clients write, a write waits for at most about HOLD_MS, because clients then start to give up. Only
-    // a member that would run out of memory stops them.
+    this.#admission.backlogBytesMax = (bytesPerSecondMax * BACKLOG_MS) / 1000;
+    // Each connection may still have one write. However many there are, it waits for at most about HOLD_MS, because clients then start to
+    // give up. Only a member that would run out of memory stops them.
     const waitingBytesPerTick = bytesPerSecondMax === 0 ? 0 : (this.#admission.bytes * TICK_MS) / HOLD_MS;
     const bytesPerTick = Math.max((bytesPerSecondMax * TICK_MS) / 1000, waitingBytesPerTick);
     // A large entry must not delay the next ones for longer either.

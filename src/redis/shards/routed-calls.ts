@@ -49,6 +49,8 @@ export class RoutedCalls implements CommandService, DispatchRules {
   readonly #writtenOn = new Map<number, Stream>();
   /** WAIT has reported on all writes so far, so the next write starts a new series. */
   #isReported = false;
+  /** It has written since writes were slowed. Connections that only read keep their pipelines. */
+  #isSlowed = false;
 
   /** @param clusterHost where the client has reached the port for clients of Redis Cluster; null for a plain client */
   constructor(node: LocalNode, clusterHost: string | null) {
@@ -181,7 +183,9 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   isOverloaded(): boolean {
-    return this.#local.isOverloaded();
+    const { admission } = this.#node;
+    this.#isSlowed &&= admission.areWritesSlowed;
+    return (this.#isSlowed && admission.isBacklogged) || this.#local.isOverloaded();
   }
 
   isReady(): boolean {
@@ -225,6 +229,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   #wrote(shard: number, stream: Stream): null {
+    this.#isSlowed = this.#node.admission.areWritesSlowed;
     if (this.#isReported) this.#writtenOn.clear();
     this.#isReported = false;
     if (!this.#writtenOn.has(shard)) this.#writtenOn.set(shard, stream);

@@ -5,6 +5,8 @@ import { VALUE_BYTES_MAX } from '../../../src/store/format-2/limits.ts';
 import { Admission } from '../../../src/member/writes/admission.ts';
 import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/limits.ts';
 import { WriteThrottler } from '../../../src/member/writes/write-pace.ts';
+import { commandOf } from '../../support/commands.ts';
+import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
 
@@ -52,7 +54,7 @@ async function outrun(limits: { readonly writeBytesPerSecondMin: number }) {
   group.heal();
   const { replica, catchUp } = group.servingOf(leader);
   const isCaughtUp = (): boolean => replica.status.progress.some(({ id, caughtUp }) => id === group.idOf(behind) && caughtUp);
-  return { group, behind, writer, catchUp, isCaughtUp };
+  return { group, leader, behind, writer, catchUp, isCaughtUp };
 }
 
 test('S17: the leader slows down writes that outpace a member until it has caught up', async () => {
@@ -73,6 +75,44 @@ test('S17: the leader slows down writes that outpace a member until it has caugh
   await group.time.advance(1000);
   expect([catchUp.writeLimit, isCaughtUp()]).toEqual([null, true]);
   expect(behind.logged.filter((event) => event === 'snapshot-received')).toHaveLength(1);
+  writer.stop();
+});
+
+test.each(['the leader', 'a follower'])('S17: a long pipeline to %s keeps to the limit, and gets no error', async (which) => {
+  const { group, leader, behind, writer, catchUp, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
+  await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
+  writer.stop();
+  const follower = present(
+    group.followers().find((each) => each !== behind),
+    'another follower',
+  );
+  const client = new MemberClient(group, which === 'the leader' ? leader : follower);
+  const commands = Array.from({ length: 1000 }, (_, at) => `SET k${at % KEYS} ${VALUE}`);
+  // Until the follower knows the limit.
+  await group.time.advance(2 * TICK_MS);
+  for (const command of commands) client.write(command);
+  let allowedBytes = 0;
+  for (let limit = catchUp.writeLimit, ticks = 0; limit && ticks < 400; limit = catchUp.writeLimit, ticks += 1) {
+    allowedBytes += (limit.bytesPerSecond * TICK_MS) / 1000;
+    await group.time.advance(TICK_MS);
+  }
+  const replies = client.take();
+  expect((replies.length * VALUE.length) / allowedBytes).toBeGreaterThan(0.7);
+  expect((replies.length * VALUE.length) / allowedBytes).toBeLessThan(1.3);
+  await group.until('it has caught up', isCaughtUp);
+  expect(behind.logged.filter((event) => event === 'snapshot-received')).toHaveLength(1);
+  await group.until('all are answered', () => replies.push(...client.take()) === commands.length);
+  expect(new Set(replies)).toEqual(new Set(['+OK']));
+});
+
+test('S17: while writes are slowed, only connections that write lose their pipelines', async () => {
+  const { group, leader, writer, catchUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
+  await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
+  await group.time.advance(TICK_MS);
+  const [reading, writing] = [group.connect(leader), group.connect(leader)];
+  reading.read(commandOf('GET', 'k0'), () => undefined);
+  writing.write(commandOf('SET', 'k0', VALUE.repeat(16)), () => undefined);
+  expect([reading.isOverloaded(), writing.isOverloaded()]).toEqual([false, true]);
   writer.stop();
 });
 
