@@ -13,6 +13,7 @@ import type { Dialect } from '../redis/rdb/write-value.ts';
 import { SEVERAL_SHARDS } from '../redis/replication/replicas.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
+import { countStreamed } from '../system/garbage.ts';
 import { exportKeyByKey } from './export-by-key.ts';
 import { fileReader } from './rdb-file.ts';
 import { ReplicationStream } from './replication-stream.ts';
@@ -61,6 +62,7 @@ async function verify(path: string): Promise<Exported> {
   const [parser, read] = [new RdbParser(), fileReader(path)];
   let [keys, jsonKeys, libraries, format] = [0, 0, 0, ''];
   for (let chunk = await read(); chunk !== null; chunk = await read()) {
+    countStreamed(chunk.length);
     format ||= chunk.toString('latin1', 0, 9);
     parser.push(chunk);
     for (let event = parser.next(); event !== null; event = parser.next()) {
@@ -122,6 +124,7 @@ async function receiveCopy(
   try {
     for await (const chunk of stream as AsyncIterable<Buffer>) {
       silence.refresh();
+      countStreamed(chunk.length);
       splitter.take(chunk);
       if (received.errors[0] !== undefined) return received.errors[0];
       for (const piece of received.pieces.splice(0)) await file.writeFile(piece);

@@ -1,6 +1,7 @@
 /** Reads an RDB file. An append-only file (AOF) can begin with the same format, but has later writes elsewhere. */
 import { createReadStream } from 'node:fs';
 import { RdbParser } from '../redis/rdb/parser.ts';
+import { countStreamed } from '../system/garbage.ts';
 
 /** Returns null at the end. */
 export type ReadChunk = () => Promise<Buffer | null>;
@@ -26,6 +27,7 @@ export function checkingReader(file: string, warn: (text: string) => void): Read
     if (parser.isAtEnd) return null;
     const chunk = await read();
     if (chunk === null) throw new Error(`the data ends too early, after ${parser.position} bytes`);
+    countStreamed(chunk.length);
     parser.push(chunk);
     for (let event = parser.next(); event !== null; event = parser.next()) {
       if (event.type === 'fact' && ['aof-base', 'aof-preamble'].includes(event.name) && event.value === '1')
