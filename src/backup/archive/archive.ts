@@ -20,6 +20,7 @@
  *     <cluster ID>/holds/                 the files of all shards that kept backups need (holds.ts)
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
+import { freeMemory } from '../../base/free-memory.ts';
 import { jsonOrText } from '../../base/json.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
@@ -33,6 +34,8 @@ import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './time
 import type { Check, Manifest, Span, Timeline } from './timeline.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
+/** They are compressed and uploaded while the next one arrives. */
+const PARTS_WRITING_MAX = 3;
 /** Parts without a manifest may belong to a backup that another archiver is still writing. */
 const ORPHAN_AGE_MS = 24 * 3_600_000;
 const CALLS_RUNNING_MAX = 8;
@@ -66,7 +69,8 @@ const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused
 const usedName = (backup: SnapshotName): string => `${folderOf(backup)}/used/${backup.id}`;
 const checkName = (backup: SnapshotName): string => `${folderOf(backup)}/checked/${backup.id}`;
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
-export const partName = (backup: SnapshotName, part: number): string => `${folderOf(backup)}/snapshots/${backup.id}.${part}`;
+const partPrefix = (backup: SnapshotName): string => `${folderOf(backup)}/snapshots/${backup.id}.`;
+export const partName = (backup: SnapshotName, part: number): string => `${partPrefix(backup)}${part}`;
 const partNames = (backup: Manifest): readonly string[] =>
   Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
 
@@ -80,6 +84,22 @@ function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
 }
 
 const holdsContentIn = ({ content }: NamedHold, folder: string): boolean => content.some((each) => each.folder === folder);
+
+/** Each part has memory of its own. */
+async function* partsOf(file: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
+  let [part, end] = [Buffer.allocUnsafeSlow(PART_BYTES), 0];
+  for await (const chunk of file) {
+    for (let at = 0; at < chunk.length;) {
+      const copied = chunk.copy(part, end, at);
+      at += copied;
+      end += copied;
+      if (end < PART_BYTES) continue;
+      yield part;
+      [part, end] = [Buffer.allocUnsafeSlow(PART_BYTES), 0];
+    }
+  }
+  if (end > 0) yield part.subarray(0, end);
+}
 
 export class Archive {
   readonly chunks: ArchivedChunks;
@@ -285,20 +305,27 @@ export class Archive {
 
   async writeSnapshot(name: SnapshotName, file: AsyncIterable<Buffer>): Promise<Pick<Manifest, 'parts' | 'bytes'>> {
     const size = { parts: 0, bytes: 0 };
-    const chunks: Buffer[] = [];
-    const flush = (): Promise<void> => this.#put(partName(name, size.parts++), Buffer.concat(chunks.splice(0)));
-    for await (const chunk of file) {
-      chunks.push(chunk);
-      size.bytes += chunk.length;
-      if (size.bytes >= (size.parts + 1) * PART_BYTES) await flush();
+    const writes: Promise<void>[] = [];
+    try {
+      for await (const part of partsOf(file)) {
+        size.bytes += part.length;
+        const write = this.#put(partName(name, size.parts++), part).then(() => freeMemory(part));
+        // A failure is reported in its turn.
+        write.catch(() => undefined);
+        if (writes.push(write) === PARTS_WRITING_MAX) await writes.shift();
+      }
+      await Promise.all(writes);
+    } finally {
+      // No part may appear after `discardSnapshot`.
+      await Promise.allSettled(writes);
     }
-    if (chunks.length > 0) await flush();
     return size;
   }
 
   /** Removes the parts of a snapshot that has not become a backup. */
   async discardSnapshot(name: SnapshotName): Promise<void> {
-    for (let part = 0; this.#names.has(partName(name, part)); part += 1) await this.#remove(partName(name, part));
+    const prefix = partPrefix(name);
+    for (const part of [...this.#names].filter((each) => each.startsWith(prefix))) await this.#remove(part);
   }
 
   async writeManifest(manifest: Manifest): Promise<void> {

@@ -1,5 +1,6 @@
 /** Reads a backup and the log after it, in order. Subclasses decide what happens with them. */
 import { MalformedBytesError } from '../../base/bytes.ts';
+import { freeMemory } from '../../base/free-memory.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import { partName, segmentName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
@@ -61,7 +62,7 @@ export abstract class Playback {
   protected abstract applyEntries(entries: readonly ArchivedEntry[], span: Span): Promise<void>;
 }
 
-/** The encoded state of a backup. Each chunk is verified before it is returned. @throws MalformedBytesError */
+/** The encoded state of a backup. Each chunk is verified, and valid until the next one is requested. @throws MalformedBytesError */
 export async function stateChunksOf(archive: Archive, backup: Snapshot): Promise<AsyncIterable<Buffer>> {
   const { origin, header, chunks } = await readSavedSnapshot(fileOf(archive, backup));
   if (folderOf(origin) !== folderOf(backup) || header.base.index !== backup.index)
@@ -86,8 +87,10 @@ function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSaved
     size: async () => backup.bytes,
     async read(_offset, length) {
       const pieces: Buffer[] = [];
+      const finished: Buffer[] = [];
       for (let left = length; left > 0 && (unread.length > 0 || parts.length > 0);) {
         if (unread.length === 0) {
+          finished.push(unread);
           ahead.expect(parts.slice(0, READS_RUNNING_MAX));
           unread = await ahead.take(parts.shift() ?? '');
         }
@@ -96,7 +99,10 @@ function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSaved
         unread = unread.subarray(piece.length);
         left -= piece.length;
       }
-      return pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
+      const bytes = pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
+      // Leaving the parts to the garbage collector would take a quarter of the CPU time of a restore.
+      for (const part of finished) freeMemory(part);
+      return bytes;
     },
   };
 }

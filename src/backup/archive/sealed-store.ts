@@ -8,7 +8,9 @@
  */
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import { constants, gunzip, gzip } from 'node:zlib';
+import { constants, gunzip } from 'node:zlib';
+import { freeMemory } from '../../base/free-memory.ts';
+import { compress } from './compression.ts';
 import { ArchiveDamagedError, KeyMissingError } from './store.ts';
 import type { ObjectStore } from './store.ts';
 
@@ -32,9 +34,10 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
     remove: (name) => store.remove(name),
     async put(name, bytes, isCompressible = true) {
       const [key] = keys();
-      const level = isCompressible ? constants.Z_BEST_SPEED : constants.Z_NO_COMPRESSION;
-      const compressed = await promisify(gzip)(bytes, { level, chunkSize: 1024 * 1024 });
-      await store.put(name, key ? encrypt(name, compressed, key) : Buffer.concat([PLAIN, compressed]));
+      const compressed = await compress(bytes, isCompressible);
+      const sealed = key ? encrypt(name, compressed, key) : Buffer.concat([PLAIN, compressed]);
+      freeMemory(compressed);
+      await store.put(name, sealed);
     },
     async get(name) {
       const sealed = await store.get(name);

@@ -10,9 +10,9 @@ export interface ObjectStore {
   readonly location: string;
   /** Identifies the key that encrypts new objects; undefined without encryption. */
   keyId?(): string | undefined;
-  /** @param isCompressible if false, the bytes are not compressed */
+  /** The store keeps no view of the bytes. @param isCompressible if false, the bytes are not compressed */
   put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
-  /** Null if the object doesn't exist. */
+  /** Null if the object doesn't exist. The caller may free the result. */
   get(name: string): Promise<Buffer | null>;
   /** All names in a folder such as `a/b/`, in no order; with `after`, those that sort after it. A store may return others, too. */
   list(folder?: string, after?: string): Promise<readonly string[]>;

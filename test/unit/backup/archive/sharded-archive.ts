@@ -161,8 +161,11 @@ export class ShardedArchive {
     const { files } = this;
     const store: ObjectStore = {
       location: 'memory',
-      put: async (name, bytes) => void files.set(name, bytes),
-      get: async (name) => files.get(name) ?? null,
+      put: async (name, bytes) => void files.set(name, Buffer.from(bytes)),
+      get: async (name) => {
+        const bytes = files.get(name);
+        return bytes ? Buffer.from(bytes) : null;
+      },
       list: async () => [...files.keys()],
       remove: async (name) => void files.delete(name),
     };
