@@ -52,18 +52,23 @@ export type SiteState = DeepReadonly<z.output<typeof siteState>>;
 const completeness = z.object({ stateHash: name, throughMs: count });
 export type Completeness = DeepReadonly<z.output<typeof completeness>>;
 
+export const followFields = z.object({
+  type: z.literal('follow'),
+  stateHash: name,
+  /** A majority of these has the chunks of the entries. Rejected if the voters have changed. */
+  voters: z.array(name).optional(),
+});
+export type FollowRequest = DeepReadonly<z.output<typeof followFields>> & { readonly payloads: readonly Buffer[] };
+
+/** The `Content-Type` of a `follow` request that isn't JSON (backup/sites/follow-body.ts). */
+export const FOLLOW_BYTES_TYPE = 'application/vnd.quorate.follow';
+
 /** Sent to the leader. */
 export const siteRequest = z.discriminatedUnion('type', [
   /** Also returns the entries after this index, or from the oldest one that it has. With null, none. */
   z.object({ type: z.literal('read'), after: count.nullable(), complete: completeness.optional() }),
   /** Logs entries of the other site. Rejected unless the cluster is a standby whose state has this hash. */
-  z.object({
-    type: z.literal('follow'),
-    stateHash: name,
-    payloads: z.array(z.string().min(1)).min(1),
-    /** A majority of these has the chunks of the entries. Rejected if the voters have changed. */
-    voters: z.array(name).optional(),
-  }),
+  followFields.extend({ payloads: z.array(z.string().min(1)).min(1) }),
   /** Replaces the record, if it still is the expected one. */
   z.object({ type: z.literal('record'), expected: primarySite.nullable(), record: primarySite }),
 ]);
@@ -95,6 +100,8 @@ export const siteAnswer = z.object({
   /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown, and up to release 0.4.0. */
   diskSpareBytes: z.number().optional(),
   featureLevelMax: count,
+  /** It accepts `FOLLOW_BYTES_TYPE`. Absent up to release 0.4.0. */
+  acceptsBytes: z.boolean().optional(),
   /** The IDs of the voters. Absent from release 0.3.0. */
   voters: z.array(name).optional(),
   /** No write that was acknowledged by this log time has a higher index. */

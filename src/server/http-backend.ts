@@ -23,7 +23,7 @@ import type {
   TransferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
-import type { Completeness, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
+import type { Completeness, FollowRequest, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import { assignSlots } from '../member/shards/assign-slots.ts';
@@ -292,7 +292,7 @@ export class NodeHttpBackend implements HttpBackend {
     };
   }
 
-  async site(request: SiteRequest): Promise<AdminOutcome> {
+  async site(request: SiteRequest | FollowRequest): Promise<AdminOutcome> {
     const dataBytesMax = this.#parts.node.capacity.incomingBytesMax;
     if (request.type === 'read' && request.complete) this.#completeness = request.complete;
     return this.#ask(

@@ -58,8 +58,11 @@ import type {
 import type { NodeMember, NodeStatus } from '../api/node-status.ts';
 import { assignSlotsRequest, cancelMoveRequest, directoryRequest, moveSlotsRequest } from '../api/shards.ts';
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
-import { PAGE_BODY_BYTES_MAX, siteChunkRequest, siteChunksRequest, siteRequest } from '../api/site-calls.ts';
-import type { SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
+import { FOLLOW_BYTES_TYPE, PAGE_BODY_BYTES_MAX, siteChunkRequest, siteChunksRequest, siteRequest } from '../api/site-calls.ts';
+import type { FollowRequest, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
+import { decodeFollow } from '../backup/sites/follow-body.ts';
+import { MalformedBytesError } from '../base/bytes.ts';
+import { freeMemory } from '../base/free-memory.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { createHttpServer, trustedConnections } from '../system/http-server.ts';
@@ -110,7 +113,7 @@ export interface HttpBackend {
   folder(): Promise<AdminOutcome>;
   recover(request: RecoverRequest): Promise<AdminOutcome>;
   log(request: LogRequest): Promise<AdminOutcome>;
-  site(request: SiteRequest): Promise<AdminOutcome>;
+  site(request: SiteRequest | FollowRequest): Promise<AdminOutcome>;
   siteChunks(request: SiteChunksRequest): Promise<AdminOutcome>;
   siteChunk(request: SiteChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
@@ -221,14 +224,15 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
     await sendSnapshot(response, outcome);
   });
-  // Parsing these long bodies in small pieces would take half of the CPU time of a restore.
+  // Parsing these long bodies in small pieces would take half of the CPU time of a restore or a standby.
   admin.use(
-    [ADMIN_PATHS.restoreChunk, ADMIN_PATHS.restoreState, ADMIN_PATHS.restoreReplayBytes],
+    [ADMIN_PATHS.restoreChunk, ADMIN_PATHS.restoreState, ADMIN_PATHS.restoreReplayBytes, ADMIN_PATHS.site, ADMIN_PATHS.siteChunk],
     ({ socket }, _response, next) => {
       trustedConnections.add(socket);
       next();
     },
   );
+  admin.use(ADMIN_PATHS.site, express.raw({ limit: PAGE_BODY_BYTES_MAX, type: FOLLOW_BYTES_TYPE }));
   admin.use(ADMIN_PATHS.site, express.json({ limit: PAGE_BODY_BYTES_MAX, type: () => true }));
   admin.use(
     [ADMIN_PATHS.directory, ADMIN_PATHS.emptyShard, ADMIN_PATHS.restoreReplay],
@@ -247,6 +251,12 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     if (!query.success) refuseCall(response, 400, 'malformed', issuesText(query.error));
     else if (length <= REPLAY_BYTES_MAX) answer(response, await backend.restoreReplay(query.data, await piecesOf(request)));
     else refuseCall(response, 400, 'malformed', `the body needs a Content-Length of at most ${REPLAY_BYTES_MAX} bytes`);
+  });
+  admin.post(ADMIN_PATHS.site, async ({ body }, response, next) => {
+    const follow = Buffer.isBuffer(body) ? followIn(body) : null;
+    if (follow === null) next();
+    else if (typeof follow === 'string') refuseCall(response, 400, 'malformed', follow);
+    else answer(response, await backend.site(follow));
   });
   admin.use(express.json({ limit: BODY_BYTES_MAX, type: () => true }));
   admin.get(ADMIN_PATHS.folder, async (_request, response) => answer(response, await backend.folder()));
@@ -295,6 +305,18 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     if (request.path.startsWith('/admin/')) admin(request, response, next);
     else next();
   });
+}
+
+/** Frees the body. Returns the reason if it is malformed. */
+function followIn(body: Buffer): FollowRequest | string {
+  try {
+    return decodeFollow(body);
+  } catch (error) {
+    if (error instanceof MalformedBytesError) return error.message;
+    throw error;
+  } finally {
+    freeMemory(body);
+  }
 }
 
 function issuesText({ issues }: z.ZodError): string {

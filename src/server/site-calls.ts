@@ -1,6 +1,6 @@
 /** What the leader does for the link of its site (rule S28). */
 import { isDeepStrictEqual } from 'node:util';
-import type { Completeness, SiteAnswer, SiteRequest } from '../api/site-calls.ts';
+import type { Completeness, FollowRequest, SiteAnswer, SiteRequest } from '../api/site-calls.ts';
 import { revisionJumpOperations } from '../backup/offline-spaces.ts';
 import { dependenciesOf } from '../backup/sites/dependencies.ts';
 import { describeSite, layoutOf } from '../backup/sites/site-state.ts';
@@ -17,7 +17,7 @@ type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
 /** Answers with the state after the request has taken effect. */
 export async function answerSiteCall(
   member: RunningMember,
-  request: SiteRequest,
+  request: SiteRequest | FollowRequest,
   dataBytesMax: number,
 ): Promise<Result<SiteAnswer, Refusal>> {
   const { replica, admin } = member;
@@ -32,6 +32,7 @@ export async function answerSiteCall(
   if (replica.termAt(replica.appliedIndex) !== replica.status.term) return refuse('busy');
   return succeed({
     state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
+    acceptsBytes: true,
     voters: votersOf(member),
     dataBytesMax,
     diskSpareBytes: member.diskWatch.spareBytes ?? undefined,
@@ -74,12 +75,12 @@ function withoutAwaits(record: PrimarySite | null): PrimarySite | null {
 }
 
 /** The checks and the change happen in one step, so that nothing comes between them. */
-async function change(member: RunningMember, request: RequestOf<'follow' | 'record'>): Promise<Refusal | null> {
+async function change(member: RunningMember, request: RequestOf<'follow' | 'record'> | FollowRequest): Promise<Refusal | null> {
   const { leader, replica } = member;
   const { state } = replica;
   if (!leader.isReady || (state.isStandby && !state.drafts.isEmpty)) return 'busy';
   if (request.type === 'follow') {
-    const payloads = request.payloads.map((payload) => Buffer.from(payload, 'base64'));
+    const payloads = request.payloads.map((payload) => (typeof payload === 'string' ? Buffer.from(payload, 'base64') : payload));
     if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
     if (request.voters && !isDeepStrictEqual(request.voters, votersOf(member))) return 'site-changed';
     // These entries can't be told apart or reordered, so all of them wait, including deletes (rule S17).

@@ -1,11 +1,12 @@
 /** The archiver's admin calls to one member. */
 import { request as plainRequest } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { buffer, json } from 'node:stream/consumers';
 import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
 import type { LogPage, RestoreChunkRequest, RestoreStateRequest } from '../../api/admin-calls.ts';
 import type { ReplayBytesRequest } from '../../api/replay-calls.ts';
+import { FOLLOW_BYTES_TYPE } from '../../api/site-calls.ts';
 import { allBlocks, storedBytes } from '../../s3/chunks/blocks.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
@@ -49,6 +50,26 @@ export function refusalCodeOf(error: unknown): string | undefined {
 function withQuery(path: string, request: RestoreChunkRequest | RestoreStateRequest | ReplayBytesRequest): string {
   const query = Object.entries(request).map(([name, value]) => `${name}=${value}`);
   return `${path}?${query.join('&')}`;
+}
+
+/** A body that is sent without joining its pieces. */
+class Pieces {
+  readonly #type: string;
+  readonly #pieces: readonly Buffer[];
+
+  constructor(type: string, pieces: readonly Buffer[]) {
+    [this.#type, this.#pieces] = [type, pieces];
+  }
+
+  send(request: ClientRequest, onWritten?: () => void): void {
+    request.setHeader('content-type', this.#type);
+    request.setHeader(
+      'content-length',
+      this.#pieces.reduce((sum, { length }) => sum + length, 0),
+    );
+    for (const piece of this.#pieces) request.write(piece);
+    request.end(onWritten);
+  }
 }
 
 export class MemberClient {
@@ -114,6 +135,11 @@ export class MemberClient {
     return buffer(await this.#call(ADMIN_PATHS.restoreReplay, { type: 'head', memberId }, TRANSFER_CALL_MS));
   }
 
+  /** @param body see `encodeFollow` @param onWritten called once the request has left this process */
+  async follow(body: readonly Buffer[], timeoutMs: number, onWritten?: () => void): Promise<unknown> {
+    return json(await this.#call(ADMIN_PATHS.site, new Pieces(FOLLOW_BYTES_TYPE, body), timeoutMs, onWritten));
+  }
+
   async post(path: string, body: object, timeoutMs = TRANSFER_CALL_MS): Promise<unknown> {
     return json(await this.#call(path, body, timeoutMs));
   }
@@ -130,7 +156,8 @@ export class MemberClient {
           : plainRequest(options);
         request.on('response', resolve).on('error', reject);
         request.on('timeout', () => request.destroy(new Error(`no answer for ${timeout / 1000} s`)));
-        request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body), onWritten);
+        if (body instanceof Pieces) body.send(request, onWritten);
+        else request.end(body === null || Buffer.isBuffer(body) ? body : JSON.stringify(body), onWritten);
       });
       if (answer.statusCode === 200) return answer;
       const refusal = adminRefusal.safeParse(await json(answer)).data;

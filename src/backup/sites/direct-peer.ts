@@ -26,6 +26,7 @@ import { errorMessage } from '../../base/error-message.ts';
 import type { ShardPosition } from '../../base/primary-site.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
+import { countStreamed } from '../../system/garbage.ts';
 import type { Link } from './link.ts';
 import type { OwnSite } from './own-site.ts';
 import { copyFrom } from './peer.ts';
@@ -121,6 +122,13 @@ export class DirectPeer implements Peer {
   }
 }
 
+async function* counted(pieces: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
+  for await (const piece of pieces) {
+    countStreamed(piece.length);
+    yield piece;
+  }
+}
+
 /** Without the key, a client doesn't get past the handshake. */
 export async function serveOtherSite(
   link: Pick<Link, 'answer'>,
@@ -134,7 +142,7 @@ export async function serveOtherSite(
     response.json(link.answer(linkRequest.parse(body)));
   });
   app.post(LINK_PATHS.snapshot, async ({ body }, response) =>
-    pipeline(await own.snapshot(snapshotRequest.parse(body).shard), response),
+    pipeline(await own.snapshot(snapshotRequest.parse(body).shard), counted, response),
   );
   app.post(LINK_PATHS.chunk, async ({ body }, response) => {
     const { shard, chunk, needsAll } = linkChunkRequest.parse(body);

@@ -1,7 +1,9 @@
 /** Gives one shard of a standby the entries or a copy of the other site, and knows how far it has got. */
 import type { Completeness, Page, Position, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { Clock } from '../../base/clock.ts';
+import { freeMemory } from '../../base/free-memory.ts';
 import { copyEntries } from '../../store/changes/copy.ts';
+import { countStreamed } from '../../system/garbage.ts';
 import { chunkBatches } from './content-transfer.ts';
 import type { ContentTransfer } from './content-transfer.ts';
 import { batchesOf, hasOtherVoters } from './download.ts';
@@ -9,7 +11,8 @@ import type { ShardCopy } from './download.ts';
 import type { OwnShard } from './own-shard.ts';
 import { isPrimary } from './roles.ts';
 
-const COPY_CALL_BYTES = 1024 * 1024;
+/** The members sync the later entries of a call while they apply the earlier ones. */
+const COPY_CALL_BYTES = 3 * 1024 * 1024;
 /** If entries have no effect this many times in a row, their beginning is missing. */
 const MISSES_MAX = 3;
 /** If the members refuse entries this many times in a row, as with a full disk, a promotion stops waiting for them. */
@@ -84,12 +87,13 @@ export class Follower {
 
   /** Resolves with false if the shard has not reached the end of the page. */
   async follow({ state: before, voters = [] }: SiteAnswer, page: Page, askedAtMs: number): Promise<boolean> {
-    const { payloads, end, throughMs, behindMs, behindBytes } = page;
+    const { end, throughMs, behindMs, behindBytes } = page;
     if (!(await this.#bringContent(voters, page))) {
       this.#misses = MISSES_MAX;
       return false;
     }
     this.#position = null;
+    const payloads = page.payloads.map((payload) => Buffer.from(payload, 'base64'));
     const state = payloads.length === 0 ? before : await this.#store(before, payloads, page.blobs && voters);
     if (state.stateHash !== end.stateHash) {
       this.#misses = state.stateHash === before.stateHash ? this.#misses + 1 : 0;
@@ -125,8 +129,18 @@ export class Follower {
   async load({ state: before, confirmed, voters }: SiteAnswer, copy: ShardCopy, onProgress: () => void): Promise<void> {
     let state = before;
     const start = { link: state.link, attempt: this.#clock.wallMs(), timeMs: confirmed.timeMs + 1, awaits: copy.awaits };
-    for (const payloads of callsOf(copyEntries(copy.state.offlineKeyspace, start))) {
-      state = await this.#store(state, payloads, copy.voters && voters);
+    const entries = copyEntries(copy.state.offlineKeyspace, start);
+    for (let payloads = nextCall(entries); payloads.length > 0;) {
+      let onWritten = (): void => undefined;
+      const written = new Promise<void>((resolve) => (onWritten = resolve));
+      const stored = this.#store(state, payloads, copy.voters && voters, onWritten);
+      // The next call is encoded while the members work on this one. That blocks the event loop, so this one must be on its way.
+      await Promise.race([written, stored]);
+      try {
+        payloads = nextCall(entries);
+      } finally {
+        state = await stored;
+      }
       // What the old data had says nothing about that of another history.
       this.progress = this.#position = null;
       onProgress();
@@ -135,23 +149,31 @@ export class Follower {
     this.#misses = 0;
   }
 
-  async #store({ stateHash }: SiteState, payloads: readonly string[], voters?: readonly string[]): Promise<SiteState> {
+  /** Frees the payloads. */
+  async #store(
+    { stateHash }: SiteState,
+    payloads: readonly Buffer[],
+    voters?: readonly string[],
+    onWritten?: () => void,
+  ): Promise<SiteState> {
     this.#refusals += 1;
-    this.#state = (await this.own.change({ type: 'follow', stateHash, payloads, voters })).state;
+    this.#state = (await this.own.follow({ type: 'follow', stateHash, payloads, voters }, onWritten)).state;
     this.#refusals = 0;
+    for (const payload of payloads) freeMemory(payload);
     return this.#state;
   }
 }
 
-/** In base64. */
-function* callsOf(payloads: Iterable<Buffer>): Generator<readonly string[], void, undefined> {
-  let [call, bytes] = [[] as string[], 0];
-  for (const payload of payloads) {
-    call.push(payload.toString('base64'));
-    bytes += payload.length;
-    if (bytes < COPY_CALL_BYTES) continue;
-    yield call;
-    [call, bytes] = [[], 0];
+/** Empty at the end. */
+function nextCall(payloads: Iterator<Buffer, void, undefined>): readonly Buffer[] {
+  const call: Buffer[] = [];
+  let bytes = 0;
+  while (bytes < COPY_CALL_BYTES) {
+    const next = payloads.next();
+    if (next.done) break;
+    call.push(next.value);
+    bytes += next.value.length;
   }
-  if (call.length > 0) yield call;
+  countStreamed(bytes);
+  return call;
 }

@@ -1,10 +1,11 @@
 /** One shard of a link's own cluster: calls its leader, and keeps its newest entries for the other site. */
 import { siteAnswer } from '../../api/site-calls.ts';
-import type { Completeness, Page, Position, ShardEvent, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
+import type { Completeness, FollowRequest, Page, Position, ShardEvent, SiteAnswer, SiteRequest } from '../../api/site-calls.ts';
 import { ADMIN_PATHS } from '../../api/admin-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { MemberClient } from '../archive/member-client.ts';
+import { encodeFollow } from './follow-body.ts';
 import { LogBuffer } from './log-buffer.ts';
 import type { PageLimits } from './log-buffer.ts';
 import { isHandedOver, isPrimary } from './roles.ts';
@@ -18,12 +19,13 @@ export const BUFFER_PER_DATA_BYTE = 0.5;
 /** Of a large limit, only this much counts, or twice the data. The entries must outlast a copy, whose time depends on the data. */
 const COUNTED_BYTES_MIN = 2 ** 30;
 
-export type SiteMember = Pick<MemberClient, 'post' | 'snapshot' | 'chunk'>;
+export type SiteMember = Pick<MemberClient, 'post' | 'snapshot' | 'chunk'> & Partial<Pick<MemberClient, 'follow'>>;
 
 export class OwnShard {
   members: readonly SiteMember[];
   readonly #clock: Clock;
   #leader: SiteMember | null = null;
+  #leaderAcceptsBytes = false;
   #buffer: LogBuffer | null = null;
   /** The last answer, for which the buffer has all entries. */
   #seen: SiteAnswer | null = null;
@@ -54,7 +56,7 @@ export class OwnShard {
   async read(after: number | null = null, complete?: Completeness): Promise<SiteAnswer> {
     const ask = async (member: SiteMember): Promise<SiteAnswer> => {
       const answer = await this.#call(member, { type: 'read', after, complete }, READ_CALL_MS);
-      this.#leader = member;
+      [this.#leader, this.#leaderAcceptsBytes] = [member, answer.acceptsBytes === true];
       return answer;
     };
     const askAll = (): Promise<SiteAnswer> =>
@@ -66,10 +68,24 @@ export class OwnShard {
   }
 
   /** Calls the member that has answered the last `read`. */
-  async change(request: SiteRequest): Promise<SiteAnswer> {
+  change(request: SiteRequest): Promise<SiteAnswer> {
+    return this.#retryingIfBusy((leader) => this.#call(leader, request, WRITE_CALL_MS));
+  }
+
+  /** Like `change`. @param onWritten may be called once the request has left this process */
+  follow(request: FollowRequest, onWritten?: () => void): Promise<SiteAnswer> {
+    return this.#retryingIfBusy(async (leader) => {
+      if (leader.follow && this.#leaderAcceptsBytes)
+        return siteAnswer.parse(await leader.follow(encodeFollow(request), WRITE_CALL_MS, onWritten));
+      const payloads = request.payloads.map((payload) => payload.toString('base64'));
+      return this.#call(leader, { ...request, payloads }, WRITE_CALL_MS);
+    });
+  }
+
+  async #retryingIfBusy(call: (leader: SiteMember) => Promise<SiteAnswer>): Promise<SiteAnswer> {
     for (let count = 1; ; count += 1) {
       try {
-        return await this.#call(this.#knownLeader(), request, WRITE_CALL_MS);
+        return await call(this.#knownLeader());
       } catch (error) {
         if (!isBusy(error) || count === BUSY_RETRY.countMax) throw error;
         await new Promise<void>((resolve) => this.#clock.schedule(BUSY_RETRY.pauseMs, resolve));

@@ -4,8 +4,10 @@ import type { ShardPosition } from '../../base/primary-site.ts';
 import { CATALOG } from '../../catalog.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
 import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
+import { countStreamed } from '../../system/garbage.ts';
 import { describeSite, layoutOf } from './site-state.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
 
@@ -35,21 +37,29 @@ export interface Peer {
 /** @throws MalformedBytesError if the file of the snapshot is damaged or incomplete */
 export async function copyFrom(file: AsyncIterable<Uint8Array>): Promise<SiteCopy> {
   const pieces = file[Symbol.asyncIterator]();
-  let unread = Buffer.alloc(0);
+  let unread: Uint8Array = Buffer.alloc(0);
+  let reused: Buffer | null = null;
   const read = async (_offset: number, length: number): Promise<Buffer> => {
-    const all: Uint8Array[] = [unread];
-    for (let bytes = unread.length; bytes < length;) {
-      const piece = await pieces.next();
-      if (piece.done === true) break;
-      all.push(Buffer.from(piece.value));
-      bytes += piece.value.length;
+    const target = reused && length <= reused.length ? reused : Buffer.allocUnsafe(length);
+    let end = 0;
+    while (end < length) {
+      if (unread.length === 0) {
+        const piece = await pieces.next();
+        if (piece.done === true) break;
+        unread = piece.value;
+        countStreamed(unread.length);
+      }
+      const part = unread.subarray(0, length - end);
+      target.set(part, end);
+      end += part.length;
+      unread = unread.subarray(part.length);
     }
-    const joined = all.length === 1 ? unread : Buffer.concat(all);
-    unread = joined.subarray(length);
-    return joined.subarray(0, length);
+    return target.subarray(0, end);
   };
   try {
     const { origin, chunks } = await readSavedSnapshot({ size: async () => Infinity, read });
+    // Unlike the header, each chunk is used up before the next read.
+    reused = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
     const restorer = new StateMachineRestorer(CATALOG, scratchPages());
     for await (const chunk of chunks) restorer.push(chunk);
     const state = restorer.finish();

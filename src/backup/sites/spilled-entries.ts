@@ -1,6 +1,7 @@
 /** Consecutive entries, of which only the newest are in memory. The others are in blocks in a temporary file. */
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
+import { freeMemory } from '../../base/free-memory.ts';
 import { DiskError } from '../../disk/disk.ts';
 import type { OpenPageFile } from '../../disk/disk.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
@@ -101,6 +102,7 @@ export class SpilledEntries<Entry extends HashedEntry> {
       this.#freeRuns.push(...runs);
       this.isUnwritable = true;
     }
+    freeMemory(bytes);
   }
 
   #entriesOf(block: Block<Entry>): readonly Entry[] {
