@@ -13,6 +13,7 @@ import type { ChainLink } from './changes/entry.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
 import type { Command } from './command.ts';
+import { REPLY_UNWANTED } from './errors.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import { LeaderExecutor } from './executor.ts';
 import type { PausedScript } from './executor.ts';
@@ -143,12 +144,18 @@ export class Drafts {
     if (!logsCommands) this.#executor.beginEntry(start);
   }
 
-  /** Runs an operation as part of the open entry. @param origin who forwarded it, and has to learn its outcome from the log */
-  run(operation: Operation, origin?: Origin): Reply {
+  /**
+   * Runs an operation as part of the open entry.
+   *
+   * @param origin who forwarded it, and has to learn its outcome from the log
+   * @param isWanted if false, the operation is undone, and the result is REPLY_UNWANTED. It isn't asked at feature level 1
+   */
+  run(operation: Operation, origin?: Origin, isWanted?: (reply: Reply) => boolean): Reply {
     const { commands } = present(this.#open, 'operations run in an open entry');
     if (commands) return commands.run(operation, origin);
     const lengthBefore = this.recordedBytes;
-    return this.logOutcome(this.#executor.run(operation), origin, lengthBefore);
+    const reply = this.#executor.run(operation, isWanted);
+    return reply === REPLY_UNWANTED ? reply : this.logOutcome(reply, origin, lengthBefore);
   }
 
   /** Like `run`, for a direct write (direct.ts). */

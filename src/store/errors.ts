@@ -57,6 +57,9 @@ export const REPLY_TOO_LONG = errorReply(
   'ERR reply exceeds the memory that is available for it; request less data at a time, or raise the memory limit',
 );
 
+/** Clients never get this: see `Drafts.run`. */
+export const REPLY_UNWANTED = errorReply('ERR there is no room for the reply; nothing was changed');
+
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
 /** A transaction or script that gets one of these can't do what it was meant to. */

@@ -1,7 +1,7 @@
 /** Runs operations against a keyspace: commands, transactions, scripts, blocked commands, and the steps of shards and spaces. */
 import type { PausableRun } from '../lua/engine.ts';
 import { primarySiteFrom } from '../base/primary-site.ts';
-import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK } from '../base/reply.ts';
+import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK, releaseReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import type { WaiterId } from './announcement.ts';
 import type { Budget } from './budget.ts';
@@ -13,6 +13,7 @@ import {
   NO_ROOM_FOR_ARGUMENT,
   OUT_OF_MEMORY,
   REPLY_TOO_LONG,
+  REPLY_UNWANTED,
   ROLE_CHANGED,
   TOO_MANY_WAIT,
   TRANSACTION_OUT_OF_MEMORY,
@@ -99,9 +100,15 @@ export abstract class Executor {
     this.directForScript?.(words, out, script) ?? false;
 
   /** Runs an operation, and then the blocked commands whose keys it has changed. They may change further keys, as BLMOVE does. */
-  run(operation: Operation): Reply {
+  run(operation: Operation, isWanted?: (reply: Reply) => boolean): Reply {
     this.beginOperation(false);
-    const reply = this.calls.enter(operation) ?? this.#runEntered(operation);
+    const savepoint = isWanted && this.keyspace.savepoint();
+    let reply = this.calls.enter(operation) ?? this.#runEntered(operation);
+    if (savepoint && !isWanted(reply)) {
+      releaseReply(reply);
+      this.keyspace.rollBack(savepoint);
+      reply = REPLY_UNWANTED;
+    }
     this.keyspace.settle();
     this.serveWaiters();
     return reply;
@@ -315,13 +322,13 @@ export class LeaderExecutor extends Executor {
     this.attach();
   }
 
-  override run(operation: Operation): Reply {
+  override run(operation: Operation, isWanted?: (reply: Reply) => boolean): Reply {
     const { eviction } = this.keyspace;
     this.budget.dataBytesMax = this.#limitOf(eviction);
-    if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation);
+    if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation, isWanted);
     // A chunk of a move that finds no room ends the attempt.
     const neededBytes = operation.type === 'shard' && operation.step.type === 'chunk' ? operation.payload.length : 0;
-    const reply = this.#evictor.around(() => super.run(operation), neededBytes);
+    const reply = this.#evictor.around(() => super.run(operation, isWanted), neededBytes);
     this.serveWaiters();
     return reply;
   }

@@ -9,7 +9,7 @@ import { endLargest } from './holders.ts';
 /** Shorter replies only wait near the limit. They are counted whenever they have added up to this much. */
 export const LONG_REPLY_BYTES = 1024 * 1024;
 /** What each client may have unread even then. */
-const SHORT_REPLY_BYTES = 16 * 1024;
+export const SHORT_REPLY_BYTES = 16 * 1024;
 /** Long replies wait above this share of the room, because their length is unknown, and they are copied. Others wait above the second. */
 const CROWDED_SHARE = 1 / 8;
 const FULL_SHARE = 2 / 3;
@@ -42,6 +42,11 @@ export class ReplyRoom {
   readonly #budget: MemoryBudget;
   readonly #clock: Clock;
   readonly #waiting: Waiting[] = [];
+  /** They wait apart, because a write may keep a reservation for which the others wait. */
+  readonly #writes: Waiting[] = [];
+  /** The room that is kept for the replies of running writes. */
+  #grantedBytes = 0;
+  #connections = 0;
   #hasRefused = false;
   #countedBytes = 0;
   /** Since the last count. Counting all readers for each reply would be slow. */
@@ -65,6 +70,11 @@ export class ReplyRoom {
   /** The most that may be unread when a reply of this length begins. */
   #unreadMaxBefore(bytes: number): number {
     return (bytes < LONG_REPLY_BYTES ? this.#bytesMax - bytes : CROWDED_SHARE * this.#bytesMax) - this.#reservedBytes;
+  }
+
+  /** The same if that length is known. */
+  #unreadMaxBeside(bytes: number): number {
+    return Math.max(CROWDED_SHARE * this.#bytesMax, this.#bytesMax / 2 - bytes);
   }
 
   count(): number {
@@ -104,6 +114,28 @@ export class ReplyRoom {
     this.beforeCopies(Infinity, proceed);
   }
 
+  /** Numbers the connections that may ask for a grant. */
+  nextConnection(): number {
+    return (this.#connections = (this.#connections + 1) >>> 0);
+  }
+
+  /** For a write whose reply has about this length. Call `release` when the reader has got it. */
+  grant(bytes: number, proceed: (release: () => void) => void): void {
+    const release = (): void => {
+      this.#grantedBytes -= bytes;
+      this.proceed();
+    };
+    this.#writes.push({
+      unreadMax: () => this.#unreadMaxBeside(bytes) - this.#grantedBytes,
+      stallMsMax: UNREAD_STALL_MS,
+      proceed: () => {
+        this.#grantedBytes += bytes;
+        proceed(release);
+      },
+    });
+    if (this.#writes.length === 1) this.proceed();
+  }
+
   /** Call this when the command starts, and `release` when its reply is available. */
   reserve(bytes: number): void {
     this.#reservedBytes += bytes;
@@ -121,7 +153,7 @@ export class ReplyRoom {
 
   /** Whether a reply of a known length fits now. If not, room is made as if it waited, because its client will ask again. */
   hasRoomFor(bytes: number): boolean {
-    const unreadMax = (): number => Math.max(CROWDED_SHARE * this.#bytesMax, this.#bytesMax / 2 - bytes);
+    const unreadMax = (): number => this.#unreadMaxBeside(bytes);
     if (bytes <= SHORT_REPLY_BYTES || this.#countedBytes <= unreadMax()) return true;
     if (this.#hasRefused) return false;
     this.#hasRefused = this.count() > unreadMax();
@@ -155,24 +187,32 @@ export class ReplyRoom {
 
   /** Call this when a client has read its replies. */
   proceed(): void {
-    for (let [first] = this.#waiting; first && this.count() <= first.unreadMax(); [first] = this.#waiting) {
-      this.#waiting.shift();
-      this.#checked.waitedMs = this.#checked.stalledMs = 0;
-      first.proceed();
-    }
+    // More granted writes would only wait in the leader's queue, and short ones behind them.
+    while (this.#writes.length > 0 && this.#grantedBytes <= CROWDED_SHARE * this.#bytesMax && this.#startFirst(this.#writes));
+    while (this.#startFirst(this.#waiting));
+  }
+
+  #startFirst(queue: Waiting[]): boolean {
+    const [first] = queue;
+    if (!first || this.count() > first.unreadMax()) return false;
+    queue.shift();
+    this.#checked.waitedMs = this.#checked.stalledMs = 0;
+    first.proceed();
+    return true;
   }
 
   check(): void {
     const [before, atMs, bytes] = [this.#checked, this.#clock.monotonicMs(), this.count()];
     // Time during which this process was too busy to send anything doesn't count: clients couldn't read.
-    const passedMs = this.#waiting.length === 0 ? 0 : Math.min(atMs - before.atMs, 2 * UNREAD_CHECK_MS);
+    const passedMs = this.#waiting.length + this.#writes.length === 0 ? 0 : Math.min(atMs - before.atMs, 2 * UNREAD_CHECK_MS);
     const stalledMs = bytes < before.bytes ? 0 : before.stalledMs + passedMs;
     this.#checked = { atMs, bytes, stalledMs, waitedMs: before.waitedMs + passedMs };
     this.#shrinkTo(this.#bytesMax);
     this.proceed();
-    const [first] = this.#waiting;
+    const [write] = this.#writes;
+    const first = write ?? this.#waiting[0];
     if (first && (this.#checked.stalledMs >= first.stallMsMax || this.#checked.waitedMs >= WAIT_MS_MAX))
-      this.#shrinkTo(first.unreadMax() + this.#reservedBytes);
+      this.#shrinkTo(first.unreadMax() + (write ? this.#grantedBytes : this.#reservedBytes));
   }
 
   /** Call this after a count. False if that has ended `next`, which is about to get `nextBytes`. */

@@ -8,6 +8,8 @@
  * Commands of one connection keep their order. While one is held, all later ones are held, too. And nothing is sent in a new term
  * before everything sent in the previous term has an outcome: a command that was rejected has to be sent again before the later
  * ones. The parts of a run are treated like single commands, so only those without effect are sent again.
+ *
+ * A write that the leader has rejected for the length of its reply is held in the same way, until this member has room for that (rule S17).
  */
 import type { Halt } from '../../api/node-status.ts';
 import { mayWait } from '../../store/command.ts';
@@ -16,6 +18,7 @@ import { UNBLOCKED } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
 import type { SpaceOperation } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { Admission } from '../writes/admission.ts';
@@ -30,6 +33,7 @@ import type {
   Outcome,
   OutcomeCallback,
   ReadAfterWrite,
+  Ticket,
   Write,
 } from './command-service.ts';
 import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
@@ -43,11 +47,14 @@ export type ClientRequest = Write | ReadAfterWrite | OrderedRun | SpaceOperation
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  'executeNow' | 'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
+  'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
+  readonly memory: MemoryBudget;
   readonly writeGaps: WriteGaps;
+  /** See `ShardService.executeNow`. */
+  executeNow(request: Arrival, done: OutcomeCallback, ticket: Ticket): Executed | null;
   /** The term in which requests can be executed now; null while there is no leader for them. */
   leaderTerm(): number | null;
   /** A change of term can discard writes (`Protocol.isAsynchronous`). */
@@ -60,7 +67,7 @@ export interface RequestTarget extends Pick<
    *
    * @returns a function that ends the wait of a command that may block; null for other requests
    */
-  execute(request: ClientRequest, done: OutcomeCallback): StopWaiting | null;
+  execute(request: ClientRequest, done: OutcomeCallback, ticket: Ticket): StopWaiting | null;
 }
 
 interface Call {
@@ -77,12 +84,20 @@ interface Call {
   refusal: string | null;
 }
 
+/** A grant also covers some of the later commands of a run. */
+const GRANTED_BYTES_MIN = 256 * 1024;
+const GRANTED_BYTES_MAX = 2 ** 30;
+
 const OVERTAKEN = 'a later command of this connection was executed first';
 const BEHIND = 'an earlier command of this connection has no outcome yet';
 
 export class ClientCalls implements ShardService {
   readonly #target: RequestTarget;
   readonly #holding: HeldCallsTimer;
+  readonly #ticket: Ticket;
+  /** The room that the first held call needs; 0 if it needs none. */
+  #wantedBytes = 0;
+  #awaitsRoom = false;
   /** In order of `number`. */
   #held: Call[] = [];
   #calls = 0;
@@ -111,16 +126,18 @@ export class ClientCalls implements ShardService {
   constructor(target: RequestTarget, holding: HeldCallsTimer) {
     this.#target = target;
     this.#holding = holding;
+    this.#ticket = { connection: target.memory.replies.nextConnection(), grantedBytes: 0 };
   }
 
   executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
     const term = this.#target.leaderTerm();
     if (term === null || !this.#keepsOrder(term) || this.#executed < this.#inFlight) return null;
     const call = this.#callOf(request, operationBytes(request), done, Infinity);
-    const executed = this.#target.executeNow(request, (outcome, part) => {
+    const onOutcome: OutcomeCallback = (outcome, part) => {
       this.#executed -= part?.count ?? 1;
       this.#onOutcome(partOf(call, part), term, outcome);
-    });
+    };
+    const executed = this.#target.executeNow(request, onOutcome, this.#ticket);
     if (!executed) return null;
     this.#target.admission.enter(call.run?.slice(0, executed.count).bytes ?? call.bytes, executed.count);
     this.#term = term;
@@ -198,6 +215,7 @@ export class ClientCalls implements ShardService {
 
   /** Sends held calls if possible, and rejects those that were held for too long. True if calls are still held. */
   resume(nowMs: number): boolean {
+    if (this.#wantedBytes > 0) return false;
     while (this.#held[0] && this.#held[0].deadlineMs <= nowMs) {
       const call = this.#held.shift();
       if (call) this.#refuse(call, call.refusal);
@@ -206,6 +224,26 @@ export class ClientCalls implements ShardService {
     const isDue = term !== this.#term || nowMs >= this.#resendAtMs;
     if (term !== null && this.#inFlight === 0 && isDue) for (const call of this.#held.splice(0)) this.#send(call, term);
     return this.#held.length > 0;
+  }
+
+  /** Calls don't time out meanwhile: the room ends the clients that don't read. */
+  #askForRoom(): void {
+    if (this.#inFlight > 0 || this.#awaitsRoom) return;
+    const grantedBytes = this.#wantedBytes;
+    this.#awaitsRoom = true;
+    this.#target.memory.replies.grant(grantedBytes, (release) => {
+      const term = this.#inFlight === 0 ? this.#target.leaderTerm() : null;
+      [this.#awaitsRoom, this.#wantedBytes] = [false, 0];
+      for (const call of this.#held) call.deadlineMs = this.#target.clock.monotonicMs() + HOLD_MS;
+      const [first, ...later] = term === null ? [] : this.#held.splice(0);
+      if (term === null || !first) {
+        this.#holding.add(this);
+        this.#target.clock.schedule(0, release);
+        return;
+      }
+      this.#send(first, term, { connection: this.#ticket.connection, grantedBytes }, release);
+      for (const call of later) this.#send(call, term);
+    });
   }
 
   #callOf(request: ClientRequest, bytes: number, done: OutcomeCallback, holdMs: number): Call {
@@ -228,7 +266,8 @@ export class ClientCalls implements ShardService {
     else this.#hold(call);
   }
 
-  #send(call: Call, term: number): void {
+  /** @param release gives back the room of the ticket */
+  #send(call: Call, term: number, ticket = this.#ticket, release?: () => void): void {
     this.#term = term;
     if (call.request.type === 'last-touches' && this.#target.mayDiscardWrites()) this.#watchTerm ??= term;
     const hasWatches = call.request.type === 'transaction' && call.request.watches.length > 0;
@@ -236,17 +275,26 @@ export class ClientCalls implements ShardService {
       // The watched change may have been discarded, and its revision may now belong to another change.
       this.#watchTerm = null;
       this.#target.clock.schedule(0, () => this.#end(call, { type: 'replied', reply: NULL_ARRAY }));
+      if (release) this.#target.clock.schedule(0, release);
       return;
     }
     this.#inFlight += call.run?.count ?? 1;
     const isRead = isReadCall(call.request);
     const newestWrite = this.#newestWrite;
     const request = isRead && newestWrite > this.#seenThrough ? { ...call.request, followsWrites: true } : call.request;
-    this.#stopWaiting = this.#target.execute(request, (outcome, part) => {
+    let unreleased = release;
+    const onOutcome: OutcomeCallback = (outcome, part) => {
       this.#stopWaiting = null;
       if (isRead && outcome.type === 'replied') this.#seenThrough = Math.max(this.#seenThrough, newestWrite);
       this.#onOutcome(partOf(call, part), term, outcome);
-    });
+      unreleased?.();
+      unreleased = undefined;
+    };
+    this.#stopWaiting = this.#target.execute(request, onOutcome, ticket);
+    // A command that blocks could keep its room forever.
+    if (!this.#stopWaiting || !release) return;
+    unreleased = undefined;
+    this.#target.clock.schedule(RESEND_MS, release);
   }
 
   #onOutcome(call: Call, term: number, result: Outcome): void {
@@ -262,7 +310,7 @@ export class ClientCalls implements ShardService {
     if (!wasReadHere && result.type !== 'refused') this.#wrote(call, term);
     const outcome = onlyReads ? asRepeatable(result) : result;
     if (outcome.type !== 'refused') this.#carriedOut(call, outcome);
-    else if (outcome.code !== 'LOADING' || this.#isClosed) this.#end(call, outcome);
+    else if ((outcome.code !== 'LOADING' && !('replyBytes' in outcome)) || this.#isClosed) this.#end(call, outcome);
     else if (call.number < this.#newestDone) this.#refuse(call, OVERTAKEN);
     else {
       const nowMs = this.#target.clock.monotonicMs();
@@ -270,7 +318,10 @@ export class ClientCalls implements ShardService {
       call.deadlineMs = Math.min(call.deadlineMs, nowMs + HOLD_MS);
       this.#resendAtMs = nowMs + RESEND_MS;
       this.#hold(call);
+      if ('replyBytes' in outcome)
+        this.#wantedBytes = Math.min(Math.max(this.#wantedBytes, outcome.replyBytes, GRANTED_BYTES_MIN), GRANTED_BYTES_MAX);
     }
+    if (this.#wantedBytes > 0) this.#askForRoom();
   }
 
   #wrote({ number }: Call, term: number): void {

@@ -16,7 +16,7 @@ import type { Operation, TransactionOperation } from '../../store/operation.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Run } from '../../store/run.ts';
 
-/** The session repeats the read later, so clients never get this code: see `CommandService.read`. */
+/** The command is repeated once its reply has room, so clients never get this code: see `ShardService.read` and `Ticket`. */
 export const CROWDED = 'CROWDED';
 
 /**
@@ -27,7 +27,7 @@ export const CROWDED = 'CROWDED';
 export type Outcome =
   | { readonly type: 'replied'; readonly reply: Reply }
   | { readonly type: 'refused'; readonly code: 'LOADING' | 'OOM'; readonly message: string }
-  | { readonly type: 'refused'; readonly code: typeof CROWDED; readonly message: string }
+  | { readonly type: 'refused'; readonly code: typeof CROWDED; readonly message: string; readonly replyBytes?: number }
   | { readonly type: 'unknown'; readonly message: string };
 
 /**
@@ -43,8 +43,17 @@ export function forPart<Result>(done: (result: Result, part?: Run) => void, whol
 
 /** @param replyBytesMax the limit with which the read ran */
 export function outcomeOfRead(reply: Reply, replyBytesMax: number): Outcome {
-  if (reply !== REPLY_TOO_LONG || replyBytesMax >= REPLY_BYTES_MAX) return { type: 'replied', reply };
-  return { type: 'refused', code: CROWDED, message: 'other replies have to be read first' };
+  return reply !== REPLY_TOO_LONG || replyBytesMax >= REPLY_BYTES_MAX ? { type: 'replied', reply } : NO_ROOM;
+}
+
+export const NO_ROOM = { type: 'refused', code: CROWDED, message: 'other replies have to be read first' } as const;
+
+/** Goes to the leader with a client's request, which may then be rejected as `CROWDED`, with `replyBytes` (writes/reply-grants.ts). */
+export interface Ticket {
+  /** Unique on the client's member. */
+  readonly connection: number;
+  /** The room that this member keeps for the replies of the request. The leader counts it down. */
+  grantedBytes: number;
 }
 
 /** Facts about the node for INFO, HELLO and TIME. */

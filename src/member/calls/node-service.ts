@@ -13,7 +13,7 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { Arrival, CommandFacts, Executed, NodeFacts, OutcomeCallback, ShardService } from './command-service.ts';
+import type { Arrival, CommandFacts, Executed, NodeFacts, OutcomeCallback, ShardService, Ticket } from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
@@ -52,8 +52,8 @@ export class NodeService implements RequestTarget, LocalNode {
     return this.#node.serving?.shards ?? null;
   }
 
-  executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
-    return this.#node.serving?.commands.executeNow(request, done) ?? null;
+  executeNow(request: Arrival, done: OutcomeCallback, ticket: Ticket): Executed | null {
+    return this.#node.serving?.commands.executeNow(request, done, ticket) ?? null;
   }
 
   leaderTerm(): number | null {
@@ -76,15 +76,15 @@ export class NodeService implements RequestTarget, LocalNode {
     return serving ? serving.replicas.wait(count, timeoutMs, done) : ports.clock.schedule(0, () => done(0));
   }
 
-  execute(request: ClientRequest, done: OutcomeCallback): StopWaiting | null {
+  execute(request: ClientRequest, done: OutcomeCallback, ticket?: Ticket): StopWaiting | null {
     const { serving } = this.#node;
     if (!serving) {
       const message = this.unavailableReason();
       this.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message }));
     } else if (request.type === 'read' && mayWait(request.command)) return serving.waitingReads.begin(request, done);
     else if (isReadCall(request)) serving.reads.read(request, done);
-    else if (request.type === 'command' && mayWait(request)) return serving.blocked.begin(request, done);
-    else serving.commands.write(request, done);
+    else if (request.type === 'command' && mayWait(request)) return serving.blocked.begin(request, done, ticket);
+    else serving.commands.write(request, done, ticket);
     return null;
   }
 

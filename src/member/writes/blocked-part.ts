@@ -13,7 +13,7 @@ import type { Random } from '../../base/random.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { isBlockedReply } from '../calls/outcome-reply.ts';
-import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import type { Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from './command-handler.ts';
@@ -58,7 +58,7 @@ export class BlockedPart implements ReplicaComponent {
     this.#process = random.uint32();
   }
 
-  begin(command: Command, done: OutcomeCallback): StopWaiting {
+  begin(command: Command, done: OutcomeCallback, ticket?: Ticket): StopWaiting {
     this.#requests += 1;
     const request = this.#requests;
     const { timeoutMs } = waitOf(command);
@@ -66,7 +66,7 @@ export class BlockedPart implements ReplicaComponent {
     const progress = { term: 0, submissions: 0, isWaiting: false, hasWaited: false, isCovered: false, ending: null };
     const blocked = { command, done, deadlineMs, ...progress };
     this.#open.set(request, blocked);
-    this.#submit(request, blocked);
+    this.#submit(request, blocked, ticket);
     return (reply) => this.#stop(request, reply);
   }
 
@@ -136,7 +136,7 @@ export class BlockedPart implements ReplicaComponent {
     return { member: this.#replica.status.id, process: this.#process, request };
   }
 
-  #submit(request: number, blocked: Blocked): void {
+  #submit(request: number, blocked: Blocked, ticket?: Ticket): void {
     if (this.#open.get(request) !== blocked) return;
     if (blocked.ending) {
       this.#finish(request, { type: 'replied', reply: blocked.ending });
@@ -146,7 +146,7 @@ export class BlockedPart implements ReplicaComponent {
     blocked.isCovered = false;
     blocked.submissions += 1;
     blocked.term = this.#replica.status.term;
-    this.#commands.write({ type: 'blocking', waiter: this.#idOf(request), command: blocked.command }, (outcome) => {
+    const done: OutcomeCallback = (outcome) => {
       // It may have been served before the leader's answer arrived.
       if (this.#open.get(request) !== blocked) return;
       const isInLog = this.#replica.state.isWaiting(this.#idOf(request));
@@ -166,7 +166,8 @@ export class BlockedPart implements ReplicaComponent {
         // The command may still be committed. Cancel it, because its client already has a reply.
         if (outcome.type === 'unknown') this.#cancel(request, 'none');
       }
-    });
+    };
+    this.#commands.write({ type: 'blocking', waiter: this.#idOf(request), command: blocked.command }, done, ticket);
   }
 
   #stop(request: number, reply: StopWaitingOperation['reply']): void {

@@ -10,7 +10,7 @@ import type { Operation } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { forPart } from '../calls/command-service.ts';
-import type { Arrival, Executed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
+import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { ForwardTable } from './forward-table.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
@@ -44,7 +44,7 @@ export type Fullness = 'no' | 'memory' | 'disk';
 const FORWARDED_SHARE = 1 / 4;
 /** Such as the end of a blocked command's wait, which later writes rely on. */
 const ALWAYS_ACCEPTED_BYTES_MAX = 4096;
-/** From this feature level on, every member knows runs. */
+/** From this feature level on, every member knows runs and tickets. */
 const RUNS_LEVEL = 4;
 
 export class CommandHandler implements ReplicaComponent {
@@ -100,14 +100,14 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   /** See `ShardService.executeNow`. */
-  executeNow(operation: Arrival, done: OutcomeCallback): Executed | null {
+  executeNow(operation: Arrival, done: OutcomeCallback, ticket?: Ticket): Executed | null {
     if (!this.#mayOvertake || !this.#leader.isReady) return null;
     const { isFast } =
       operation.type === 'run' ? operation.run : (operation.type === 'command' ? operation : operation.command).definition;
     // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).
     if (!isFast && this.#replica.network.isFlushed?.() === false) return null;
     this.#leader.catchUp(this.#clock.monotonicMs());
-    const executed = this.#leader.execute({ operation, done }, true);
+    const executed = this.#leader.execute({ operation, done, ticket }, true);
     return executed.count > 0 ? executed : null;
   }
 
@@ -132,8 +132,8 @@ export class CommandHandler implements ReplicaComponent {
     if (full) this.keepOrder();
   }
 
-  write(operation: OrderedOperation, done: OutcomeCallback): void {
-    this.#arrived.push({ operation, done });
+  write(operation: OrderedOperation, done: OutcomeCallback, ticket?: Ticket): void {
+    this.#arrived.push({ operation, done, ticket });
     if (operation.type === 'stop-waiting' || (operation.type === 'transaction' && operation.watches.length > 0)) this.keepOrder();
     this.#replica.wake();
   }
@@ -163,7 +163,7 @@ export class CommandHandler implements ReplicaComponent {
     const status = this.#replica.status;
     const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
     const pages = this.#readAhead(requests);
-    for (const { request, operation } of requests) {
+    for (const { request, operation, ticket } of requests) {
       if (status.role !== 'leader' || status.term !== term) {
         this.#answer(from, request, {
           type: 'refused',
@@ -185,7 +185,7 @@ export class CommandHandler implements ReplicaComponent {
         this.#countForwarded(from.id, -(part?.bytes ?? bytes));
         this.#answer(from, request, outcome, spanOf(part));
       };
-      this.#writes.push({ operation, done, deadlineMs, pages, origin: { member: from.id, request } });
+      this.#writes.push({ operation, done, deadlineMs, pages, ticket, origin: { member: from.id, request } });
     }
     this.#replica.wake();
   }
@@ -364,7 +364,8 @@ export class CommandHandler implements ReplicaComponent {
 
   #forward(leader: Member, status: CoreStatus): void {
     if (this.#arrived.length === 0) return;
-    if (this.#replica.state.featureLevel < RUNS_LEVEL) this.#arrived = this.#arrived.flatMap(withoutRuns);
+    const isOld = this.#replica.state.featureLevel < RUNS_LEVEL;
+    if (isOld) this.#arrived = this.#arrived.flatMap(withoutRuns);
     const nowMs = this.#clock.monotonicMs();
     const { term } = status;
     const shareBytes = this.#shareBytes(status);
@@ -381,10 +382,11 @@ export class CommandHandler implements ReplicaComponent {
       bytes = 0;
     };
     let sent = 0;
-    for (const { operation, done } of this.#arrived) {
+    for (const { operation, done, ticket } of this.#arrived) {
       if (this.#forwards.bytes >= shareBytes) break;
       sent += 1;
-      requests.push(this.#forwards.begin(operation, leader.id, term, nowMs, done));
+      const { request } = this.#forwards.begin(operation, leader.id, term, nowMs, done);
+      requests.push({ request, operation, ticket: isOld ? undefined : ticket });
       bytes += operationBytes(operation);
       if (bytes >= this.#limits.entryBytesMax) flush();
     }

@@ -13,7 +13,8 @@ import { readReply, writeReply } from '../../base/reply-codec.ts';
 import { keepReceived } from '../../net/peer/length-prefix.ts';
 import type { OutgoingFrame } from '../../net/peer/peer-network.ts';
 import type { OrderedOperation } from './operations.ts';
-import type { Outcome } from '../calls/command-service.ts';
+import { NO_ROOM } from '../calls/command-service.ts';
+import type { Outcome, Ticket } from '../calls/command-service.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import { releaseReply } from '../../base/reply.ts';
@@ -23,6 +24,7 @@ export interface ForwardedRequest {
   /** Unique since the sender started. */
   readonly request: number;
   readonly operation: OrderedOperation;
+  readonly ticket?: Ticket | undefined;
 }
 
 export interface ForwardedAnswer {
@@ -35,6 +37,8 @@ export interface ForwardedAnswer {
 /** From feature level 4 on: the kind of a request that is a run, and that of an outcome that begins with a span. */
 const RUN = 2;
 const PART = 3;
+/** Likewise: the kind of a request that begins with a ticket, and that of its rejection for the length of its reply. */
+const TICKET = 4;
 
 /** The order defines their codes in frames. */
 const refusalCodes = ['LOADING', 'OOM', 'CROWDED'] as const;
@@ -54,10 +58,11 @@ const FIRST_PART_BYTES_MAX = 128 * 1024;
 
 function requestParts(term: number, requests: readonly ForwardedRequest[]): BytePart[] {
   let bytes = 0;
-  for (const { operation } of requests) bytes += operation.type === 'run' ? 32 + operation.run.bytes : USUAL_REQUEST_BYTES;
+  for (const { operation } of requests) bytes += operation.type === 'run' ? 48 + operation.run.bytes : USUAL_REQUEST_BYTES;
   const writer = new PartsWriter(Math.min(FIRST_PART_BYTES_MAX, bytes)).uint53(term).uint32(requests.length);
-  for (const { request, operation } of requests) {
+  for (const { request, operation, ticket } of requests) {
     writer.uint53(request);
+    if (ticket) writer.uint8(TICKET).uint32(ticket.connection).uint32(ticket.grantedBytes);
     if (operation.type === 'run') writeRun(writer.uint8(RUN), operation.run);
     else if (operation.type === 'read-after-write') writeSingleBatch(writer.uint8(1), operation.command);
     else writeSingleBatch(writer.uint8(0), operation);
@@ -85,18 +90,20 @@ export function decodeForwardRequests(
   const requests: ForwardedRequest[] = [];
   for (let position = 0; position < count; position += 1) {
     const request = reader.uint53();
-    const kind = reader.uint8();
+    const first = reader.uint8();
+    const ticket = first === TICKET ? { connection: reader.uint32(), grantedBytes: reader.uint32() } : undefined;
+    const kind = ticket ? reader.uint8() : first;
     if (kind === RUN) {
-      requests.push({ request, operation: { type: 'run', run: readRun(reader, asBuffer(bytes), catalog.runs) } });
+      requests.push({ request, operation: { type: 'run', run: readRun(reader, asBuffer(bytes), catalog.runs) }, ticket });
       continue;
     }
     const isRead = kind === 1;
     const length = reader.uint32();
     reader.skip(length);
     const operation = decodeBatch(reader.offset - length, reader.offset).operations[0];
-    if (operation && !isRead) requests.push({ request, operation });
+    if (operation && !isRead) requests.push({ request, operation, ticket });
     else if (operation?.type === 'command') {
-      requests.push({ request, operation: { type: 'read-after-write', command: operation } });
+      requests.push({ request, operation: { type: 'read-after-write', command: operation }, ticket });
     } else throw new MalformedBytesError('a forwarded request carries no operation');
   }
   reader.end();
@@ -120,7 +127,8 @@ export function writeOutcome(writer: ByteWriter, outcome: Outcome): void {
   if (outcome.type === 'replied') {
     writeReply(writer.uint8(0), outcome.reply);
     releaseReply(outcome.reply);
-  } else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
+  } else if ('replyBytes' in outcome) writer.uint8(TICKET).uint53(outcome.replyBytes);
+  else if (outcome.type === 'refused') writer.uint8(1).uint8(refusalCodes.indexOf(outcome.code)).text(outcome.message);
   else writer.uint8(2).text(outcome.message);
 }
 
@@ -232,6 +240,7 @@ export function decodeForwardAnswers(bytes: Uint8Array): ForwardedAnswer[] {
 export function readOutcome(reader: ByteReader, type = reader.uint8()): Outcome {
   if (type === 0) return { type: 'replied', reply: readReply(reader) };
   if (type === 2) return { type: 'unknown', message: reader.text() };
+  if (type === TICKET) return { ...NO_ROOM, replyBytes: reader.uint53() };
   const code = refusalCodes[reader.uint8()];
   if (type !== 1 || !code) throw new MalformedBytesError('a forwarded outcome is of an unknown kind');
   return { type: 'refused', code, message: reader.text() };

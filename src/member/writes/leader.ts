@@ -10,9 +10,10 @@ import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
-import { errorReply } from '../../base/reply.ts';
+import { errorReply, releaseReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
+import { NO_ROOM } from '../calls/command-service.ts';
 import type { Executed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN, WORK_PER_TURN } from '../limits.ts';
 import type { Log } from '../log.ts';
@@ -24,15 +25,17 @@ import type { Admission } from './admission.ts';
 import type { Freeze } from './freeze.ts';
 import { operationBytes, waitingPart } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
+import { ReplyGrants } from './reply-grants.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
+import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import { isPageError } from '../../pages/page-file.ts';
-import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import { REPLY_TOO_LONG, REPLY_UNWANTED } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
@@ -74,6 +77,9 @@ export class Leader implements ReplicaComponent {
   readonly #clock: Clock;
   readonly #throttle: WriteThrottler;
   readonly #orphans = new Orphans();
+  readonly #grants: ReplyGrants;
+  /** The length of the last reply that `#isShort` was asked about. */
+  #measuredBytes = 0;
   /** The term in which this member leads and has applied all entries of earlier leaders; null if there is none. */
   #term: number | null = null;
   #appliedTerm = 0;
@@ -107,6 +113,7 @@ export class Leader implements ReplicaComponent {
     this.#clock = parts.ports.clock;
     this.admission = parts.admission;
     this.#throttle = new WriteThrottler(parts.admission);
+    this.#grants = new ReplyGrants(parts.memory);
   }
 
   /** Whether an operation may run now. */
@@ -141,6 +148,10 @@ export class Leader implements ReplicaComponent {
   execute(waiting: WaitingOperation, isArriving = false): Executed {
     const { operation } = waiting;
     const before = this.#replyBytes;
+    if (!this.#grants.admit(waiting)) {
+      this.#holdReply(waiting, { ...NO_ROOM, replyBytes: 0 });
+      return { count: operation.type === 'run' ? operation.run.count : 1, replyBytes: 0 };
+    }
     const count =
       operation.type === 'run'
         ? this.#executeRun(waiting, operation.run, isArriving)
@@ -150,8 +161,11 @@ export class Leader implements ReplicaComponent {
 
   #executeOne(waiting: WaitingOperation, operation: Operation, isArriving: boolean): number {
     const { done, origin } = waiting;
-    const reply = operation.type === 'command' ? this.#run(operation, isArriving, origin) : this.#write(operation, origin);
-    if (reply) this.#holdReply(waiting, { type: 'replied', reply });
+    const { type } = operation;
+    const hasRoom = this.#grants.hasRoom(waiting) || (type !== 'command' && type !== 'transaction' && type !== 'blocking');
+    const reply =
+      type === 'command' ? this.#run(operation, isArriving, hasRoom, origin) : this.#write(operation, origin, hasRoom);
+    if (reply) this.#holdReply(waiting, this.#outcomeOf(waiting, reply));
     else if (isArriving) return 0;
     else if (operation.type === 'command')
       this.#runSlowly(operation, (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome)), origin);
@@ -171,9 +185,9 @@ export class Leader implements ReplicaComponent {
     const replyBytesMax = this.#replyBytes + SHORT_REPLIES_BYTES;
     for (let next = cursor.next; next; next = cursor.next) {
       if (!this.#runDirect(cursor)) {
-        const reply = this.#run(cursor.command(), isArriving);
+        const reply = this.#run(cursor.command(), isArriving, this.#grants.hasRoom(waiting));
         if (!reply) break;
-        cursor.add({ type: 'replied', reply });
+        cursor.add(this.#outcomeOf(waiting, reply), reply === REPLY_UNWANTED ? run.count - cursor.done : 1);
       }
       // The log gets only the replies of writes.
       if (origin && cursor.next?.definition.isWrite !== next.definition.isWrite) cursor.endPart();
@@ -183,6 +197,17 @@ export class Leader implements ReplicaComponent {
     this.#cursor = null;
     return cursor.done;
   }
+
+  #outcomeOf(waiting: WaitingOperation, reply: Reply): Outcome {
+    if (reply !== REPLY_UNWANTED) {
+      this.#grants.spend(waiting, encodedBytes(reply));
+      return { type: 'replied', reply };
+    }
+    this.#grants.reject(waiting);
+    return { ...NO_ROOM, replyBytes: this.#measuredBytes };
+  }
+
+  readonly #isShort = (reply: Reply): boolean => (this.#measuredBytes = encodedBytes(reply)) <= SHORT_REPLY_BYTES;
 
   /** The outcome of what has just run waits for its round (rule S27). */
   #holdReply(waiting: WaitingOperation, outcome: Outcome, part?: Run): void {
@@ -203,13 +228,23 @@ export class Leader implements ReplicaComponent {
     this.#parts.memory.add('replies', bytes);
   }
 
-  /** Null, without any effect, for a script that takes too long to run without a pause, and for a long read that is arriving. */
-  #run(command: Command, isArriving: boolean, origin?: Origin): Reply | null {
+  /**
+   * Null, without any effect, for a script that takes too long to run without a pause, and for a long read that is arriving.
+   *
+   * @param hasRoom if false, a command with a long reply has no effect either, and the result is REPLY_UNWANTED
+   */
+  #run(command: Command, isArriving: boolean, hasRoom: boolean, origin?: Origin): Reply | null {
     const { isScript } = command.definition;
     if (isScript && !this.#parts.watchdog.tryQuickly(command)) return null;
     const isWrite = command.action.type === 'write';
-    const reply = isWrite ? this.#write(command, origin) : this.#read(command, isArriving ? SHORT_REPLIES_BYTES : undefined);
+    const reply = isWrite
+      ? this.#write(command, origin, hasRoom)
+      : this.#read(command, isArriving ? SHORT_REPLIES_BYTES : undefined);
     if (isArriving && !isWrite && reply === REPLY_TOO_LONG) return null;
+    if (!isWrite && !hasRoom && !this.#isShort(reply)) {
+      releaseReply(reply);
+      return isArriving ? null : REPLY_UNWANTED;
+    }
     if (!isScript || reply !== SCRIPT_TIMED_OUT) return reply;
     this.#parts.watchdog.wasSlow(command);
     return null;
@@ -267,7 +302,7 @@ export class Leader implements ReplicaComponent {
     return nowMs;
   }
 
-  #write(operation: Operation, origin?: Origin): Reply {
+  #write(operation: Operation, origin?: Origin, hasRoom = true): Reply {
     const { state } = this.#replica;
     const { type } = operation;
     if (state.isStandby && type !== 'primary-site') {
@@ -280,7 +315,7 @@ export class Leader implements ReplicaComponent {
     if (type === 'transaction') this.#parts.watchdog.allowWithoutPause();
     if (type === 'raise-feature-level') this.#holdUntil(this.round);
     try {
-      return state.drafts.run(operation, origin);
+      return state.drafts.run(operation, origin, hasRoom ? undefined : this.#isShort);
     } catch (error) {
       return this.#failed(error);
     }
@@ -561,6 +596,7 @@ export class Leader implements ReplicaComponent {
   expire(nowMs: number, bytesPerSecondMax: number): void {
     this.#throttle.tick(bytesPerSecondMax, nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
+    this.#grants.tick(nowMs);
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }
 

@@ -1,7 +1,7 @@
 /** What waits to be run by the leader, and how much room it needs. */
 import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
-import type { OrderedRun, OutcomeCallback, ReadAfterWrite } from '../calls/command-service.ts';
+import type { OrderedRun, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { Command } from '../../store/command.ts';
 import type { Run } from '../../store/run.ts';
@@ -19,6 +19,7 @@ export interface WaitingOperation {
   readonly deadlineMs?: number;
   /** Who forwarded it to this member. */
   readonly origin?: Origin;
+  readonly ticket?: Ticket | undefined;
 }
 
 /** A part of a waiting run that has to wait by itself. */

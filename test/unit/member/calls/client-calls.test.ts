@@ -4,6 +4,7 @@ import { Subscriptions } from '../../../../src/member/channels/subscriptions.ts'
 import fc from 'fast-check';
 import { Admission } from '../../../../src/member/writes/admission.ts';
 import { ClientCalls, HeldCallsTimer } from '../../../../src/member/calls/client-calls.ts';
+import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import type { ClientRequest, RequestTarget } from '../../../../src/member/calls/client-calls.ts';
 import type { Outcome, OutcomeCallback } from '../../../../src/member/calls/command-service.ts';
 import { HOLD_MS, RESEND_MS } from '../../../../src/member/limits.ts';
@@ -19,11 +20,14 @@ const REPLIED: Outcome = { type: 'replied', reply: OK };
 const REFUSED: Outcome = { type: 'refused', code: 'LOADING', message: 'the leader changed' };
 const UNKNOWN: Outcome = { type: 'unknown', message: 'the connection broke' };
 
+const MIB = 1024 * 1024;
+
 /** A member with one client connection. The test controls the leader and the outcomes. */
 class Scene implements RequestTarget {
   readonly time = new VirtualTime();
   readonly clock = this.time;
   readonly admission = new Admission(1000, 1_000_000);
+  readonly memory = new MemoryBudget({ dataBytesMax: 0, poolBytes: 8 * MIB }, this.time);
   readonly writeGaps = new WriteGaps(this.time);
   term: number | null = 1;
   /** Commands sent and still without an outcome, by key. */
