@@ -7,13 +7,18 @@ import type { RespAddress } from '../resp-client.ts';
 
 export type Words = readonly (string | Buffer | number)[];
 
+const [LINE_FEED, RETURN, BULK, ARRAY, MINUS, ZERO] = [0x0a, 0x0d, 0x24, 0x2a, 0x2d, 0x30];
+
 export class LoadClient {
   readonly socket: Socket;
   readonly #onError: (message: string) => void;
   /** The items that are still expected, including nested ones. */
   #missing = 0;
   #skipped = 0;
-  #line = '';
+  /** Of the line that is being read. */
+  #kind = 0;
+  #length = 0;
+  #error = '';
   #done: (() => void) | null = null;
 
   constructor(address: RespAddress, password: string, onError: (message: string) => void, secureContext?: SecureContext) {
@@ -32,7 +37,7 @@ export class LoadClient {
     for (const words of commands) {
       text += `*${words.length}\r\n`;
       for (const word of words) {
-        if (!Buffer.isBuffer(word)) text += `$${String(word).length}\r\n${word}\r\n`;
+        if (typeof word !== 'object') text += `$${`${word}`.length}\r\n${word}\r\n`;
         else if (word.length < 4096) text += `$${word.length}\r\n${word.toString('latin1')}\r\n`;
         else {
           this.socket.write(`${text}$${word.length}\r\n`, 'latin1');
@@ -53,27 +58,29 @@ export class LoadClient {
     return !this.socket.destroyed;
   }
 
+  /** It uses no globals and few strings, because each global takes a slow detour in Jest. */
   #read(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length;) {
-      const skipped = Math.min(this.#skipped, bytes.length - at);
-      this.#skipped -= skipped;
-      at += skipped;
-      if (skipped > 0) continue;
-      const end = bytes.indexOf(0x0a, at);
-      this.#line += bytes.toString('latin1', at, end < 0 ? bytes.length : end);
-      if (end < 0) return;
-      at = end + 1;
-      this.#takeLine();
+    let at = this.#skipped;
+    while (at < bytes.length) {
+      const byte = bytes[at++] ?? 0;
+      if (this.#kind === 0) this.#kind = byte;
+      else if (byte === LINE_FEED) at += this.#takeLine();
+      else if (byte === RETURN) continue;
+      else if (this.#kind === MINUS) this.#error += bytes.toString('latin1', at - 1, at);
+      else this.#length = byte === MINUS || this.#length < 0 ? -1 : (10 * this.#length + byte - ZERO) | 0;
     }
+    this.#skipped = at - bytes.length;
     if (this.#missing === 0 && this.#skipped === 0) this.#done?.();
   }
 
-  #takeLine(): void {
-    const [kind, rest] = [this.#line[0], this.#line.slice(1, -1)];
-    this.#line = '';
-    this.#missing -= 1;
-    if (kind === '-') this.#onError(rest);
-    else if (kind === '*') this.#missing += Math.max(0, Number(rest));
-    else if (kind === '$' && rest !== '-1') this.#skipped = Number(rest) + 2;
+  /** Returns how many bytes follow it. */
+  #takeLine(): number {
+    const kind = this.#kind;
+    const length = this.#length;
+    this.#kind = this.#length = 0;
+    this.#missing += kind === ARRAY && length > 0 ? length - 1 : -1;
+    if (kind === MINUS) this.#onError(this.#error);
+    this.#error = '';
+    return kind === BULK && length >= 0 ? length + 2 : 0;
   }
 }
