@@ -1,5 +1,5 @@
 /**
- * Rule S17: no command builds its reply ahead. The replies of each crowd together are larger than the memory that a member has left, and
+ * Rule S17: no command builds its reply ahead. The replies of a crowd together are larger than the memory that a member has left, and
  * many times its room for unread replies. So a member that builds them ahead exceeds its memory, or has to disconnect clients.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
@@ -17,7 +17,9 @@ const MIB = 1024 * 1024;
 const LIMIT_MIB = 320;
 /** The rest is for the pages of Node.js and for the kernel. A member without clients takes about 110 MiB of this. */
 const PEAK_MIB_MAX = 256;
-const CLIENTS = { long: 170, short: 10 };
+const CLIENTS = { long: 170, logged: 50, short: 10 };
+/** Each of these calls adds megabytes to the log, which takes most of its time. Their replies are still twice the room. */
+const LOGGED_CALLS = /^(getset|b?lmove|b?rpoplpush|xreadgroup|xclaim|xautoclaim) /;
 const LONG_REPLY_BYTES = 32 * 1024;
 /** All calls go to a follower. What the leader does for its own clients only depends on the kind of call, so it gets one of each. */
 const LEADER_CALLS = /^(get|getrange|mget|keys|hgetall|getex|getset|hgetex|blmove|xread|evalsha|evalsha_ro|publish|multi|incr) /;
@@ -49,7 +51,7 @@ async function createKeys(call: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  const limits = { segmentBytes: 16 * MIB, unreadBytesMax: 24 * MIB };
+  const limits = { segmentBytes: 16 * MIB, unreadBytesMax: 20 * MIB };
   cluster = await LocalCluster.create({ program, memoryLimit: `${LIMIT_MIB}Mi`, limits });
   const leader = await cluster.leader();
   const follower = cluster.members.find((member) => member !== leader);
@@ -69,7 +71,7 @@ test.each(CROWDS)(
     const [first, commands] = [connect(role), commandsOf(call)];
     await first.run(commands);
     expect(errors).toEqual([]);
-    const length = first.socket.bytesRead > LONG_REPLY_BYTES ? CLIENTS.long : CLIENTS.short;
+    const length = CLIENTS[first.socket.bytesRead <= LONG_REPLY_BYTES ? 'short' : LOGGED_CALLS.test(call) ? 'logged' : 'long'];
     const crowd = Array.from({ length }, () => connect(role));
     await Promise.all(crowd.map((client) => client.run([['PING']])));
     const answered = await Promise.all(crowd.map((client) => client.run(commands)));
