@@ -1,0 +1,55 @@
+# Three members in three zones, with room for 20 GiB of data and backups in S3 (docs/guides/production.md).
+# Create the bucket and the Secrets s3-credentials and archive-key first (docs/guides/back-up.md).
+apiVersion: quorate.io/v1alpha1
+kind: StorageCluster
+metadata:
+  name: orders
+spec:
+  replicas: 3
+  version: 0.5.0
+  storage:
+    size: 50Gi
+    # storageClassName: ssd
+  podTemplate:
+    spec:
+      resources:
+        requests:
+          cpu: 2
+        limits:
+          memory: 4Gi
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          minDomains: 3
+          whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              quorate.io/cluster: orders # the name of this StorageCluster
+              app.kubernetes.io/component: storage
+          matchLabelKeys: [quorate.io/shard] # spreads each shard separately
+  tls:
+    clients: Require
+  backup:
+    recoveryWindow: 7d
+    storage:
+      s3:
+        bucket: backups
+        region: eu-central-1
+        credentialsSecret: s3-credentials
+      encryptionSecret: archive-key
+    resources:
+      requests:
+        ephemeral-storage: 40Gi # twice the data
+    drill:
+      schedule: '0 4 * * 0'
+  inheritedMetadata:
+    labels:
+      velero.io/exclude-from-backup: 'true' # the data comes back from the archive, not from copies of the volumes
+---
+apiVersion: quorate.io/v1alpha1
+kind: ScheduledBackup
+metadata:
+  name: orders-nightly
+spec:
+  cluster: orders
+  schedule: '0 3 * * *'

@@ -1,0 +1,65 @@
+/** examples/production.yaml on the model of Kubernetes, which checks it against the schemas and rules of the CRDs. */
+import { readFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { load, loadAll } from 'js-yaml';
+import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
+import { succeed } from '../../../src/base/result.ts';
+import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
+import { field } from '../../support/model-api.ts';
+
+const CORE = '/api/v1/namespaces/shop';
+const ZONE = 'topology.kubernetes.io/zone';
+const ZONES = ['a', 'a', 'a', 'b', 'c'];
+const [cluster, schedule] = loadAll(readFileSync('examples/production.yaml', 'utf8')) as [object, object];
+
+let model: GitOpsModel;
+let nodes: readonly string[];
+
+beforeEach(() => {
+  model = new GitOpsModel({ machines: ZONES.length });
+  for (const plural of ['backups', 'scheduledbackups']) {
+    const definition = load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8'));
+    model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+  }
+  nodes = model.names('/api/v1/nodes').map((name) => `/api/v1/nodes/${name}`);
+  for (const [at, zone] of ZONES.entries()) model.merge(nodes[at]!, { metadata: { labels: { [ZONE]: zone } } });
+  model.apply(ORDERS, cluster, 'git');
+  model.apply('/apis/quorate.io/v1alpha1/namespaces/shop/scheduledbackups/orders-nightly', schedule, 'git');
+  // The model has its own versions of the members.
+  model.merge(ORDERS, { spec: { version: '0.2.0' } });
+  const empty = succeed({ task: 'restore' as const, problem: 'no backup', problemCode: EMPTY_ARCHIVE_CODE });
+  const archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
+  model.run('operator', undefined, { archivers: { report: async ({ status }) => (status?.clusterId ? archiving : empty) } });
+});
+
+afterEach(() => model.stop());
+
+function zonesOfMembers(): readonly string[] {
+  return model
+    .get(`${CORE}/pods`)
+    .items.filter(({ metadata }) => metadata.name.startsWith('orders-shard-'))
+    .map(({ spec }) => String(field(spec, 'nodeName') ?? ''))
+    .map((node) => (node === '' ? 'pending' : (ZONES[nodes.indexOf(`/api/v1/nodes/${node}`)] ?? node)))
+    .toSorted();
+}
+
+test('the API server keeps every field of the manifest', () => {
+  expect(model.get(ORDERS).spec).toMatchObject({ ...(field(cluster, 'spec') as object), version: '0.2.0' });
+});
+
+test('the cluster becomes Ready in three zones, and its pods and claims are hidden from Velero', async () => {
+  await model.untilReason('Reconciling', 'Reconciled');
+  expect(model.status).toMatchObject({ phase: 'Ready', ready: '3/3' });
+  expect(zonesOfMembers()).toEqual(['a', 'b', 'c']);
+  for (const plural of ['pods', 'persistentvolumeclaims', 'secrets']) {
+    const labels = model.get(`${CORE}/${plural}`).items.map(({ metadata }) => metadata.labels?.['velero.io/exclude-from-backup']);
+    expect(new Set(labels)).toEqual(new Set(['true']));
+  }
+});
+
+test('a member whose zone has no room waits instead of sharing a zone', async () => {
+  model.merge(nodes[ZONES.indexOf('c')]!, { spec: { unschedulable: true } });
+  await model.until('there are three members', () => zonesOfMembers().length === 3);
+  await model.clock.advance(15_000);
+  expect(zonesOfMembers()).toEqual(['a', 'b', 'pending']);
+});
