@@ -57,7 +57,7 @@ export const SESSIONS: readonly Session[] = [
   { name: 'a lost shard', page: 'docs/guides/shard-backups.md', headings: ['Replace a lost shard'], test: SHARD_BACKUPS },
   {
     name: 'upgrading',
-    page: 'docs/guides/upgrade.md',
+    page: 'docs/guides/update.md',
     headings: ['Upgrade the members', 'Restart all members'],
     test: CLUSTER_PAGES,
   },
@@ -198,7 +198,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'release files',
     page: 'docs/guides/install.md',
-    headings: ['Install the files', 'Create a cluster', 'Upgrade from 0.2.0'],
+    headings: ['Install the files', 'Create a cluster', 'Upgrade to this release'],
     test: 'test/suites/release/run.ts',
   },
   {

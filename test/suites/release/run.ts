@@ -88,7 +88,7 @@ export async function main(run: Run): Promise<void> {
     await checkData();
   });
   await step(`The members are updated to ${VERSION}, and each has all keys`, async () => {
-    await follow('Upgrade from 0.2.0');
+    await follow('Upgrade to this release');
     await untilReady(shell);
     await checkData();
   });
