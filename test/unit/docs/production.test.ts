@@ -38,8 +38,8 @@ function zonesOfMembers(): readonly string[] {
   return model
     .get(`${CORE}/pods`)
     .items.filter(({ metadata }) => metadata.name.startsWith('orders-shard-'))
-    .map(({ spec }) => String(field(spec, 'nodeName') ?? ''))
-    .map((node) => (node === '' ? 'pending' : (ZONES[nodes.indexOf(`/api/v1/nodes/${node}`)] ?? node)))
+    .map(({ spec }) => field(spec, 'nodeName'))
+    .map((node) => (typeof node === 'string' ? (ZONES[nodes.indexOf(`/api/v1/nodes/${node}`)] ?? node) : 'pending'))
     .toSorted();
 }
 
