@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { load, loadAll } from 'js-yaml';
 import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
+import type { JsonObject } from '../../../src/base/json.ts';
 import { succeed } from '../../../src/base/result.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
@@ -10,7 +11,7 @@ import { field } from '../../support/model-api.ts';
 const CORE = '/api/v1/namespaces/shop';
 const ZONE = 'topology.kubernetes.io/zone';
 const ZONES = ['a', 'a', 'a', 'b', 'c'];
-const [cluster, schedule] = loadAll(readFileSync('examples/production.yaml', 'utf8')) as [object, object];
+const [cluster, schedule] = loadAll(readFileSync('examples/production.yaml', 'utf8')) as [JsonObject, JsonObject];
 
 let model: GitOpsModel;
 let nodes: readonly string[];
