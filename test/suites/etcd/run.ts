@@ -1,5 +1,6 @@
 /** Runs software that uses etcd against Quorate, and compares the results with those of etcd. */
 import { table } from '../../support/report.ts';
+import { runCapacity } from './capacity.ts';
 import { compareCommands, compareRequests } from './compare.ts';
 import { runApiServer } from './kubernetes.ts';
 import { runLargeRequests } from './large.ts';
@@ -15,6 +16,7 @@ const PARTS: Readonly<Record<string, (suite: Suite) => Promise<void>>> = {
   patroni: runPatroni,
   apiserver: runApiServer,
   large: runLargeRequests,
+  capacity: runCapacity,
   speed: measureSpeed,
   memory: measureMemory,
 };

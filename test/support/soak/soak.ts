@@ -8,8 +8,9 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import { RespClient } from '../resp-client.ts';
 import type { RespAddress } from '../resp-client.ts';
 import { LoadClient } from './load-client.ts';
-import { Witness } from './witness.ts';
 import type { Progress } from './witness.ts';
+import { WitnessThread } from './witness-thread.ts';
+import type { Testimony } from './witness-thread.ts';
 import { cached, DOCUMENT, RANKING, WORKLOADS } from './workloads.ts';
 import type { Episode, Workload } from './workloads.ts';
 
@@ -63,7 +64,7 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
   let keys = 0;
   const newKey = (): string => `key:${(keys += 1)}`;
   await fill(present(addresses[0], 'a member'), password, newKey, onError);
-  const witnesses = addresses.map((address, number) => new Witness(address, password, `witness:${number}`));
+  const witnesses = new WitnessThread({ addresses, password });
   const workloads = Object.entries({ ...WORKLOADS, ...options.more }).filter(([name]) => options.only?.test(name) ?? true);
   const failures: string[] = [];
   const runEpisode = async (chosen: readonly Workload[]): Promise<void> => {
@@ -99,39 +100,42 @@ export async function runSoak(options: SoakOptions): Promise<SoakReport> {
   const endMs = Date.now() + options.durationMs;
   const length = options.only ? 1 : WORKLOADS_AT_ONCE;
   let episodes = 0;
-  try {
-    do {
-      for (const left = [...workloads]; left.length > 0; episodes += 1) {
-        const chosen = Array.from({ length }, () => left.splice(random.below(left.length || 1), 1)).flat();
-        const counts = witnesses.map(({ waitsMs }) => waitsMs.length);
-        await runEpisode(chosen.map(([, run]) => run));
-        await options.onEpisode?.(
-          chosen.map(([name]) => name),
-          witnesses.map(({ waitsMs }, at) => Math.max(0, ...waitsMs.slice(counts[at]))),
-        );
-      }
-    } while (Date.now() < endMs);
-  } finally {
-    await Promise.all(witnesses.map((witness) => witness.stop()));
-  }
   const requiredOf = (position: number): Progress =>
     options.wasRestarted?.(position) === true
       ? { writesMin: 1, waitMsMax: WAIT_MS_MAX.restarted }
       : { writesMin: Math.ceil(episodes / EPISODES_PER_WRITE_MAX), waitMsMax: WAIT_MS_MAX.running };
-  const faults = (await Promise.all(witnesses.map((witness, position) => witness.faults(requiredOf(position))))).flat();
-  const waitsMs = witnesses.flatMap((witness) => witness.waitsMs).sort((left, right) => left - right);
+  try {
+    do {
+      for (const left = [...workloads]; left.length > 0; episodes += 1) {
+        const chosen = Array.from({ length }, () => left.splice(random.below(left.length || 1), 1)).flat();
+        const before = await witnesses.soFar();
+        await runEpisode(chosen.map(([, run]) => run));
+        await options.onEpisode?.(
+          chosen.map(([name]) => name),
+          (await witnesses.soFar()).map(({ waitsMs }, at) => Math.max(0, ...waitsMs.slice(before[at]?.waitsMs.length))),
+        );
+      }
+    } while (Date.now() < endMs);
+    const testimonies = await witnesses.finish(addresses.map((_, position) => requiredOf(position)));
+    // A cache can always evict.
+    const refusals = Object.keys(errors).filter((message) => message.includes('OOM'));
+    const faults = [...failures, ...testimonies.flatMap((each) => each.faults), ...refusals];
+    return { episodes, ...waitsOf(testimonies), errors, faults };
+  } finally {
+    await witnesses.close();
+  }
+}
+
+function waitsOf(testimonies: readonly Testimony[]): Omit<SoakReport, 'episodes' | 'errors' | 'faults'> {
+  const waitsMs = testimonies.flatMap((each) => each.waitsMs).sort((left, right) => left - right);
   return {
-    episodes,
-    acknowledged: witnesses.reduce((sum, { acknowledged }) => sum + acknowledged.length, 0),
-    acknowledgedByMember: witnesses.map(({ acknowledged }) => acknowledged.length),
+    acknowledged: testimonies.reduce((sum, { acknowledged }) => sum + acknowledged, 0),
+    acknowledgedByMember: testimonies.map(({ acknowledged }) => acknowledged),
     medianWaitMs: waitsMs[waitsMs.length >> 1] ?? 0,
     longestWaitMs: waitsMs.at(-1) ?? 0,
-    p99WaitMsByMember: witnesses.map(
-      (witness) => witness.waitsMs.toSorted((left, right) => right - left)[Math.floor(witness.waitsMs.length / 100)] ?? 0,
+    p99WaitMsByMember: testimonies.map(
+      (each) => each.waitsMs.toSorted((left, right) => right - left)[Math.floor(each.waitsMs.length / 100)] ?? 0,
     ),
-    errors,
-    // A cache can always evict.
-    faults: [...failures, ...faults, ...Object.keys(errors).filter((message) => message.includes('OOM'))],
   };
 }
 
