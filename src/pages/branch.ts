@@ -88,23 +88,34 @@ export function childAt(page: Page, at: number): Child {
   };
 }
 
+/** How far a guess is usually off, in slots. */
+const GUESS_ERROR = 3;
+
 /**
- * The only child that can have this place: the last one whose bound is not greater.
+ * The only child that can have this place: the last one whose bound is not greater. It narrows the range in `sought` to that child.
+ *
+ * Each probe waits for memory. Hashes are spread evenly, so the first two probes enclose the slot that the range suggests.
  *
  * @param isFirstAbove whether the first record of a child comes after the place
  */
 export function searchBranch(page: Page, sought: Sought, isFirstAbove: (page: Page, at: number) => boolean): number {
   const { words } = page;
-  const { high } = sought;
+  const { high, highMin, highMax } = sought;
   const first = wordOf(page, 0);
+  const count = countOf(page);
   let from = 1;
-  let to = countOf(page);
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    const ownHigh = words[first + SLOT_WORDS * middle] ?? 0;
-    if (ownHigh === high ? (isBoundAbove(page, middle, sought) ?? isFirstAbove(page, middle)) : ownHigh > high) to = middle;
-    else from = middle + 1;
+  let to = count;
+  let next = (((high - highMin) * count) / (highMax - highMin + 1)) | 0;
+  for (let isGuess = true; from < to; isGuess = false) {
+    const probe = next < from ? from : next < to ? next : to - 1;
+    const ownHigh = words[first + SLOT_WORDS * probe] ?? 0;
+    const isAbove = ownHigh === high ? (isBoundAbove(page, probe, sought) ?? isFirstAbove(page, probe)) : ownHigh > high;
+    if (isAbove) to = probe;
+    else from = probe + 1;
+    next = isGuess ? probe + (isAbove ? -GUESS_ERROR : GUESS_ERROR) : (from + to) >>> 1;
   }
+  if (from > 1) sought.highMin = words[first + SLOT_WORDS * (from - 1)] ?? 0;
+  if (from < count) sought.highMax = words[first + SLOT_WORDS * from] ?? 0;
   return from - 1;
 }
 

@@ -79,6 +79,9 @@ export class Sought {
   order = 0;
   high = 0;
   low = 0;
+  /** The range of `high` in the subtree that a search has reached. Only for guesses. */
+  highMin = 0;
+  highMax = 0;
   key: Buffer = Buffer.alloc(0);
   start = 0;
   end = 0;
@@ -88,6 +91,8 @@ export class Sought {
     this.high = Math.floor(order / TWO_TO_16);
     // The same as `% TWO_TO_16`, which would be a call into the C library for such a large number.
     this.low = order & 0xffff;
+    this.highMin = 0;
+    this.highMax = 2 ** 32;
     this.key = key;
     this.start = start;
     this.end = end;
