@@ -19,6 +19,8 @@ import { copyBytes } from '../base/bytes.ts';
 import { INTEGER_BYTES, readInteger, writeInteger } from '../pages/record.ts';
 import type { ShardStep } from './shard/steps.ts';
 import type { Catalog } from './catalog.ts';
+import { COMMAND_OBJECTS_MAX, PackedCommands } from './queued-commands.ts';
+import type { QueuedCommands } from './queued-commands.ts';
 
 export const BATCH_FORMAT_VERSION = 3;
 /** The same format, but with the origins of forwarded operations after the header. */
@@ -374,11 +376,18 @@ function readWatches(cursor: Cursor): WatchedKey[] {
   return watches;
 }
 
-function readCommands(cursor: Cursor, catalog: Catalog): Command[] {
+function readCommands(cursor: Cursor, catalog: Catalog): QueuedCommands {
   const count = cursor.count(OPCODE_BYTES + 4);
-  const commands: Command[] = [];
-  for (let at = 0; at < count; at += 1) commands.push(readCommand(cursor, catalog, cursor.uint16()));
-  return commands;
+  const next = (from: Cursor): Command => readCommand(from, catalog, from.uint16());
+  if (count <= COMMAND_OBJECTS_MAX) return Array.from({ length: count }, () => next(cursor));
+  // Malformed bytes are found now, and never while the transaction runs.
+  const starts = new Uint32Array(count + 1).fill(cursor.offset);
+  for (let at = 1; at <= count; at += 1) {
+    next(cursor);
+    starts[at] = cursor.offset;
+  }
+  const own = cursor.copy();
+  return new PackedCommands(count, (at) => next(own.select(starts[at] ?? 0, starts[at + 1] ?? 0)));
 }
 
 class Cursor {
@@ -393,6 +402,14 @@ class Cursor {
     this.#buffer = buffer;
     this.#memory = buffer.buffer;
     this.#memoryAt = buffer.byteOffset;
+  }
+
+  get offset(): number {
+    return this.#offset;
+  }
+
+  copy(): Cursor {
+    return new Cursor(this.#buffer);
   }
 
   select(start: number, end: number): this {

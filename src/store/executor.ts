@@ -41,6 +41,7 @@ import { WakeAllowance } from '../base/wake-allowance.ts';
 import { replyBytes } from '../base/reply-size.ts';
 import { sweepNext } from './sweeps.ts';
 import type { EntryStart } from './drafts.ts';
+import type { QueuedCommands } from './queued-commands.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -65,7 +66,7 @@ export abstract class Executor {
   /** Runs a command that is not part of another operation. */
   protected abstract runAlone(command: Command): Reply;
   /** Runs the commands of a transaction whose watched keys are unchanged. */
-  protected abstract runQueued(commands: readonly Command[]): Reply;
+  protected abstract runQueued(commands: QueuedCommands): Reply;
   protected abstract runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply;
   protected directForScript?(words: Words, out: ReplySink, script: ScriptAccess): boolean;
   /** Null where every member runs the commands, and has to serve the same waiters. */
@@ -232,13 +233,13 @@ export abstract class Executor {
     const { keyspace } = this;
     keyspace.expiry.removeExpiredAmong(watches.map(({ key }) => key));
     if (watches.some(({ key, modRevision }) => keyspace.modRevision(key) !== modRevision)) return NULL_ARRAY;
-    const growing = commands.filter(({ action }) => action.type === 'write' && action.grows);
-    const bytes = growing.reduce((sum, command) => sum + sentBytesMax(command), 0);
-    return growing.length === 0 || this.hasRoomForAll(bytes) ? this.runQueued(commands) : this.runWithoutRoom(commands, bytes);
+    let bytes = 0;
+    for (const command of commands) if (command.action.type === 'write' && command.action.grows) bytes += sentBytesMax(command);
+    return bytes === 0 || this.hasRoomForAll(bytes) ? this.runQueued(commands) : this.runWithoutRoom(commands, bytes);
   }
 
   /** For a transaction whose commands may add more bytes than are free. */
-  protected runWithoutRoom(_commands: readonly Command[], _bytes: number): Reply {
+  protected runWithoutRoom(_commands: QueuedCommands, _bytes: number): Reply {
     return TRANSACTION_OUT_OF_MEMORY;
   }
 
@@ -378,7 +379,7 @@ export class LeaderExecutor extends Executor {
     return this.#reserve.lend(command, () => super.runCommand(command, mayWait));
   }
 
-  protected override runWithoutRoom(commands: readonly Command[], bytes: number): Reply {
+  protected override runWithoutRoom(commands: QueuedCommands, bytes: number): Reply {
     if (!this.#reserve.mayCover(commands, bytes)) return TRANSACTION_OUT_OF_MEMORY;
     const savepoint = this.keyspace.savepoint();
     this.budget.hasHeadroom = true;
@@ -394,7 +395,7 @@ export class LeaderExecutor extends Executor {
       : this.runCommand(command);
   }
 
-  protected runQueued(commands: readonly Command[]): Reply {
+  protected runQueued(commands: QueuedCommands): Reply {
     const { budget } = this;
     const savepoint = this.keyspace.savepoint();
     budget.hasHeadroom ||= budget.hasRoom(0);

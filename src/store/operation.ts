@@ -5,6 +5,7 @@ import type { Command } from './command.ts';
 import type { Key } from './key.ts';
 import type { ShardStep } from './shard/steps.ts';
 import type { Reply } from '../base/reply.ts';
+import type { QueuedCommands } from './queued-commands.ts';
 
 /** A watched key, and the revision that had last changed it when WATCH ran (rule S14). */
 export interface WatchedKey {
@@ -16,7 +17,7 @@ export interface WatchedKey {
 export interface TransactionOperation {
   readonly type: 'transaction';
   readonly watches: readonly WatchedKey[];
-  readonly commands: readonly Command[];
+  readonly commands: QueuedCommands;
 }
 
 /** Unblocks a command: its client has disconnected, or CLIENT UNBLOCK has requested the timeout reply or an error. */

@@ -120,6 +120,10 @@ export class ReadAhead {
     return round(this.#rehearsed.splice(0));
   }
 
+  commands(commands: Iterable<Command>): void {
+    for (const command of commands) this.command(command);
+  }
+
   /** It is rehearsed once all else that the search has named is cached. */
   rehearse(operation: Rehearsed): void {
     const parts = operation.type === 'space' ? [operation.payload] : operation.arguments;

@@ -8,6 +8,7 @@ import type { Command } from './command.ts';
 import { OUT_OF_MEMORY } from './errors.ts';
 import type { Keyspace } from './keyspace.ts';
 import { HEADROOM_SHARE } from './limits.ts';
+import type { QueuedCommands } from './queued-commands.ts';
 
 /** Shares of the limit. Workers store their records with the same commands as other applications, so those get only half. */
 const WHOLE = 2 * HEADROOM_SHARE;
@@ -64,12 +65,12 @@ export class WorkerReserve {
   }
 
   /** Whether to try a transaction that may add more bytes than are free. Only afterwards is it known whether the reserve `covers` it. */
-  mayCover(commands: readonly Command[], bytes: number): boolean {
+  mayCover(commands: QueuedCommands, bytes: number): boolean {
     this.#hasBacklog ||= commands.some(enqueues);
     return this.#fits(bytes, WHOLE);
   }
 
-  covers(commands: readonly Command[]): boolean {
+  covers(commands: QueuedCommands): boolean {
     if (this.hasDrained || !commands.some(addsData)) return true;
     return this.#fits(0, commands.some(enqueues) ? 0 : HALF);
   }

@@ -65,7 +65,7 @@ export function runOf(request: ShardRequest): Run | undefined {
   return request.type === 'run' || request.type === 'read-run' ? request.run : undefined;
 }
 
-export function commandsIn(request: ShardRequest): readonly Command[] {
+export function commandsIn(request: ShardRequest): Iterable<Command> {
   if ('run' in request) return request.run.parsed();
   if (request.type === 'command') return [request];
   return 'command' in request ? [request.command] : 'commands' in request ? request.commands : [];

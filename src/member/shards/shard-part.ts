@@ -173,7 +173,7 @@ export class ShardPart implements ReplicaComponent {
     const { readAhead } = this.#parts.replica.state;
     if (!(request.type === 'covering' ? readAhead.hasColdPages : readAhead.isWorthwhile)) return null;
     const commands = commandsIn(request);
-    return readAhead.load(() => commands.forEach((command) => readAhead.command(command)));
+    return readAhead.load(() => readAhead.commands(commands));
   }
 
   remote(shard: number): RemoteShard {

@@ -36,6 +36,7 @@ import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import { spanOf, withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
+import { shortFirst } from './short-first.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -194,9 +195,7 @@ export class CommandHandler implements ReplicaComponent {
     const { readAhead } = this.#replica.state;
     const search = (): void =>
       requests.forEach(({ operation }) =>
-        operation.type === 'space'
-          ? readAhead.rehearse(operation)
-          : commandsOf(operation).forEach((each) => readAhead.command(each)),
+        operation.type === 'space' ? readAhead.rehearse(operation) : readAhead.commands(commandsOf(operation)),
       );
     const loading = readAhead.isWorthwhile ? readAhead.load(search) : null;
     const pages = { areLoading: loading !== null };
@@ -289,7 +288,7 @@ export class CommandHandler implements ReplicaComponent {
   /** False if some writes have to wait for a later turn. */
   #runAll(ahead: TimeAhead | null, rejectsWrites: boolean): boolean {
     const mayReject = rejectsWrites || ahead !== null || this.#diskFull;
-    const waiting = this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived];
+    const waiting = shortFirst(this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived]);
     const writes = mayReject ? waiting.flatMap(singlesOf) : waiting;
     this.#writes = [];
     this.#arrived = [];
@@ -382,6 +381,7 @@ export class CommandHandler implements ReplicaComponent {
       bytes = 0;
     };
     let sent = 0;
+    this.#arrived = shortFirst(this.#arrived);
     for (const { operation, done, ticket } of this.#arrived) {
       if (this.#forwards.bytes >= shareBytes) break;
       sent += 1;

@@ -6,10 +6,12 @@ import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { TimeAhead } from './log-time.ts';
+import type { QueuedCommands } from '../../store/queued-commands.ts';
 
 /** Returns null if the operation may be proposed. */
 export function earlyDeadlineError(operation: OrderedOperation, { clockMs, aheadMs, caughtUpMs }: TimeAhead): Reply | null {
-  const commands = operation.type === 'transaction' ? operation.commands : operation.type === 'command' ? [operation] : [];
+  const commands: QueuedCommands =
+    operation.type === 'transaction' ? operation.commands : operation.type === 'command' ? [operation] : [];
   const deadlines = commands.map((command) => command.definition.absoluteDeadlineOf(command));
   if (!deadlines.some((deadlineMs) => deadlineMs !== null && deadlineMs > clockMs && deadlineMs < caughtUpMs)) return null;
   return errorReply(

@@ -22,6 +22,11 @@ export interface WaitingOperation {
   readonly ticket?: Ticket | undefined;
 }
 
+/** Only for an operation with a ticket. */
+export function connectionOf({ origin, ticket }: WaitingOperation): string {
+  return `${origin?.member ?? ''}/${ticket?.connection}`;
+}
+
 /** A part of a waiting run that has to wait by itself. */
 export function waitingPart(waiting: WaitingOperation, run: Run): WaitingOperation {
   return { ...waiting, operation: { type: 'run', run }, done: forPart(waiting.done, run) };
@@ -92,7 +97,7 @@ export function keysBytes(keys: readonly Key[]): number {
 }
 
 /** The commands whose keys it uses. */
-export function commandsOf(operation: WaitingOperation['operation']): readonly Command[] {
+export function commandsOf(operation: WaitingOperation['operation']): Iterable<Command> {
   if (operation.type === 'command') return [operation];
   if (operation.type === 'run') return operation.run.parsed();
   if (operation.type === 'transaction') return operation.commands;

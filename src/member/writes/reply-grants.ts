@@ -6,6 +6,7 @@
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { FORWARD_TIMEOUT_MS } from '../limits.ts';
+import { connectionOf } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 
 /** The share of the memory pool for the long replies of one tick that have no grant. */
@@ -55,8 +56,4 @@ export class ReplyGrants {
     this.#rejected.delete(connectionOf(waiting));
     return true;
   }
-}
-
-function connectionOf({ origin, ticket }: WaitingOperation): string {
-  return `${origin?.member ?? ''}/${ticket?.connection}`;
 }

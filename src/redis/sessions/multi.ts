@@ -19,6 +19,7 @@ import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import { Transaction, WatchSet, QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
 import { commandBytes } from '../../store/command.ts';
 import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
+import type { QueuedCommands } from '../../store/queued-commands.ts';
 
 /** A transaction of this size needs no free memory. */
 const GRANTED_BYTES = 256 * 1024;
@@ -44,7 +45,7 @@ export interface OrderedCalls {
   /** Returns the callback to pass to the service; `reply` converts the outcome to a reply. */
   begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
   /** For a transaction that has just begun: tracks its keys for client-side caching. Returns the callback to use instead of `done`. */
-  track(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback;
+  track(commands: QueuedCommands, mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback;
   /** Parses no further command until the returned function is called. */
   pause(): () => void;
   /** Closes the connection once the open commands are answered. */
@@ -236,12 +237,11 @@ export class SessionTransactions {
   #commit(transaction: Transaction, bytes: number, copiedBytes: number): void {
     const { watches, inDoubt } = this.#watches;
     this.#expectWork(transaction);
-    const { commands } = transaction;
     this.leave();
     // The user's rules may have changed while EXEC waited for earlier commands.
     if (transaction.aborted) this.#calls.answer(ABORTED);
     else if (inDoubt) this.#calls.answer(NULL_ARRAY);
-    else if (commands.length === 0 && watches.length === 0) this.#calls.answer(this.#merge(transaction, []));
+    else if (transaction.words === 0 && watches.length === 0) this.#calls.answer(this.#merge(transaction, []));
     else this.#submit(transaction, watches, bytes, copiedBytes);
   }
 
@@ -253,8 +253,7 @@ export class SessionTransactions {
   #merge(transaction: Transaction, dataReplies: readonly Reply[]): Reply {
     this.#expectWork(transaction);
     const replies = transaction.merge(dataReplies);
-    for (const [position, { name, words }] of transaction.queued.entries())
-      this.#calls.ranQueued(name, words, replies[position] ?? OK);
+    transaction.forEachQueued((name, words, position) => this.#calls.ranQueued(name, words, replies[position] ?? OK));
     return arrayReply(replies);
   }
 

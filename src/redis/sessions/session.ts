@@ -602,8 +602,10 @@ export class ClientSession {
     else service.write({ type: 'read-after-write', command }, done);
   }
 
-  #trackTransaction(commands: readonly Command[], mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {
+  #trackTransaction(queued: Iterable<Command>, mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {
     const { client } = this;
+    if (!client.tracker && !mayChangeTracking) return done;
+    const commands = [...queued];
     if (mayChangeTracking) this.#replies.newest.afterwards = () => client.tracker?.invalidateReads(commands);
     else client.tracker?.track(commands, this.#replies.newest)();
     return client.tracker?.writing(commands, true, done) ?? done;

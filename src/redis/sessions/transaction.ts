@@ -4,7 +4,7 @@ import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import type { Command, CommandArguments } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
 import type { WatchedKey } from '../../store/operation.ts';
-import { assert } from '../../base/assert.ts';
+import { assert, present } from '../../base/assert.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandFacts } from '../../member/calls/command-service.ts';
@@ -16,6 +16,8 @@ import { copiedBytesMax, readKeyCount } from './copied-bytes.ts';
 import { sentArguments } from '../restricted-scripts.ts';
 import { commandBytes } from '../../store/command.ts';
 import { replyBytes } from '../../base/reply-size.ts';
+import { COMMAND_OBJECTS_MAX, PackedCommands } from '../../store/queued-commands.ts';
+import type { QueuedCommands } from '../../store/queued-commands.ts';
 
 /** At feature level 1, further commands are rejected, and EXEC then aborts. */
 export const QUEUED_COMMANDS_MAX = 65_536;
@@ -30,14 +32,9 @@ const LOCAL_REPLIES_TOO_LONG = errorReply(
 );
 
 type Queued =
-  | { readonly type: 'data'; command: Command | (() => Command) }
+  | { readonly type: 'data'; readonly command: () => Command }
   /** Answered by the session itself, after the data commands have taken effect. */
   | { readonly type: 'local'; readonly run: () => Reply; readonly words: CommandArguments };
-
-function unpacked(queued: Queued & { readonly type: 'data' }): Command {
-  if (typeof queued.command === 'function') queued.command = queued.command();
-  return queued.command;
-}
 
 function nameOf([name]: CommandArguments): string {
   return name?.toString('latin1').toLowerCase() ?? '';
@@ -109,17 +106,19 @@ export class Transaction {
     return this.#length;
   }
 
-  /** All queued commands, in order, with their names in lower case. */
-  get queued(): readonly { readonly name: string; readonly words: CommandArguments }[] {
-    return this.#queued.map((queued) => {
-      const words = queued.type === 'data' ? sentArguments(unpacked(queued)) : queued.words;
-      return { name: nameOf(words), words };
-    });
+  /** Visits all queued commands, in order, with their names in lower case. */
+  forEachQueued(visit: (name: string, words: CommandArguments, position: number) => void): void {
+    for (const [position, queued] of this.#queued.entries()) {
+      const words = queued.type === 'data' ? sentArguments(queued.command()) : queued.words;
+      visit(nameOf(words), words, position);
+    }
   }
 
-  /** The data commands, in order. This unpacks them, so use it only once the transaction may start. */
-  get commands(): readonly Command[] {
-    return this.#queued.flatMap((queued) => (queued.type === 'data' ? [unpacked(queued)] : []));
+  /** The data commands, in order. This unpacks a few, so use it only once the transaction may start. */
+  get commands(): QueuedCommands {
+    const packed = this.#queued.filter((queued) => queued.type === 'data');
+    if (packed.length <= COMMAND_OBJECTS_MAX) return packed.map(({ command }) => command());
+    return new PackedCommands(packed.length, (at) => present(packed[at], 'a transaction has each of its commands').command());
   }
 
   /** False when there is no room; the command was not taken. */

@@ -28,6 +28,7 @@ import {
   WALK_TOO_LONG,
   WASTED_REPLIES_MAX,
 } from './limits.ts';
+import type { QueuedCommands } from '../queued-commands.ts';
 
 /** If at least this much space is left, no single command can exceed the limit (rule S17). */
 const ROOM_FOR_ANY_COMMAND = 4 * COMMAND_BYTES_MAX;
@@ -78,7 +79,7 @@ export class Format2Executor extends Executor {
   }
 
   /** Skips the writes after a command that exceeds a limit. They could delete what that command failed to copy or return. */
-  protected runQueued(commands: readonly Command[]): Reply {
+  protected runQueued(commands: QueuedCommands): Reply {
     const run = (command: Command): Reply =>
       this.budget.hasExceededLimit && command.action.type === 'write' ? SKIPPED_AFTER_LIMIT : this.#runPart(command);
     return this.budget.beginTransaction() ?? arrayReply(commands.map(run));

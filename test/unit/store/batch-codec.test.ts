@@ -88,3 +88,25 @@ test('an operation with long arguments is written like its batch, without a copy
   expect(parts.filter(({ bytes, isShared }) => bytes === long && isShared)).toHaveLength(4);
   expect(joinParts(parts).equals(new ByteWriter().bytes(encodeBatch({ timeMs: 0, operations: [operation] })).view())).toBe(true);
 });
+
+describe('a long transaction', () => {
+  const commands = Array.from({ length: 3000 }, (_, at) => commandOf('HINCRBY', `key:${at % 7}`, `field:${at}`, '1'));
+  const bytes = encodeBatch({ timeMs: 0, operations: [{ type: 'transaction', watches: [], commands }, { type: 'tick' }] });
+
+  test('S17: it keeps no command as an object, and has all of them each time', () => {
+    const batch = decodeBatch(bytes, CATALOG);
+    const [transaction, tick] = batch.operations;
+    if (transaction?.type !== 'transaction') throw new Error('the first operation is the transaction');
+    expect(transaction.commands.at(0)).not.toBe(transaction.commands.at(0));
+    expect(transaction.commands.at(-1)).toEqual(commands.at(-1));
+    expect([...transaction.commands]).toEqual(commands);
+    expect(encodeBatch(batch).equals(bytes)).toBe(true);
+    expect(tick).toEqual({ type: 'tick' });
+  });
+
+  test('S15: a malformed command in it is found before any of them runs', () => {
+    const damaged = Buffer.from(bytes);
+    damaged.writeUInt32LE(2 ** 30, damaged.indexOf('field:2999') - 4);
+    expect(() => decodeBatch(damaged, CATALOG)).toThrow(MalformedBytesError);
+  });
+});

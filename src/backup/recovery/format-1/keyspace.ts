@@ -68,7 +68,7 @@ export class Format1Keyspace extends Keyspace {
     return steps.flatMap(({ watches, commands }) => {
       this.expiry.removeExpiredAmong(watches.map(({ key }) => key));
       const isAborted = watches.some(({ key, modRevision }) => this.#touchOf(key) !== modRevision);
-      return isAborted ? [] : commands.filter((command) => this.#write(command));
+      return isAborted ? [] : [...commands].filter((command) => this.#write(command));
     });
   }
 
