@@ -350,6 +350,7 @@ export class Leader implements ReplicaComponent {
     for (const [position, payload] of payloads.entries()) {
       const round = new Round(this.#term ?? 0);
       round.entry = { payloads: [payload], index: null, hash };
+      this.#throttle.proposed(payload.length);
       this.#holdUntil(round);
       if (position === payloads.length - 1) round.waiters.push(done);
       this.#closed.push(round);
