@@ -15,7 +15,7 @@ import type { Run } from '../support/runner.ts';
 const SHARDS = 8;
 const ROUNDS = countOf('ROUNDS', 9);
 /** Each shard gets this many pipelines in a round, one after the other. */
-const PIPELINES = { cluster: 250, plain: 15 };
+const PIPELINES = { cluster: 250, plain: 100 };
 const PIPELINE_DEPTH = 64;
 const VALUE = 'v'.repeat(64);
 /** Half of it moves. */

@@ -105,8 +105,8 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
         (await system.members()).slice(0, 1),
       );
     }
-    const warmUp = { name: 'warm-up', operation: 'mixed', connections: 4 } as const;
-    await load({ ...plan, seconds: 3 * plan.seconds }, system, warmUp, (await system.members()).slice(0, 1));
+    const warmUp = { name: 'warm-up', operation: 'mixed', connections: 6 } as const;
+    await load({ ...plan, seconds: 3 * plan.seconds }, system, warmUp, usualMembers(system, await system.members()));
   }
 }
 
@@ -114,8 +114,8 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
 async function measure(plan: Plan, system: System, each: Case): Promise<Measurement | null> {
   if (each.command !== undefined && system.protocol !== 'resp') return null;
   const members = await system.members();
-  const asked = each.from === 'followers' ? members.slice(1) : members.slice(0, 1);
   const stopped = each.event === 'catch-up' ? members.at(-1) : undefined;
+  const asked = each.from === 'followers' ? members.slice(1) : usualMembers(system, members).filter((one) => one !== stopped);
   const event = async (): Promise<void> => {
     if (each.event === undefined) return;
     await sleep((WARM_UP_SECONDS + plan.seconds / 2) * 1_000);
@@ -150,6 +150,11 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     console.log(`${each.name} failed with ${system.name}: ${reasonOf(error)}`);
     return null;
   }
+}
+
+/** A Service spreads the clients over all members. Those of Valkey need its primary. */
+function usualMembers(system: System, members: Members): Members {
+  return system.hasPrimary ? members.slice(0, 1) : members;
 }
 
 /** Waits until every member has applied what the leader has applied by now. */

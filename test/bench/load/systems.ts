@@ -42,6 +42,8 @@ export interface System {
   readonly protocol: 'resp' | 'etcd';
   readonly guarantee: Guarantee;
   readonly password?: string;
+  /** Only the first member takes writes. */
+  readonly hasPrimary?: true;
   /** Clients send WAITAOF after their writes. */
   readonly waitsForReplica?: boolean;
   /** @param linkMs round-trip time between members */
@@ -205,6 +207,7 @@ export class Valkey extends LocalSystem implements System {
   readonly name: string;
   readonly protocol = 'resp';
   readonly guarantee: Guarantee;
+  readonly hasPrimary = true;
   readonly waitsForReplica: boolean;
   #members: readonly Member[] = [];
 
