@@ -24,9 +24,12 @@ export const PARTS: readonly Part[] = [
   { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory LOAD_SECONDS=5' },
   { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
   { name: 'restore', kind: 'benchmark', command: 'bench NAME=restore MIB=50 VALUE_BYTES=1000' },
+  { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=512' },
+  { name: 'large-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=5120' },
   { name: 'standby', kind: 'benchmark', command: 'bench NAME=standby ROUNDS=3' },
   { name: 'operator', kind: 'benchmark', command: 'bench NAME=operator SIZES=1,30,100x1' },
   { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed,memory', needsRoot: true },
+  { name: 'etcd-capacity', kind: 'benchmark', command: 'suite NAME=etcd ONLY=capacity', needsRoot: true },
   { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=memory,throughput GIB=3' },
   // Many of its tests have time limits or races that only an idle machine meets.
   { name: 'bullmq-tests', kind: 'benchmark', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },
@@ -45,6 +48,7 @@ export const PARTS: readonly Part[] = [
   { name: 'files', kind: 'suite', command: 'suite NAME=juicefs', folders: ['PJDFSTEST_SOURCE'], needsRoot: true },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
+  { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=5120' },
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },
   { name: 'soak', kind: 'suite', command: 'suite NAME=soak SOAK_MINUTES=10' },
 ];

@@ -1,5 +1,6 @@
 /** The figures of docs/how-it-works/evidence.md. */
 import { table } from '../markdown.ts';
+import { stepsOnKind } from './large-data.ts';
 import type { Published } from './published.ts';
 import type { Report } from './report.ts';
 
@@ -158,6 +159,7 @@ export function evidenceFigures(published: Published): Readonly<Record<string, s
     endurance: published.section('endurance', endurance),
     features: published.section('features', features),
     sites: published.section('sites', sites),
+    'large data': published.section('large-data', stepsOnKind),
     soak: published.section('soak', soak),
     clients: published.section('clients', clients),
     applications: published.section('applications', applications),

@@ -1,5 +1,6 @@
 /** The figures of docs/how-it-works/performance.md. */
 import { table } from '../markdown.ts';
+import { copiesFigures, etcdCapacity } from './large-data.ts';
 import type { Published } from './published.ts';
 import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
@@ -144,6 +145,8 @@ export function performanceFigures(published: Published): Readonly<Record<string
     'hit ratio': published.section('hit-ratio', hitRatio),
     protocols: published.section('protocols', protocolTable),
     'large data': published.section('scale', largeData),
+    copies: copiesFigures(published),
+    'etcd capacity': published.section('etcd-capacity', etcdCapacity),
     memory: published.section('memory', memory),
     shards: published.section('shard-speed', shards),
     restores: published.section('restore', restores),

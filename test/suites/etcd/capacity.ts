@@ -50,7 +50,7 @@ async function useHistory(client: EtcdClient): Promise<void> {
   assert(old !== undefined && valueOf(0).equals(old.value), 'the previous revision has the old value');
   const watch = client.watch(keyOf(0), keyOf(KEYS), { startRevision: revision });
   await eventually('the watch gets the write', () => watch.responses.some(({ events }) => events.length > 0));
-  await client.call('KV/Compact', [api.CompactionRequest, api.CompactionResponse], { revision });
+  await client.call('KV/Compact', [api.CompactionRequest, api.EmptyResponse], { revision });
   await check(client, KEYS - BATCH_KEYS);
 }
 
