@@ -41,8 +41,8 @@ export class WitnessThread {
 
   async #ask(required: readonly Progress[] | null): Promise<readonly Testimony[]> {
     this.#worker.postMessage(required);
-    const [answer] = await once(this.#worker, 'message');
-    return answer as readonly Testimony[];
+    const [answer] = (await once(this.#worker, 'message')) as [readonly Testimony[]];
+    return answer;
   }
 }
 

@@ -90,7 +90,7 @@ test('an operation with long arguments is written like its batch, without a copy
 });
 
 describe('a long transaction', () => {
-  const commands = Array.from({ length: 3000 }, (_, at) => commandOf('HINCRBY', `key:${at % 7}`, `field:${at}`, '1'));
+  const commands = Array.from({ length: 3000 }, (_, at) => commandOf('hincrby', `key:${at % 7}`, `field:${at}`, '1'));
   const bytes = encodeBatch({ timeMs: 0, operations: [{ type: 'transaction', watches: [], commands }, { type: 'tick' }] });
 
   test('S17: it keeps no command as an object, and has all of them each time', () => {
