@@ -135,7 +135,7 @@ export function stopText({ reason }: ScriptStopped, { stepsMax, bytesMax }: RunL
     case 'steps':
       return `ERR the script exceeded its limit of ${stepsMax} steps`;
     case 'memory':
-      return `ERR the script exceeded its limit of ${bytesMax} bytes of memory`;
+      return `ERR the script exceeded its limit of ${Math.floor(bytesMax)} bytes of memory`;
     case 'size':
       return 'ERR the script needs too large a value; a string must be shorter than 512 MiB';
     case 'reply':
