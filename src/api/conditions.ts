@@ -91,6 +91,7 @@ export const CONDITION_REASONS = {
     'UpdateInProgress',
     'UpdatePaused',
     'AwaitingPodDeletion',
+    'AwaitingMaintenanceWindow',
     'UpdateBlocked',
     'RolledBack',
     'Hibernated',
@@ -133,6 +134,10 @@ export const BLOCKING_GATES = [
   'UpdatePaused',
   /** `spec.update.strategy: OnDelete`: the user has to delete the pods. */
   'PodDeletion',
+  /** Healthy members only restart within `spec.maintenanceWindows`. */
+  'MaintenanceWindow',
+  /** A maintenance window has an invalid schedule or time zone. */
+  'ValidWindows',
   /** The first updated member must stay healthy for a while before the next one is updated. */
   'Canary',
   /** The first updated member failed and was rolled back. */
@@ -149,6 +154,8 @@ export const BLOCKING_GATES = [
   'VolumeExpansion',
   /** A claim requests more than the size of its volume, and the storage driver has not resized it yet. */
   'VolumeResize',
+  /** The data doesn't fit into volumes of the lowered size. */
+  'VolumeSize',
   /** A pod cannot be scheduled, pull its image or start. */
   'PodStart',
   /** A pod is running, but the operator cannot connect to it. */

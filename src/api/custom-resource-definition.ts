@@ -12,8 +12,6 @@ import { storageClusterStatusSchema } from './storage-cluster-status.ts';
 
 export type JsonObject = { readonly [key: string]: unknown };
 
-const fitsInto = (size: string): string => `quantity(self.spec.storage.size).compareTo(quantity(${size})) >= 0`;
-
 const rootRules: readonly ValidationRule[] = [
   {
     rule: `self.metadata.name.size() <= ${NAME_LENGTH_MAX} && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')`,
@@ -31,12 +29,6 @@ const rootRules: readonly ValidationRule[] = [
       'spec.restoreFrom cannot be added later, removed during the restore, or changed after it; create a new StorageCluster instead',
     reason: 'FieldValueForbidden',
     fieldPath: '.spec.restoreFrom',
-  },
-  {
-    rule: `!isQuantity(self.spec.storage.size) || !isQuantity(oldSelf.spec.storage.size) || ${fitsInto('oldSelf.spec.storage.size')} || has(self.status) && has(self.status.members) && (self.status.members.all(m, !has(m.volumeSize)) || self.status.members.exists(m, has(m.volumeSize) && isQuantity(m.volumeSize) && ${fitsInto('m.volumeSize')}))`,
-    message: 'storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can only grow',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.spec.storage.size',
   },
 ];
 

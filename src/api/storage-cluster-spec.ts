@@ -24,6 +24,7 @@ import { tlsSpec } from './tls.ts';
 import { passwordSecretRefField, previousPasswordSecondsField, usersField } from './user-fields.ts';
 import { autoscaleField } from './autoscale.ts';
 import { disruptionsMaxField, shardsField } from './sharding-fields.ts';
+import { maintenanceWindowsField } from './maintenance-windows.ts';
 
 export const REPLICA_COUNTS = [1, 3, 5, 7] as const;
 export const UPDATE_STRATEGIES = ['Rolling', 'OnDelete', 'Paused'] as const;
@@ -58,12 +59,12 @@ const storageSizeRules: readonly ValidationRule[] = [
 const storageSchema = z.object({
   size: field(
     bytes().default(DEFAULT_STORAGE_SIZE),
-    "Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that a volume still has. By default, keys and values may use 40% of it. It must be at least three times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.",
+    "Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time, provided that the data fits. By default, keys and values may use 40% of it. It must be at least three times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.",
     { rules: storageSizeRules },
   ),
   storageClassName: field(
     z.string().min(1).max(253).optional(),
-    "StorageClass of the volumes; by default, the cluster's default class. Cannot be changed: to use another class, delete the StorageCluster and create it again.",
+    "StorageClass of the volumes; by default, the cluster's default class. If you change it, the members are replaced one at a time.",
   ),
   retention: field(
     z
@@ -81,16 +82,6 @@ const storageSchema = z.object({
     'What happens to volumes that are no longer in use.',
   ),
 });
-
-const storageRules: readonly ValidationRule[] = [
-  {
-    rule: 'has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)',
-    message:
-      'storage.storageClassName cannot be changed; to use another class, delete this StorageCluster and create it again (spec.adoptClusterId keeps its data)',
-    reason: 'FieldValueForbidden',
-    fieldPath: '.storageClassName',
-  },
-];
 
 const canarySchema = z.object({
   steadySeconds: field(
@@ -223,7 +214,7 @@ export const storageClusterSpecSchema = field(
           .prefault({}),
         'How writes are replicated.',
       ),
-      storage: field(storageSchema.prefault({}), 'The volume of each member.', { rules: storageRules }),
+      storage: field(storageSchema.prefault({}), 'The volume of each member.'),
       update: field(
         z
           .object({
@@ -243,6 +234,7 @@ export const storageClusterSpecSchema = field(
           .prefault({}),
         'How changes of version, image or podTemplate are rolled out.',
       ),
+      maintenanceWindows: maintenanceWindowsField,
       paused: field(
         z.boolean().default(false),
         'If true, the operator changes nothing in this cluster, even if members fail. It only updates the status and the role labels of the pods. The members stay available.',

@@ -19,6 +19,7 @@ import { tlsStatus } from './tls.ts';
 import { bindingField, userStatusesField } from './user-fields.ts';
 import { autoscaleStatusField } from './autoscale.ts';
 import { crossSlotWarningField, shardingField, slotsField } from './sharding-fields.ts';
+import { volumeChangeField } from './volume-change.ts';
 
 /** `NonMember`: the node responds, but no configuration lists it. `Unknown`: it doesn't respond. */
 export const MEMBER_ROLES = ['Leader', 'Follower', 'Learner', 'NonMember', 'Unknown'] as const;
@@ -272,6 +273,7 @@ export const storageClusterStatusSchema = field(
     interfaces: interfacesStatusField,
     storage: storageUsageField,
     users: userStatusesField,
+    volumeChange: volumeChangeField,
     retainedVolumes: field(
       z.array(retainedVolumeSchema).max(MEMBERS_MAX).optional(),
       'Volumes that the operator has set to the reclaim policy Retain: those of the members, and those of replaced members until the new one is a voter and has caught up.',

@@ -184,6 +184,8 @@ describe('changing a StorageCluster', () => {
     ['the version changes', { version: '0.2.0' }],
     ['an image takes the place of the version', { version: null, image: 'quorate:test' }],
     ['five members', { replicas: 5 }],
+    ['another StorageClass', { storage: { storageClassName: 'fast' } }],
+    ['smaller volumes', { storage: { size: '5Gi' } }],
     ['another replication protocol', { replication: { protocol: 'MultiPaxos' } }],
     ['retention changes', { storage: { retention: { whenDeleted: 'Delete' } } }],
     ['adoptClusterId is set later (S5)', { adoptClusterId: 'c-1' }],
@@ -193,8 +195,6 @@ describe('changing a StorageCluster', () => {
   });
 
   const bad: readonly (readonly [string, unknown])[] = [
-    ['storage.storageClassName cannot be changed', { storage: { storageClassName: 'fast' } }],
-    ['storage.storageClassName cannot be changed', { storage: { storageClassName: null } }],
     ['auth.enabled cannot be changed', { auth: { enabled: false } }],
     ['replicas must be 1, 3, 5 or 7', { replicas: 2 }],
     ['set spec.hibernate to true', { replicas: 0 }],

@@ -15,6 +15,7 @@ import type { MemberScene, ResourceScene, Scene, VolumeScene } from './scene.ts'
 import { quorumOf } from './scene.ts';
 import type { StateMachine } from '../../src/store/state-machine.ts';
 import type { ShardReport } from '../../src/api/shards.ts';
+import { compareQuantities } from '../../src/api/quantity.ts';
 
 /** The limit that leaders use as well (src/consensus/options.ts). */
 const CAUGHT_UP_ENTRIES = 64;
@@ -310,11 +311,22 @@ export class Truth {
     if (orders.some((order) => this.#isRequestedBy(order, id, name))) return 'a user requested it';
     const claim = this.#kubernetes.claims().find((each) => field(each, 'spec.volumeName') === volume.volumeName);
     if (field(claim, 'metadata.deletionTimestamp') !== undefined) return 'its claim was deleted';
+    if (this.#isUnwanted(claim, resource)) return 'the spec asks for another volume, and an extra member has joined';
     const marks = field(pod, 'metadata.annotations') as Readonly<Record<string, string>> | undefined;
     if (marks?.['quorate.io/replace'] === 'true') return 'a user marked its pod';
     // The claim was deleted and created again, so the name now belongs to another volume.
     const now = this.#members.running(name);
     return now !== null && now !== volume ? 'another volume is in its place' : null;
+  }
+
+  /** The operator may still act on the previous spec, so each claim counts that has differed from one. */
+  #isUnwanted(claim: unknown, resource: unknown): boolean {
+    const [uid, wantedClass] = [field(claim, 'metadata.uid'), field(resource, 'spec.storage.storageClassName')];
+    const sizes = [field(claim, 'spec.resources.requests.storage'), field(resource, 'spec.storage.size')];
+    const isLarger = compareQuantities(String(sizes[0]), String(sizes[1])) === 1;
+    if (isLarger || (wantedClass !== undefined && wantedClass !== field(claim, 'spec.storageClassName'))) this.#unwanted.add(uid);
+    const voters = this.committed?.members.filter(({ role }) => role === 'voter').length ?? 0;
+    return claim !== undefined && this.#unwanted.has(uid) && voters > Number(field(resource, 'spec.replicas'));
   }
 
   /** A request with the name of a member applies only to the member that had the name when the request was first seen. */
@@ -326,6 +338,7 @@ export class Truth {
     return first === id;
   }
 
+  readonly #unwanted = new Set<unknown>();
   readonly #requested = new Map<string, MemberId>();
 
   #volumeScene({ volumeName, machine }: Volume): VolumeScene {

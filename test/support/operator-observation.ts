@@ -91,6 +91,7 @@ export function claimOf(ordinal: number, changes: Partial<ClaimObservation> = {}
   return {
     name: `data-${nameOf(ordinal)}`,
     uid: `claim-${ordinal}`,
+    createdAtMs: NOW_MS - 3_600_000,
     terminating: false,
     labelled: true,
     clusterId: CLUSTER_ID,
@@ -232,6 +233,7 @@ export function statefulSetOf(replicas: number, changes: Partial<StatefulSetObse
     rolledBack: null,
     keptTemplate: null,
     claimSize: '10Gi',
+    claimClass: null,
     ...changes,
   };
 }
@@ -343,6 +345,8 @@ function shortOf(step: Step): string {
       return `${step.type} ${step.revision} @${step.rolledBack.generation}`;
     case 'accept-replacement':
       return `${step.type} ${step.requests.map(({ request, memberId }) => `${request}=${memberId}`).join(',')}`;
+    case 'record-volume-change':
+      return step.type;
     case 'record-retained-volume':
       return `${step.type} ${step.kept.volume}`;
     case 'retain-volume':

@@ -26,6 +26,7 @@ const ERASED: StorageClusterStatus = {
   configuration: undefined,
   members: undefined,
   retainedVolumes: undefined,
+  volumeChange: undefined,
   featureLevel: undefined,
   protocol: undefined,
   reads: undefined,

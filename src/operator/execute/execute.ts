@@ -236,6 +236,8 @@ class Execution {
         return this.#labelPod(step);
       case 'accept-replacement':
         return this.#writeLists({ replaceRequests: step.requests });
+      case 'record-volume-change':
+        return this.#writeLists({ volumeChange: step.change });
       case 'record-retained-volume':
         return this.#writeLists({
           retainedVolumes: [...this.#keptNow().filter(({ volume }) => volume !== step.kept.volume), step.kept].slice(

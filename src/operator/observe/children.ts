@@ -274,12 +274,13 @@ export function stateOf(
   return memory.isAsApplied(stored) || containsFields(spec, wanted.spec) ? 'current' : 'differs';
 }
 
-/** The claim template is immutable, so its size is used unchanged, and claims are expanded individually. */
+/** The claim template is immutable, so its size and class are used unchanged until the StatefulSet is recreated. */
 export function claimTemplateOf(statefulSet: StatefulSet | null): StoredClaimTemplate | null {
   const template = statefulSet?.spec.volumeClaimTemplates?.find(({ metadata }) => metadata?.name === CLAIM_TEMPLATE);
   if (template === undefined) return null;
   const { labels = {}, annotations } = template.metadata ?? {};
-  return { size: template.spec?.resources?.requests?.storage ?? null, labels, annotations };
+  const { resources, storageClassName } = template.spec ?? {};
+  return { size: resources?.requests?.storage ?? null, storageClassName, labels, annotations };
 }
 
 /** Whether the template lacks changes of `spec.inheritedMetadata`. */
@@ -312,5 +313,6 @@ export function observeStatefulSet(
     rolledBack: rolledBackOf(stored, wanted),
     keptTemplate,
     claimSize: claimTemplateOf(stored)?.size ?? null,
+    claimClass: claimTemplateOf(stored)?.storageClassName ?? null,
   };
 }

@@ -199,6 +199,7 @@ export function claimObservation(
   return {
     name: metadata.name,
     uid: metadata.uid,
+    createdAtMs: millisecondsOf(metadata.creationTimestamp),
     terminating: metadata.deletionTimestamp !== undefined,
     labelled: metadata.labels?.[LABELS.cluster] === cluster.metadata.name,
     fromTemplate: metadata.labels?.[LABELS.managedBy] === LABEL_VALUES.managedBy,

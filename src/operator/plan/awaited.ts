@@ -73,7 +73,7 @@ export function awaitedGate(facts: Facts, member: MemberObservation): Gate {
       'PodStart',
       name,
       message,
-      'Create this StorageClass, or delete this StorageCluster and recreate it with a different spec.storage.storageClassName.',
+      'Create this StorageClass, or correct spec.storage.storageClassName.',
     );
   if (pod === null)
     return gate(

@@ -15,7 +15,7 @@ export function planClaims(facts: Facts): Proposal {
   const steps = facts.observation.members.flatMap((member): readonly Step[] => {
     const { claim } = member;
     if (claim === null || claim.terminating) return [];
-    if (mayBeDeleted(facts, member, claim)) return [deletion(claim, member.name)];
+    if (mayBeDeleted(facts, member, claim)) return [deletion(facts, claim, member.name)];
     return labelsAndOwner(facts, member, claim);
   });
   return proposal({ steps });
@@ -104,22 +104,29 @@ function labelsAndOwner(facts: Facts, member: MemberObservation, claim: ClaimObs
 
 function mayBeDeleted(facts: Facts, member: MemberObservation, claim: ClaimObservation): boolean {
   const { cluster, leader, configurationRecorded, statefulSet, target, identity } = facts;
-  if (cluster.spec.storage.retention.whenScaled !== 'Delete' || cluster.spec.hibernate) return false;
+  const isExtra = isExtraMember(facts, member.name);
+  if ((cluster.spec.storage.retention.whenScaled !== 'Delete' && !isExtra) || cluster.spec.hibernate) return false;
   if (leader === null || !configurationRecorded || statefulSet === null || identity === null) return false;
   if (member.ordinal < Math.max(target, statefulSet.replicas) || member.pod !== null) return false;
   if (claim.clusterId !== null && claim.clusterId !== identity.clusterId) return false;
   // No member has used it: the user may have created it for the next scale-out.
-  if (claim.memberId === null) return false;
+  if (claim.memberId === null && !isExtra) return false;
   return !leader.replication.committedConfiguration.members.some(({ id, name }) => id === claim.memberId || name === member.name);
 }
 
-function deletion(claim: ClaimObservation, member: string): Step {
+function isExtraMember({ shard }: Facts, name: string): boolean {
+  return shard.status.volumeChange?.extraMember === name;
+}
+
+function deletion(facts: Facts, claim: ClaimObservation, member: string): Step {
   return {
     type: 'delete-claim',
     claim: claim.name,
     uid: claim.uid,
     volumeName: claim.volumeName,
     retainVolume: false,
-    because: `the removal of ${member} is committed and storage.retention.whenScaled is Delete`,
+    because: isExtraMember(facts, member)
+      ? `${member} was only needed while the others moved to new volumes`
+      : `the removal of ${member} is committed and storage.retention.whenScaled is Delete`,
   };
 }

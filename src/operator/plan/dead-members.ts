@@ -21,6 +21,7 @@ import { successorOf } from './succession.ts';
 import type { NodeMember } from '../../api/node-status.ts';
 import type { Step } from './step.ts';
 import { inTurn } from './turns.ts';
+import { reasonToMove } from './volume-change.ts';
 
 /** A gate reports pods that have been not ready or terminating for longer than this for no other reason. */
 export const UNREACHABLE_REPORTED_MS = 60_000;
@@ -43,7 +44,8 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
       continue;
     }
     const planned = planRemoval(facts, leader, listed, evidence);
-    const isHealthy = facts.replaceRequested.has(listed.id) && facts.caughtUp.has(listed.id);
+    const isChosen = facts.replaceRequested.has(listed.id) || evidence.because === reasonToMove(facts, leader, listed);
+    const isHealthy = isChosen && facts.caughtUp.has(listed.id);
     const removal = isHealthy ? inTurn(facts, planned) : planned;
     steps.push(...removal.steps);
     blockedBy.push(...removal.blockedBy);
@@ -108,8 +110,9 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, 
     return proposal({ blockedBy: [gate('QuorumMargin', listed.name, message, 'Waiting for more members to run and catch up.')] });
   }
   // A member with a valid copy is only removed while no other member is catching up: copies are replaced one at a time.
-  if (facts.caughtUp.has(listed.id) && votersOf(committedConfiguration).length < facts.target) {
-    const message = `${because}; its replacement starts when all ${facts.target} members are voters.`;
+  const wanted = Math.min(facts.target, facts.cluster.spec.replicas);
+  if (facts.caughtUp.has(listed.id) && votersOf(committedConfiguration).length < wanted) {
+    const message = `${because}; its replacement starts when all ${wanted} members are voters.`;
     return proposal({ blockedBy: [gate('CaughtUp', listed.name, message, 'Waiting for the members that are joining.')] });
   }
   // Its successor needs its name, so it is removed first, and all others must be healthy meanwhile.

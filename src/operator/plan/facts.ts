@@ -14,6 +14,8 @@ import type { MaintenanceMode } from './annotations.ts';
 import { answerOf } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation, Observation, StatefulSetObservation } from './observation.ts';
 import type { Shard } from '../shard.ts';
+import { volumeChangeOf } from './unfit-volumes.ts';
+import type { VolumeChange } from './unfit-volumes.ts';
 
 export interface Identity {
   readonly clusterId: ClusterId;
@@ -46,8 +48,12 @@ export interface Facts {
   readonly configurationRecorded: boolean;
   /** Minimum number of pods (S7). */
   readonly podsMin: number;
-  /** Desired number of members: `spec.replicas`, or the current number while all members need an update before others join. */
+  /**
+   * Desired number of members: `spec.replicas`, or the current number while all members need an update before others join. One more while
+   * they move to new volumes.
+   */
   readonly target: number;
+  readonly volumeChange: VolumeChange | null;
   /** Null unless it exists, belongs to us, and is in its desired state. */
   readonly statefulSet: StatefulSetObservation | null;
   /** Ids of members whose replacement was requested (S9). */
@@ -69,6 +75,8 @@ export function factsOf(observation: Observation): Facts {
   const recorded = shard.status.configuration ?? null;
   const statefulSet = observation.statefulSet;
   const configuration = leader === null ? recorded : configurationOf(leader);
+  const volumeChange = volumeChangeOf(observation, configuration);
+  const target = targetOf(observation, configuration, leader);
   return {
     observation,
     shard,
@@ -81,7 +89,8 @@ export function factsOf(observation: Observation): Facts {
     configuration,
     configurationRecorded: leader !== null && isSettled(leader, recorded),
     podsMin: podsFloorOf(observation, identity, leader),
-    target: targetOf(observation, configuration, leader),
+    target: volumeChange?.needsExtraMember === true && target === shard.cluster.spec.replicas ? target + 1 : target,
+    volumeChange,
     statefulSet: statefulSet?.state === 'current' ? statefulSet : null,
     replaceRequested: requestedReplacements(observation, configuration),
     maintenance: maintenanceOf(observation),

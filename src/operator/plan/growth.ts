@@ -3,15 +3,14 @@
  * are patched if their class allows it. The StatefulSet is recreated around its running pods, because its claim template is
  * immutable, so new members start with the new size.
  */
-import { compareQuantities } from '../../api/storage-cluster.ts';
 import { unboundClaimDeletion } from './claims.ts';
 import type { Facts } from './facts.ts';
 import { isHandsOff } from './maintenance.ts';
-import type { ClaimObservation, MemberObservation } from './observation.ts';
-import { isUnmanaged } from './past.ts';
+import type { ClaimObservation, MemberObservation, StatefulSetObservation } from './observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
+import { isSmaller } from './unfit-volumes.ts';
 
 export function planClaimGrowth(facts: Facts): Proposal {
   const { size } = facts.cluster.spec.storage;
@@ -19,7 +18,7 @@ export function planClaimGrowth(facts: Facts): Proposal {
   const blockedBy: Gate[] = [];
   const stuck: ClaimObservation[] = [];
   for (const { claim, name } of facts.observation.members) {
-    if (claim === null || !mayGrow(facts, claim)) continue;
+    if (claim === null || !mayGrow(facts, claim) || facts.volumeChange?.unfit.has(name) === true) continue;
     if (isSmaller(claim.requested, size)) {
       if (claim.growable === false) stuck.push(claim);
       else steps.push(growth(claim, size));
@@ -47,10 +46,6 @@ function mayGrow(facts: Facts, claim: ClaimObservation): boolean {
   return isOurs && !claim.terminating && claim.volumeName !== null;
 }
 
-function isSmaller(left: string | null, right: string | null): boolean {
-  return left !== null && right !== null && (compareQuantities(left, right) ?? 0) < 0;
-}
-
 function growth(claim: ClaimObservation, size: string): Step {
   const because = `storage.size is ${size}, the claim requests ${claim.requested ?? 'nothing'}`;
   return { type: 'grow-claim', claim: claim.name, uid: claim.uid, size, because };
@@ -71,7 +66,7 @@ function notExpandable(claims: readonly ClaimObservation[], size: string): Gate 
 }
 
 /** Whether this size is above `storage.size`, and the volumes have not all grown beyond that. Otherwise, their data may need it. */
-function isTakenBack({ cluster, observation }: Facts, requested: string | null): boolean {
+export function isTakenBack({ cluster, observation }: Facts, requested: string | null): boolean {
   const { size } = cluster.spec.storage;
   const capacities = observation.members.flatMap(({ claim }) => claim?.capacity ?? []);
   return isSmaller(size, requested) && (capacities.length === 0 || capacities.some((capacity) => !isSmaller(size, capacity)));
@@ -93,9 +88,12 @@ function planOversizedClaim(facts: Facts): Proposal {
 export function planTemplateGrowth(facts: Facts): Proposal {
   const { statefulSet, cluster } = facts;
   const { size } = cluster.spec.storage;
-  if (statefulSet === null || isUnmanaged(facts)) return NOTHING;
+  if (statefulSet === null) return NOTHING;
   if (!isSmaller(statefulSet.claimSize, size) && !isTakenBack(facts, statefulSet.claimSize)) return planOversizedClaim(facts);
-  const { uid, resourceVersion } = statefulSet;
-  const because = `storage.size is ${size}, but new claims would request ${statefulSet.claimSize ?? ''}, so the StatefulSet is recreated while its pods keep running`;
+  return recreation(statefulSet, `storage.size is ${size}, but new claims would request ${statefulSet.claimSize ?? ''}`);
+}
+
+export function recreation({ uid, resourceVersion }: StatefulSetObservation, reason: string): Proposal {
+  const because = `${reason}, so the StatefulSet is recreated while its pods keep running`;
   return proposal({ steps: [{ type: 'recreate-stateful-set', uid, resourceVersion, because }] });
 }

@@ -128,7 +128,10 @@ function planNextPod(facts: Facts): readonly Step[] {
       replicas: replicas + 1,
       replicasBefore: replicas,
       resourceVersion,
-      because: `spec.replicas is ${target}, so the next pod is created`,
+      because:
+        replicas < shard.cluster.spec.replicas
+          ? `spec.replicas is ${shard.cluster.spec.replicas}, so the next pod is created`
+          : 'an extra member keeps the number of copies while the others move to new volumes',
     },
   ];
 }

@@ -75,8 +75,9 @@ export interface StatefulSetObservation {
   readonly rolledBack: RolledBack | null;
   /** The same for status: the note of the rollback, and the template in use. */
   readonly keptTemplate: KeptTemplate | null;
-  /** Size in the claim template, which is immutable. */
+  /** Size and StorageClass in the claim template, which is immutable. */
   readonly claimSize: string | null;
+  readonly claimClass: string | null;
 }
 
 /** An update that was rolled back because the first updated member failed. */
@@ -171,6 +172,7 @@ export type VolumeObservation =
 export interface ClaimObservation {
   readonly name: string;
   readonly uid: string;
+  readonly createdAtMs: number | null;
   readonly terminating: boolean;
   /** Whether it has the label by which claims are listed and watched. */
   readonly labelled: boolean;

@@ -16,7 +16,7 @@ import { planFeatureLevel } from './feature-level.ts';
 import { planLateInitialMembers } from './initial-members.ts';
 import { planBootstrap } from './bootstrap.ts';
 import { planAnnouncement, planGeneration } from './generation.ts';
-import { planClaimGrowth, planTemplateGrowth } from './growth.ts';
+import { planClaimGrowth } from './growth.ts';
 import { planHibernation } from './hibernation.ts';
 import { planJoining } from './joining.ts';
 import type { Observation } from './observation.ts';
@@ -36,6 +36,7 @@ import type { Step } from './step.ts';
 import { planTls } from './tls.ts';
 import { planPasswordOwners, planUsers } from './users.ts';
 import { inTurn, unlessFailedElsewhere } from './turns.ts';
+import { planClaimTemplate } from './volume-change.ts';
 
 export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
   readonly steps: readonly Step[];
@@ -82,7 +83,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     planClaimGrowth(facts),
     planTls(facts, nowMs),
     ...(restoring === null
-      ? [planChildren(facts), planTemplateGrowth(facts)]
+      ? [planChildren(facts), planClaimTemplate(facts)]
       : [restoring, withoutStatefulSet(planChildren(facts))]),
   ];
   if (mayHibernate(facts)) return [...growth, planHibernation(facts), planClaims(facts), planUnprotection(facts)];

@@ -125,6 +125,10 @@ export function replacementReason(facts: Facts, leader: ConfirmedLeader, member:
   }
   const isRequested = pod?.replace === true || [...facts.replaceRequested].some((id) => id === claim.memberId);
   if (isRequested) return `${name} (${claim.memberId ?? ''}) was removed as requested, so its volume is replaced`;
+  // The volume of a claim is only observed once the StatefulSet includes it.
+  const mayMove = facts.volumeChange?.mayReplace === true && ordinal < (facts.statefulSet?.replicas ?? 0);
+  const unfit = mayMove ? facts.volumeChange.unfit.get(name) : undefined;
+  if (unfit !== undefined) return `${unfit}, so its claim is recreated`;
   const loss = countsForPeers(facts.observation, name) ? null : lossOf(member);
   return loss === null ? null : `${name} is not a member, and ${loss}, so its claim is recreated`;
 }

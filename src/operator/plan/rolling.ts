@@ -17,6 +17,7 @@ import { isFullyScaled, isSteady, outdatedMembers } from './outdated.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { successorOf } from './succession.ts';
+import { windowGate } from './windows.ts';
 
 export function planRolling(facts: Facts, nowMs: number): Proposal {
   const rolledBack = facts.statefulSet?.rolledBack ?? null;
@@ -78,6 +79,9 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   const activity = { reason: 'Updating' as const, message: `still to be updated: ${names}` };
   const trial = judgeTrial(facts, nowMs);
   if (trial.kind === 'failed') return { ...trial.rollback, activity };
+  // Going back to the previous template is a repair.
+  const closed = trial.kind === 'none' && facts.statefulSet?.rolledBack === null ? windowGate(facts.cluster.spec, names, nowMs) : null;
+  if (closed !== null) return proposal({ blockedBy: [closed] });
   if (facts.leader === null) {
     const message = `${names} must be updated, but no leader has a quorum.`;
     // The canary trial continues, and keeps its start time.
@@ -90,7 +94,7 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   }
   const diverged = facts.observation.members.find((member) => (answerOf(member)?.divergence ?? null) !== null);
   if (diverged !== undefined) return proposal({ blockedBy: [divergenceGate(diverged)], activity });
-  if (!isFullyScaled(facts) || !facts.configurationRecorded) return proposal({ activity });
+  if (!isFullyScaled(facts) || !facts.configurationRecorded || facts.volumeChange !== null) return proposal({ activity });
   // Members on deleted claims are replaced first; their new pods have the new template.
   if (membersLosingVolumes(facts).length > 0) return proposal({ activity });
   const next = planNext(facts, facts.leader, outdated);

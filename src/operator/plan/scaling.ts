@@ -17,9 +17,9 @@ import type { NodeMember } from '../../api/node-status.ts';
 export function planScaleIn(facts: Facts): Proposal {
   const victim = victimOf(facts);
   if (victim === null) return NOTHING;
-  const { leader, configurationRecorded, shard, target } = facts;
+  const { leader, configurationRecorded, shard, cluster } = facts;
   const name = memberName(shard, victim);
-  const activity = { reason: 'ScalingIn' as const, message: `removing ${name}, because spec.replicas is ${target}` };
+  const activity = { reason: 'ScalingIn' as const, message: `removing ${name}, because spec.replicas is ${cluster.spec.replicas}` };
   if (leader === null) {
     const message = `${name} must be removed, but no leader has a quorum.`;
     return proposal({ blockedBy: [gate('ConfirmedLeader', name, message, 'Waiting for a quorum of members.')], activity });
@@ -63,7 +63,7 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember):
         id: listed.id,
         leader: leader.member.name,
         expectedIndex: leader.replication.committedConfiguration.index,
-        because: `spec.replicas is ${facts.target}, and ${listed.name} has the highest ordinal`,
+        because: `spec.replicas is ${facts.cluster.spec.replicas}, and ${listed.name} has the highest ordinal`,
       },
     ],
   });

@@ -75,6 +75,8 @@ export function stepText(step: Action): string {
       return `roll the StatefulSet back to revision ${step.revision}, so that new pods use the previous template`;
     case 'accept-replacement':
       return `record in status which members to replace: ${step.requests.map(({ request }) => request).join(', ')}`;
+    case 'record-volume-change':
+      return 'record in status that the members move to new volumes';
     case 'record-retained-volume':
       return `record in status that the volume ${step.kept.volume} of ${step.kept.member} is kept`;
     case 'retain-volume':

@@ -10,6 +10,7 @@ import type { SecretPurpose } from '../render/names.ts';
 import type { RolledBack } from './observation.ts';
 import type { TlsAction } from './tls.ts';
 import type { ClusterAction } from './cluster-step.ts';
+import type { VolumeChangeStatus } from '../../api/volume-change.ts';
 
 export interface InitialMember {
   readonly id: MemberId;
@@ -159,6 +160,8 @@ export type Action =
     }
   /** Record in status which member each request refers to, before replacing any (S9). Contains all requests to remember. */
   | { readonly type: 'accept-replacement'; readonly requests: readonly ReplaceRequest[] }
+  /** Record in status that the members move to other volumes, before the claim template shows it. */
+  | { readonly type: 'record-volume-change'; readonly change: VolumeChangeStatus }
   /** Record in status which volume to release later, before deleting the claim (S9). */
   | { readonly type: 'record-retained-volume'; readonly kept: RetainedVolume }
   /** Set the volume's reclaim policy to Retain, so that it outlives its deleted claim; `forGood`: never restore the original policy. */
@@ -209,6 +212,7 @@ export function isDisruptive(step: Action): boolean {
     case 'recreate-stateful-set':
     case 'roll-back':
     case 'accept-replacement':
+    case 'record-volume-change':
     case 'record-retained-volume':
     case 'retain-volume':
     case 'protect-volume':

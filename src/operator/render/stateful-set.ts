@@ -28,9 +28,10 @@ export interface StatefulSetShape {
   readonly sameRevisions?: readonly string[];
 }
 
-/** The size in the claim template of an existing StatefulSet, which is immutable. */
+/** The claim template of an existing StatefulSet, which is immutable. */
 export interface StoredClaimTemplate {
   readonly size: string | null;
+  readonly storageClassName?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
@@ -77,7 +78,8 @@ export function claimLabels(shard: Shard): Readonly<Record<string, string>> {
 }
 
 function claimTemplate(shard: Shard, stored: StoredClaimTemplate | null): JsonObject {
-  const { storageClassName, size } = shard.cluster.spec.storage;
+  const { storage } = shard.cluster.spec;
+  const { storageClassName } = stored ?? storage;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -86,7 +88,7 @@ function claimTemplate(shard: Shard, stored: StoredClaimTemplate | null): JsonOb
       : inheriting({ name: CLAIM_TEMPLATE, labels: claimLabels(shard) }, shard.cluster.spec.inheritedMetadata),
     spec: {
       accessModes: ['ReadWriteOnce'],
-      resources: { requests: { storage: stored?.size ?? size } },
+      resources: { requests: { storage: stored?.size ?? storage.size } },
       ...(storageClassName === undefined ? {} : { storageClassName }),
     },
   };

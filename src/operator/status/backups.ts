@@ -1,14 +1,12 @@
 /** The status of Backups and ScheduledBackups, and when a schedule is due. */
-import { Cron } from 'croner';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import { backupResultSchema } from '../../api/backup.ts';
 import type { BackupStatus, ScheduledBackupStatus } from '../../api/backup.ts';
 import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
-import { errorMessage } from '../../base/error-message.ts';
-import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { nextTimeMs } from '../plan/schedule.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
 const KEEP_NEEDS = 'spec.keep needs version 0.3.0 or newer, and with several shards 0.4.0 or newer.';
@@ -168,33 +166,6 @@ function healthOf(
 
 function nameAt({ metadata }: ScheduledBackup, dueMs: number): string {
   return `${metadata.name}-${timestampOf(dueMs).replaceAll(/\D/g, '')}`;
-}
-
-/** @param path of the object with these fields */
-export function nextTimeMs(
-  { schedule, timeZone }: Pick<ScheduledBackup['spec'], 'schedule' | 'timeZone'>,
-  afterMs: number,
-  path = 'spec',
-): Result<number, string> {
-  if (!/^(@[a-z]+|[^\s:]+(\s+[^\s:]+){4})$/.test(schedule.trim()))
-    return refuse(`${path}.schedule must have five fields, such as "0 3 * * *" (got "${schedule}")`);
-  if (!isTimeZone(timeZone)) return refuse(`${path}.timeZone must be a name such as Europe/Berlin (got "${timeZone}")`);
-  try {
-    // As in a CronJob, `5/15` means every 15 from 5 on.
-    const next = new Cron(schedule, { timezone: timeZone, sloppyRanges: true }).nextRun(new Date(afterMs));
-    return next === null ? refuse(`${path}.schedule "${schedule}" never occurs`) : succeed(next.getTime());
-  } catch (error) {
-    return refuse(`${path}.schedule is invalid: ${errorMessage(error)}`);
-  }
-}
-
-function isTimeZone(timeZone: string): boolean {
-  try {
-    Intl.DateTimeFormat('en', { timeZone });
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 function createdAtMs({ metadata }: Backup | ScheduledBackup): number {

@@ -34,6 +34,7 @@ import { unfinishedTlsChange, certificateProblem } from './tls.ts';
 import { archiveFailure, ARCHIVER_SILENT_MS_MAX } from './archive.ts';
 import type { ArchiveStatuses } from './archive.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { unfinishedVolumeChange } from '../plan/volume-change.ts';
 
 export interface Finding<Type extends ConditionType> {
   readonly status: ConditionStatus;
@@ -250,7 +251,7 @@ function unfinishedThaw({ observation }: Facts): string | null {
 function unfinishedScaleIn(facts: Facts): string | null {
   const asked = new Set(desiredMembers(facts));
   const leaving = (facts.configuration?.members ?? []).filter(({ name }) => !asked.has(name)).map(({ name }) => name);
-  return leaving.length === 0 ? null : `Still to be removed: ${listOf(leaving)} (spec.replicas is ${facts.target}).`;
+  return leaving.length === 0 ? null : `Still to be removed: ${listOf(leaving)} (spec.replicas is ${facts.cluster.spec.replicas}).`;
 }
 
 /** Only until the spec has been applied: a later change of a password does not make the cluster unready. */
@@ -272,15 +273,18 @@ function unfinishedRestore(facts: Facts): string | null {
 }
 
 function unfinishedGrowth(snapshot: Snapshot): string | null {
-  const refusal = gateNamed(snapshot, 'VolumeExpansion');
+  const refusal = gateNamed(snapshot, 'VolumeSize') ?? gateNamed(snapshot, 'VolumeExpansion');
   if (refusal) return `${refusal.message} ${refusal.unblock}`;
+  const isBeginning = snapshot.plan.steps.some(({ type }) => type === 'record-volume-change');
+  const change = isBeginning ? 'moving to new volumes' : unfinishedVolumeChange(snapshot.facts);
+  if (change !== null) return `It is ${change}.`;
   const growing = membersToGrow(snapshot.facts).map(({ name }) => name);
   return growing.length === 0
     ? null
     : `Volumes still to be enlarged to ${snapshot.facts.cluster.spec.storage.size}: ${listOf(growing)}.`;
 }
 
-const waitsForUser: ReadonlySet<ConditionReason> = new Set(['UpdatePaused', 'AwaitingPodDeletion']);
+const waitsForUser: ReadonlySet<ConditionReason> = new Set(['UpdatePaused', 'AwaitingPodDeletion', 'AwaitingMaintenanceWindow']);
 
 export function desiredMembers(facts: Facts): readonly string[] {
   return Array.from({ length: facts.target }, (_, ordinal) => memberName(facts.shard, ordinal));
@@ -337,6 +341,8 @@ function updated(snapshot: Snapshot): Finding<'Updated'> {
   const message = `Still on the previous template: ${listOf(outdated.map(({ name }) => name))}.`;
   if (gateNamed(snapshot, 'UpdatePaused')) return { status: 'False', reason: 'UpdatePaused', message };
   if (gateNamed(snapshot, 'PodDeletion')) return { status: 'False', reason: 'AwaitingPodDeletion', message };
+  const closed = gateNamed(snapshot, 'MaintenanceWindow');
+  if (closed) return { status: 'False', reason: 'AwaitingMaintenanceWindow', message: closed.message };
   const isBlocked = snapshot.gates.some(({ gate }) => gatesOfUpdates.has(gate));
   return { status: 'False', reason: isBlocked ? 'UpdateBlocked' : 'UpdateInProgress', message };
 }
@@ -351,6 +357,7 @@ const gatesOfUpdates: ReadonlySet<BlockingGate> = new Set([
   'PodStart',
   'Maintenance',
   'ClaimDeletion',
+  'ValidWindows',
 ]);
 
 /** A clock that differs from the cluster's log time by more than this is reported (S13). */

@@ -17,6 +17,8 @@ export const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalle
   ValidUsers: 'Blocked',
   RolledBack: 'Blocked',
   VolumeExpansion: 'Blocked',
+  VolumeSize: 'Blocked',
+  ValidWindows: 'Blocked',
   ForeignVolumes: 'Blocked',
   ExpectedVolumes: 'ProgressDeadlineExceeded',
   Certificate: 'ProgressDeadlineExceeded',

@@ -113,11 +113,12 @@ function identityOf(facts: Facts, { recorded }: Outcome): StorageClusterStatus {
 }
 
 /** Like the initial members, these are kept until they are explicitly removed (S9). */
-function keptOf({ shard, configuration }: Facts, { written }: Outcome): StorageClusterStatus {
-  const { retainedVolumes = [], replaceRequests = [], autoscale } = { ...shard.status, ...written };
+function keptOf({ shard, configuration, volumeChange: change }: Facts, { written }: Outcome): StorageClusterStatus {
+  const { retainedVolumes = [], replaceRequests = [], autoscale, volumeChange } = { ...shard.status, ...written };
   const requests = withWithdrawals(replaceRequests, shard, configuration);
   return {
     ...(retainedVolumes.length === 0 ? {} : { retainedVolumes }),
+    ...(volumeChange === undefined || change?.isComplete === true ? {} : { volumeChange }),
     ...(autoscale === undefined ? {} : { autoscale }),
     ...(requests.length === 0 ? {} : { replaceRequests: requests }),
   };

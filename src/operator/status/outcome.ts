@@ -2,8 +2,8 @@
 import type { BootstrapStatus, StorageClusterStatus } from '../../api/storage-cluster.ts';
 import type { Gate } from '../plan/proposal.ts';
 
-/** Stored explicitly, never derived: volumes of replaced members, and the orders to replace them. */
-export type WrittenLists = Pick<StorageClusterStatus, 'retainedVolumes' | 'replaceRequests'>;
+/** Stored explicitly, never derived: volumes of replaced members, the orders to replace them, and a change of all volumes. */
+export type WrittenLists = Pick<StorageClusterStatus, 'retainedVolumes' | 'replaceRequests' | 'volumeChange'>;
 
 export interface Outcome {
   /** The operator that manages the cluster; null if it has no name. */

@@ -4,7 +4,7 @@ import type { RestoreDrillStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { CANNOT_CHECK, replacedClusterIds } from '../plan/restore-in-place.ts';
-import { nextTimeMs } from './backups.ts';
+import { nextTimeMs } from '../plan/schedule.ts';
 import { truncate } from './text.ts';
 
 /** A failed drill is repeated after this time, so that its alert ends soon after the repair. */

@@ -903,52 +903,6 @@
   step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders?fieldManager=kubectl-patch
   warnings: []
 - body:
-    apiVersion: v1
-    code: 422
-    details:
-      causes:
-        - field: spec.storage.size
-          message: >-
-            Forbidden: storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can
-            only grow
-          reason: FieldValueForbidden
-      group: quorate.io
-      kind: StorageCluster
-      name: orders
-    kind: Status
-    message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.storage.size: Forbidden: storage.size cannot be reduced below the size
-      of the volumes (status.members[].volumeSize): volumes can only grow
-    metadata: {}
-    reason: Invalid
-    status: Failure
-  code: 422
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  warnings: []
-- body:
-    apiVersion: v1
-    code: 422
-    details:
-      causes:
-        - field: spec.storage.storageClassName
-          message: >-
-            Forbidden: storage.storageClassName cannot be changed; to use another class, delete this StorageCluster and create it
-            again (spec.adoptClusterId keeps its data)
-          reason: FieldValueForbidden
-      group: quorate.io
-      kind: StorageCluster
-      name: orders
-    kind: Status
-    message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.storage.storageClassName: Forbidden: storage.storageClassName cannot be
-      changed; to use another class, delete this StorageCluster and create it again (spec.adoptClusterId keeps its data)
-    metadata: {}
-    reason: Invalid
-    status: Failure
-  code: 422
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  warnings: []
-- body:
     apiVersion: quorate.io/v1alpha1
     kind: StorageCluster
     metadata:

@@ -248,29 +248,6 @@
     code: 422
     details:
       causes:
-        - field: spec.storage.size
-          message: >-
-            Forbidden: storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can
-            only grow
-          reason: FieldValueForbidden
-      group: quorate.io
-      kind: StorageCluster
-      name: orders
-    kind: Status
-    message: >-
-      StorageCluster.quorate.io "orders" is invalid: spec.storage.size: Forbidden: storage.size cannot be reduced below the size
-      of the volumes (status.members[].volumeSize): volumes can only grow
-    metadata: {}
-    reason: Invalid
-    status: Failure
-  code: 422
-  step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  warnings: []
-- body:
-    apiVersion: v1
-    code: 422
-    details:
-      causes:
         - field: spec.limits.dataBytesMax
           message: >-
             Invalid value: "object": limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all

@@ -53,12 +53,6 @@
   keep: { uid: metadata.uid, version: metadata.resourceVersion }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   as: merge
-  body: { spec: { storage: { size: 5Gi } } }
-- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  as: merge
-  body: { spec: { storage: { storageClassName: fast } } }
-- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
-  as: merge
   body: { spec: { adoptClusterId: not-a-uuid } }
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   as: merge

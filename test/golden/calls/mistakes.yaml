@@ -15,9 +15,6 @@
       members: [{ name: orders-shard-0-0, role: Leader, ready: true, volumeSize: 10Gi }]
 - PATCH: &cluster /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   as: merge
-  body: { spec: { storage: { size: 9Gi } } }
-- PATCH: *cluster
-  as: merge
   body: { spec: { limits: { maxDataBytes: 1Gi } } }
 - PATCH: *cluster
   as: merge

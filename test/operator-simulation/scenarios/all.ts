@@ -47,6 +47,8 @@ import { archiveOutage, restoreInPlace, restoreOfShards } from './restores.ts';
 import { canaryRejected, everyKindRejected } from './rejections.ts';
 import { promotion, shardsOfSites, switchover } from './sites.ts';
 import { rollOfShards, shardsAndBack } from './shards.ts';
+import { classChanged, shrunkAndTakenBack } from './volumes-changed.ts';
+import { maintenanceWindow } from './maintenance-window.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   bootstrap,
@@ -70,6 +72,9 @@ export const SCENARIOS: readonly Scenario[] = [
   replaceByRequest,
   memberSilent,
   volumeGrown,
+  classChanged,
+  shrunkAndTakenBack,
+  maintenanceWindow,
   scaledByHand,
   deletedByHand,
   hibernate,

@@ -59,12 +59,11 @@ describe('a mistyped storage.size', () => {
   const createClass = (provisioner: unknown) =>
     model.call('POST', '/apis/storage.k8s.io/v1/storageclasses', { metadata: { name: 'fixed' }, provisioner });
 
-  test('can be taken back to the size of the volumes, but no further', async () => {
+  test('can be taken back to the size of the volumes', async () => {
     createClass(model.get('/apis/storage.k8s.io/v1/storageclasses').items[0]?.['provisioner']);
     await model.deploy(sized('10Gi'));
     model.sync(sized('10Ti'));
     await model.until('new claims would have it', () => model.exists(SET) && templateSize() === '10Ti');
-    expect(() => model.sync(sized('9Gi'))).toThrow('cannot be reduced');
     await model.deploy(sized('10Gi'));
     expect([templateSize(), model.status.blockedBy]).toEqual(['10Gi', []]);
   });

@@ -119,6 +119,7 @@ describe('a member that does not participate is reported with the reason', () =>
     const seen = (spec: object, changes: Partial<ClaimObservation> = {}): Observation => ({
       ...healthy(1, {}, () => ({ claim: claimOf(0, { ...waiting, ...changes }), pod: pending(0), node: SILENT })),
       shard: firstShard(clusterOf({ replicas: 1, ...spec }, {})),
+      statefulSet: statefulSetOf(1, { claimClass: clusterOf(spec).spec.storage.storageClassName ?? null }),
       leader: null,
     });
     const recreated = [`delete-claim data-${nameOf(0)} claim-0`, `delete-broken-pod ${nameOf(0)} pod-0`];

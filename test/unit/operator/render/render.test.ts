@@ -136,7 +136,7 @@ describe('the StatefulSet', () => {
   test('S4: uses Parallel and OnDelete, and its claims are never deleted by Kubernetes', () => {
     const set = statefulSet(firstShard(clusterOf({ storage: { storageClassName: 'fast' } })), settings, {
       replicas: 4,
-      claims: { size: '5Gi', labels: {} },
+      claims: { size: '5Gi', storageClassName: 'fast', labels: {} },
       kept: null,
     });
     expect(set).toMatchObject({
