@@ -64,17 +64,17 @@ export interface Forecast extends Setup {
 export const ISOLATED = { writesMs: 750, readsMs: 1_000 };
 
 /**
- * Processing time of the members, without disks and network latency, estimated for members and clients that share two CPU cores
+ * Processing time of the members, without disks and network latency, measured with members and clients that share two CPU cores
  * (docs/how-it-works/models.md).
  */
 const MEASURED = {
   /** Of a single `SET` and a single `GET` on an idle cluster. */
-  writeMs: 1.1,
-  readMs: 0.46,
+  writeMs: 0.54,
+  readMs: 0.24,
   /** With 1,000 connections, and with values of 64 KiB. */
-  writesPerMs: 12.1,
-  readsPerMs: 25.8,
-  writtenBytesPerMs: 25_000,
+  writesPerMs: 27.2,
+  readsPerMs: 37.8,
+  writtenBytesPerMs: 51_000,
 };
 
 const YEAR_MS = 365 * 24 * 3_600_000;

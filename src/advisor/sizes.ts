@@ -12,8 +12,8 @@ const MISS_SHARE_OF_DISK = 0.25;
 const COPY_SHARE_OF_DISK = 0.5;
 /** Of the limit for data; below the thresholds of autoscaling and of the alerts. */
 const FILL_WANTED = 0.75;
-/** If the CPU is the limit (docs/how-it-works/performance.md#restores). */
-const COPIED_BYTES_PER_MS = 41_000;
+/** A new member, if the CPU is the limit (docs/how-it-works/performance.md#copies-of-large-data). */
+const COPIED_BYTES_PER_MS = 62_000;
 
 export interface DataSet {
   /** The length of all keys and values. */

@@ -121,7 +121,7 @@ export function reasonFor({ protocol, members, loss, exceeds, meanMs, stalenessM
   if (exceeds.length > 0)
     return `${named} comes closest, but nothing stays below ${exceeds.map((limit) => OPTION_OF[limit]).join(' and ')}.`;
   const parts = [
-    loss.type === 'nothing' ? 'never loses an acknowledged write' : 'loses no more than you accept',
+    loss.type === 'nothing' ? 'keeps acknowledged writes while most of its volumes survive' : 'loses no more than you accept',
     ...(stalenessMsMax > 0 ? [`returns data that is at most ${shortTime(stalenessMsMax)} old`] : []),
     `is unavailable for less than ${minutesText(limits.blockedMsPerYear / 60_000)} a year`,
   ];
