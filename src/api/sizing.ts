@@ -142,6 +142,12 @@ function bytesOf(quantity: string): number {
 /** Share of the memory limit for the JavaScript heap; buffers, code and the log in memory are outside of it. */
 const HEAP_MEMORY_FRACTION = 0.7;
 
+/** All that a member could use with the memory limit for which its heap was sized. The limit may have grown since. */
+export function heapBoundBytesOf(heapLimitBytes: number): number {
+  const { dataBytesMax, poolBytes } = sharesOf(heapLimitBytes / HEAP_MEMORY_FRACTION);
+  return dataBytesMax + poolBytes;
+}
+
 /** Young objects fill three such spaces. By default, they can take up to 192 MiB regardless of the memory limit. */
 const SEMI_SPACE_SHARE_OF_MEMORY = 1 / 64;
 const SEMI_SPACE_MIB_MAX = 64;

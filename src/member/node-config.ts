@@ -98,11 +98,39 @@ export function withVolume(config: NodeConfig, volumeBytes: number): NodeConfig 
   const { memoryLimitBytes, hasDefaultDataLimit, s3Port, chunkPort, limits } = config;
   if (!memoryLimitBytes || !hasDefaultDataLimit || (s3Port ?? chunkPort) !== undefined) return config;
   const dataBytesMax = Math.max(limits.dataBytesMax, Math.min(mostDataBytesOf(memoryLimitBytes), dataBytesOfVolume(volumeBytes)));
+  return { ...config, limits: { ...limits, dataBytesMax } };
+}
+
+/** Like `withVolume`, for a memory limit that changes while the member runs. The default limits of the cache and the data follow it. */
+export function followingMemory(config: NodeConfig, volumeBytes: number, memory: { readonly limitBytes: number }): NodeConfig {
+  const hasDefaultCache = config.limits.cacheBytesMax === defaultLimits(config.memoryLimitBytes ?? null).cacheBytesMax;
+  let fitted = withVolume(config, volumeBytes);
+  const current = (): NodeConfig => {
+    if (fitted.memoryLimitBytes === memory.limitBytes) return fitted;
+    const { dataBytesMax, cacheBytesMax } = defaultLimits(memory.limitBytes);
+    const limits = {
+      ...config.limits,
+      ...(config.hasDefaultDataLimit && { dataBytesMax }),
+      ...(hasDefaultCache && { cacheBytesMax }),
+    };
+    return (fitted = withVolume({ ...config, memoryLimitBytes: memory.limitBytes, limits }, volumeBytes));
+  };
   return {
     ...config,
-    limits: { ...limits, dataBytesMax },
     get peers() {
       return config.peers;
+    },
+    get memoryLimitBytes() {
+      return memory.limitBytes;
+    },
+    limits: {
+      ...config.limits,
+      get dataBytesMax() {
+        return current().limits.dataBytesMax;
+      },
+      get cacheBytesMax() {
+        return current().limits.cacheBytesMax;
+      },
     },
   };
 }

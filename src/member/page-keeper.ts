@@ -23,7 +23,7 @@ export interface PageKeeperParts {
   readonly store: PageStore;
   readonly clock: Clock;
   readonly memory: MemoryBudget;
-  readonly cacheBytesMax: number;
+  readonly limits: { readonly cacheBytesMax: number };
   readonly watchdog: Watchdog;
   readonly log: Log;
   readonly damaged: (error: PageDamagedError) => void;
@@ -88,8 +88,8 @@ export class PageKeeper {
   }
 
   onTick(): void {
-    const { store, memory, cacheBytesMax, replica } = this.#parts;
-    store.cache.resize(Math.min(cacheBytesMax, memory.cacheBytesMax));
+    const { store, memory, limits, replica } = this.#parts;
+    store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
     replica.state.readAhead.runsWrites = replica.status.role === 'leader';
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);

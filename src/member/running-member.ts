@@ -256,7 +256,7 @@ export class RunningMember implements PeerHandler {
     const writers = { saved, checkpointer, pages, random: parts.ports.random };
     this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
     this.pageKeeper = new PageKeeper({
-      ...{ replica, store: pages.store, clock, memory, cacheBytesMax: limits.cacheBytesMax, watchdog: this.watchdog },
+      ...{ replica, store: pages.store, clock, memory, limits, watchdog: this.watchdog },
       log: parts.log,
       damaged: (error) => this.#onDamagedPage(error),
     });

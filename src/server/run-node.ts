@@ -1,6 +1,7 @@
 /** Runs a member as a process, with the real disk, clock and network, its interfaces and its HTTP server. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { getHeapStatistics } from 'node:v8';
 import { generationFileName } from '../api/generation-file.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
@@ -18,7 +19,7 @@ import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';
 import { migrateWhileProbed } from './migration.ts';
-import { withVolume } from '../member/node-config.ts';
+import { followingMemory } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
 import { readPeerSecret, readSecret, secretReader } from '../member/secrets.ts';
@@ -37,7 +38,7 @@ import { S3Interface } from '../s3/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { EtcdInterface } from '../etcd/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
-import { sharesOf } from '../api/sizing.ts';
+import { heapBoundBytesOf, sharesOf } from '../api/sizing.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -89,7 +90,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const heap = processHeap((ms) => expectWork(ms));
   // Frees the text from which the program was loaded.
   if (memoryLimitBytes) heap.collect('major');
-  const meter = memoryLimitBytes ? new MemoryMeter(new ChargedMemory(memoryLimitBytes), heap, systemClock) : null;
+  const charged = memoryLimitBytes ? new ChargedMemory(memoryLimitBytes) : null;
+  const meter = charged && new MemoryMeter(charged, heap, systemClock);
   const httpAddress = addresses({ host: config.host, port: config.httpPort });
   let opened = await openDataFolder(disk, systemRandom);
   if (opened.ok && opened.value.identity.isFormat1) {
@@ -109,10 +111,11 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const { totalBytes } = await disk.space();
-  const fitted = withVolume(config, totalBytes);
+  const fitted = charged ? followingMemory(config, totalBytes, charged) : config;
   const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
   node.capacity.measured(totalBytes, totalBytes, 0);
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
+  if (charged) node.memory.heapBoundBytes = heapBoundBytesOf(getHeapStatistics().heap_size_limit);
   meter?.reportTo(node.memory, (limitBytes) => sharesOf(limitBytes, fitted.limits.dataBytesMax));
   parts.created?.(node);
   const metrics = new NodeMetrics();

@@ -31,6 +31,11 @@ export class ChargedMemory {
     this.#limitFile = files.find((file) => Math.abs(Number.parseInt(this.#read(file), 10) - limitBytes) < PAGE_BYTES_MAX);
   }
 
+  /** As last read by `cgroup`. */
+  get limitBytes(): number {
+    return this.#limitBytes;
+  }
+
   processBytes(): number {
     const kib = /^RssAnon:\s+(\d+) kB$/m.exec(this.#read('proc/self/status'))?.[1];
     return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024 + PROGRAM_PAGES_BYTES;

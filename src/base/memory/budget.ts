@@ -50,6 +50,8 @@ export class MemoryBudget implements MemoryShares {
   /** They follow the memory limit. */
   shares: MemoryShares;
   measured: Measurement = { headroomBytes: Infinity, socketBytes: 0 };
+  /** The most for the pool, with what it borrows. Much of it may be on the heap, whose limit is fixed at the start. */
+  heapBoundBytes = Infinity;
   /** What the data needs of its share. */
   dataBytes = 0;
   /** The size of the cache now. */
@@ -81,7 +83,7 @@ export class MemoryBudget implements MemoryShares {
   }
 
   get poolBytes(): number {
-    return this.shares.poolBytes;
+    return Math.min(this.shares.poolBytes, this.heapBoundBytes);
   }
 
   bytesOf(part: MemoryPart): number {
@@ -108,12 +110,12 @@ export class MemoryBudget implements MemoryShares {
 
   /** The pool with all that the data leaves. */
   get capacityBytes(): number {
-    return this.poolBytes + Math.max(0, this.dataBytesMax - this.dataBytes);
+    return Math.min(this.heapBoundBytes, this.poolBytes + Math.max(0, this.dataBytesMax - this.dataBytes));
   }
 
   /** The size that the cache may have now. It gives up the data's share only if the process needs more than was planned. */
   get cacheBytesMax(): number {
-    const plannedBytes = Math.max(this.dataBytes, this.dataBytesMax + this.poolBytes - this.#heldBytes);
+    const plannedBytes = Math.max(this.dataBytes, this.dataBytesMax + this.shares.poolBytes - this.#heldBytes);
     return Math.max(LEAST_SHARE * this.dataBytesMax, Math.min(plannedBytes, this.cacheBytes + this.measured.headroomBytes));
   }
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_SETTINGS } from '../../../src/api/node-settings.ts';
-import { nodeConfigFromEnvironment, parseNodeConfig, withVolume } from '../../../src/member/node-config.ts';
+import { followingMemory, nodeConfigFromEnvironment, parseNodeConfig, withVolume } from '../../../src/member/node-config.ts';
 import { ALL_ADDRESSES } from '../../../src/base/address-book.ts';
 
 function linesOf(parsed: ReturnType<typeof parseNodeConfig>): readonly string[] {
@@ -26,6 +26,20 @@ test.each([
   expect(parsed.ok ? Math.round(withVolume(parsed.value, volumeGib * 2 ** 30).limits.dataBytesMax / 2 ** 20) : parsed).toBe(
     dataMib,
   );
+});
+
+test.each([
+  ['the defaults', '', [1311, 1536]],
+  ['chosen limits', 'limits: {dataBytesMax: 104857600, cacheBytesMax: 52428800}', [100, 50]],
+])('S17: the limits for data and cache after a resize from 512Mi to 2Gi, with %s', (_name, more, mib) => {
+  const parsed = parseNodeConfig(`${whole}memoryLimitBytes: ${2 ** 29}\n${more}`);
+  if (!parsed.ok) throw new Error(parsed.reason);
+  const memory = { limitBytes: 2 ** 29 };
+  const config = followingMemory(parsed.value, 100 * 2 ** 30, memory);
+  const { limits } = config;
+  memory.limitBytes = 2 ** 31;
+  expect([limits.dataBytesMax, limits.cacheBytesMax].map((bytes) => Math.round(bytes / 2 ** 20))).toEqual(mib);
+  expect(config.memoryLimitBytes).toBe(2 ** 31);
 });
 
 describe('the configuration file', () => {

@@ -3,6 +3,7 @@ import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import { Claim, CLAIM_WAIT_MS_MAX } from '../../../../src/base/memory/claims.ts';
 import { writePaceOf } from '../../../../src/member/memory-keeper.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
+import { heapBoundBytesOf, sharesOf } from '../../../../src/api/sizing.ts';
 
 const MIB = 1024 * 1024;
 
@@ -179,4 +180,15 @@ describe('S17: the three states', () => {
     expect(writePaceOf(budget, MIB)).toBe(7.5 * MIB);
     expect(writePaceOf(budget, 21 * MIB)).toBeLessThan(MIB);
   });
+});
+
+test('S17: memory that is added to a running member goes to the cache, because its heap cannot grow', () => {
+  const heapLimitBytes = 382 * MIB;
+  const budget = new MemoryBudget(sharesOf(512 * MIB), new VirtualTime());
+  const { capacityBytes } = budget;
+  budget.heapBoundBytes = heapBoundBytesOf(heapLimitBytes);
+  expect(budget.capacityBytes).toBe(capacityBytes);
+  budget.shares = sharesOf(8192 * MIB);
+  expect(Math.max(budget.commandBytes, budget.capacityBytes)).toBeLessThan(heapLimitBytes);
+  expect(budget.cacheBytesMax).toBeGreaterThan(6144 * MIB);
 });
