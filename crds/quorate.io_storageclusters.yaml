@@ -239,9 +239,9 @@ spec:
                   properties:
                     size:
                       description: >-
-                        Size of each member's volume, such as 10Gi. Volumes can only grow, so you can lower it only to a size that
-                        a volume still has. By default, keys and values may use 40% of it. It must be at least three times
-                        spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.
+                        Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time,
+                        provided that the data fits. By default, keys and values may use 40% of it. It must be at least three
+                        times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.
                       type: string
                       default: 10Gi
                       maxLength: 32
@@ -257,8 +257,8 @@ spec:
                             snapshot and two log segments
                     storageClassName:
                       description: >-
-                        StorageClass of the volumes; by default, the cluster's default class. Cannot be changed: to use another
-                        class, delete the StorageCluster and create it again.
+                        StorageClass of the volumes; by default, the cluster's default class. If you change it, the members are
+                        replaced one at a time.
                       type: string
                       minLength: 1
                       maxLength: 253
@@ -288,15 +288,6 @@ spec:
                           enum:
                             - Retain
                             - Delete
-                  x-kubernetes-validations:
-                    - rule: >-
-                        has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) ||
-                        self.storageClassName == oldSelf.storageClassName)
-                      message: >-
-                        storage.storageClassName cannot be changed; to use another class, delete this StorageCluster and create it
-                        again (spec.adoptClusterId keeps its data)
-                      reason: FieldValueForbidden
-                      fieldPath: .storageClassName
                 update:
                   description: How changes of version, image or podTemplate are rolled out.
                   type: object
@@ -360,6 +351,36 @@ spec:
                         hold:
                           description: If true, the feature level is not raised, so you can still go back to the previous version.
                           type: boolean
+                maintenanceWindows:
+                  description: >-
+                    The times in which the operator may restart healthy members: for updates, restarts and autoscaling. Repairs
+                    and rollbacks never wait. Without a window, nothing waits.
+                  type: array
+                  maxItems: 16
+                  items:
+                    type: object
+                    properties:
+                      schedule:
+                        description: When the window opens, in the format of a CronJob, such as "0 2 * * SAT".
+                        type: string
+                        minLength: 1
+                        maxLength: 128
+                      timeZone:
+                        description: Time zone of the schedule, such as Europe/Berlin.
+                        type: string
+                        default: UTC
+                        minLength: 1
+                        maxLength: 64
+                      durationMinutes:
+                        description: How long it stays open.
+                        type: integer
+                        minimum: 1
+                        maximum: 10080
+                        format: int32
+                    required:
+                      - schedule
+                      - durationMinutes
+                  x-kubernetes-list-type: atomic
                 paused:
                   description: >-
                     If true, the operator changes nothing in this cluster, even if members fail. It only updates the status and
@@ -3969,6 +3990,24 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
+                volumeChange:
+                  description: Present while the members move to volumes of another StorageClass, or to smaller ones.
+                  type: object
+                  properties:
+                    formerClasses:
+                      description: The StorageClasses that the spec has named since the change began.
+                      type: array
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    extraMember:
+                      description: The member whose claim is only created for the change, and deleted after it.
+                      type: string
+                      maxLength: 253
+                  required:
+                    - formerClasses
                 retainedVolumes:
                   description: >-
                     Volumes that the operator has set to the reclaim policy Retain: those of the members, and those of replaced
@@ -4292,15 +4331,6 @@ spec:
                 StorageCluster instead
               reason: FieldValueForbidden
               fieldPath: .spec.restoreFrom
-            - rule: >-
-                !isQuantity(self.spec.storage.size) || !isQuantity(oldSelf.spec.storage.size) ||
-                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 || has(self.status) &&
-                has(self.status.members) && (self.status.members.all(m, !has(m.volumeSize)) || self.status.members.exists(m,
-                has(m.volumeSize) && isQuantity(m.volumeSize) &&
-                quantity(self.spec.storage.size).compareTo(quantity(m.volumeSize)) >= 0))
-              message: 'storage.size cannot be reduced below the size of the volumes (status.members[].volumeSize): volumes can only grow'
-              reason: FieldValueForbidden
-              fieldPath: .spec.storage.size
       subresources:
         status: {}
         scale:

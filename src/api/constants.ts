@@ -70,6 +70,8 @@ export const ANNOTATIONS = {
    * Set by the operator on a StatefulSet: the generation whose template was rolled back, the member that failed, and the reason.
    */
   rolledBack: 'quorate.io/rolled-back',
+  /** Set by the operator on a pod: the revision whose resources Kubernetes refused to give it without a restart. */
+  resizeRefused: 'quorate.io/resize-refused',
   /** Set by the operator on a volume that it keeps: the reclaim policy that the volume had before, and gets back later. */
   reclaimPolicy: 'quorate.io/reclaim-policy',
   /**

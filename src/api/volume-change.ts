@@ -11,7 +11,10 @@ const volumeChangeSchema = z.object({
     'The StorageClasses that the spec has named since the change began.',
     { listType: 'atomic' },
   ),
-  extraMember: field(z.string().max(253).optional(), 'The member whose claim is only created for the change, and deleted after it.'),
+  extraMember: field(
+    z.string().max(253).optional(),
+    'The member whose claim is only created for the change, and deleted after it.',
+  ),
 });
 export type VolumeChangeStatus = DeepReadonly<z.output<typeof volumeChangeSchema>>;
 

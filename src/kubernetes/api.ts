@@ -33,6 +33,7 @@ export const CONTENT_TYPES = {
   json: 'application/json',
   apply: 'application/apply-patch+yaml',
   mergePatch: 'application/merge-patch+json',
+  strategicPatch: 'application/strategic-merge-patch+json',
 } as const;
 
 /** A single request to the API server. */
@@ -43,7 +44,7 @@ export interface KubernetesRequest {
   readonly namespace: string | null;
   /** Null for list and create. */
   readonly name: string | null;
-  readonly subresource: 'status' | 'scale' | 'eviction' | null;
+  readonly subresource: 'status' | 'scale' | 'eviction' | 'resize' | null;
   readonly query: Readonly<Record<string, string>>;
   /** Plain JSON; null if the request has no body. */
   readonly body: unknown;
@@ -160,4 +161,6 @@ export interface KubernetesApi {
    * replaced.
    */
   evict(key: ObjectKey, preconditions: { readonly uid: string }, options?: CallOptions): Promise<void>;
+  /** Changes the resources of a running pod, with a strategic merge patch. A `metadata.resourceVersion` in it is a precondition. */
+  resize(key: ObjectKey, patch: object, options?: CallOptions): Promise<void>;
 }

@@ -163,15 +163,20 @@ export class KubernetesClient implements KubernetesApi {
     await this.#call({ verb: 'create', resource: PODS, ...key, subresource: 'eviction', body }, options);
   }
 
+  async resize(key: ObjectKey, patch: object, options?: CallOptions): Promise<void> {
+    await this.#patch(PODS, key, 'resize', patch, options);
+  }
+
   async #patch<Kind extends KubernetesObject>(
     resource: Resource<Kind>,
     key: ObjectKey,
-    subresource: 'status' | null,
+    subresource: 'status' | 'resize' | null,
     patch: object,
     options: CallOptions | undefined,
   ): Promise<Kind> {
     const query = { fieldManager: this.#fieldManager };
-    const contentType = CONTENT_TYPES.mergePatch;
+    // A merge patch would replace the whole list of containers.
+    const contentType = subresource === 'resize' ? CONTENT_TYPES.strategicPatch : CONTENT_TYPES.mergePatch;
     return objectOf(
       resource,
       await this.#call({ verb: 'patch', resource, ...key, subresource, query, body: patch, contentType }, options),

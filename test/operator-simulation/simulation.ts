@@ -78,6 +78,7 @@ export class OperatorSimulation {
   readonly network: Network;
   readonly members: Members;
   readonly companions: Companions;
+  readonly runtime: SimulatedRuntime;
   readonly model: ModelCluster;
   readonly person: ModelFixture;
   /** About shard 0. */
@@ -111,7 +112,7 @@ export class OperatorSimulation {
     this.members = new Members(this.network, builds, this.random.split(), events);
     this.companions = new Companions(this.members, new SeededRandom(options.seed ^ 0xa2c), events);
     const clock = new SimulatedClock(this.scheduler);
-    const runtime = new SimulatedRuntime({
+    this.runtime = new SimulatedRuntime({
       clock,
       hasImage: (image) => this.members.hasImage(image),
       program: (request, exit) => {
@@ -120,7 +121,7 @@ export class OperatorSimulation {
         return this.members.program(request, exit);
       },
     });
-    this.model = new ModelCluster({ clock, random: this.random.split(), runtime });
+    this.model = new ModelCluster({ clock, random: this.random.split(), runtime: this.runtime });
     this.person = new ModelFixture({}, undefined, this.model.api);
     this.model.addNodes(NODES);
     for (const name of ['shop', 'quorate']) this.person.namespace(name);

@@ -132,6 +132,10 @@ export class ModelObjects {
         if (resource.kind === PODS.kind) this.beforePodGoes('delete', key.name);
         return client.delete(resource, key, options);
       },
+      resize: async (key, ...rest) => {
+        write('resize', PODS, key.name);
+        return client.resize(key, ...rest);
+      },
       evict: async (key, ...rest) => {
         write('evict', PODS, key.name);
         this.beforePodGoes('evict', key.name);

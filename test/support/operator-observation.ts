@@ -233,6 +233,7 @@ export function statefulSetOf(replicas: number, changes: Partial<StatefulSetObse
     rolledBack: null,
     keptTemplate: null,
     claimSize: '10Gi',
+    askedSize: '10Gi',
     claimClass: null,
     ...changes,
   };

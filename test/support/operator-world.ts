@@ -114,7 +114,7 @@ export class OperatorWorld {
       schedule: () => () => undefined,
     };
     return createReconciler({
-      api: this.#mortal(objects.api(), ['create', 'apply', 'mergePatch', 'patchStatus', 'delete', 'evict']),
+      api: this.#mortal(objects.api(), ['create', 'apply', 'mergePatch', 'patchStatus', 'delete', 'evict', 'resize']),
       nodes: this.#mortal(this.nodes.client(), ['admin']),
       caches: { clusters: cache(STORAGE_CLUSTERS), statefulSets: cache(STATEFUL_SETS), pods: cache(PODS), claims: cache(CLAIMS) },
       shards: () => cache(STORAGE_SHARDS),

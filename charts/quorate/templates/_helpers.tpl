@@ -134,6 +134,10 @@ seccompProfile:
 - apiGroups: ['']
   resources: [pods/eviction]
   verbs: [create]
+# Running pods get more memory, or other CPU settings, without a restart.
+- apiGroups: ['']
+  resources: [pods/resize]
+  verbs: [patch]
 # Volume claims are enlarged, get an owner, and are deleted after their member was removed (S4). They are created for volumes whose
 # claim was deleted (S9).
 - apiGroups: ['']

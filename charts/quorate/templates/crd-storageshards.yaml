@@ -372,6 +372,24 @@ spec:
                       description: URL of the etcd API inside Kubernetes.
                       type: string
                       maxLength: 320
+                volumeChange:
+                  description: Present while the members move to volumes of another StorageClass, or to smaller ones.
+                  type: object
+                  properties:
+                    formerClasses:
+                      description: The StorageClasses that the spec has named since the change began.
+                      type: array
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    extraMember:
+                      description: The member whose claim is only created for the change, and deleted after it.
+                      type: string
+                      maxLength: 253
+                  required:
+                    - formerClasses
                 retainedVolumes:
                   description: >-
                     Volumes that the operator has set to the reclaim policy Retain: those of the members, and those of replaced

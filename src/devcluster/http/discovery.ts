@@ -97,6 +97,7 @@ function resourcesOf(type: ResourceType): readonly object[] {
     ...(type.scale === null ? [] : [below('scale', 'Scale', read, { group: 'autoscaling', version: 'v1' })]),
     ...type.subresources.map((name) => {
       if (name === 'eviction') return below(name, 'Eviction', ['create'], { group: 'policy', version: 'v1' });
+      if (name === 'resize') return below(name, kind, read);
       if (name === 'binding') return below(name, 'Binding', ['create']);
       if (name === 'exec' || name === 'portforward') return below(name, POD_OPTIONS[name], ['create', 'get']);
       return below(name, kind, name === 'finalize' ? ['update'] : ['get']);

@@ -123,6 +123,10 @@ export class ModelApi {
     switch (subresource) {
       case 'eviction':
         return this.#evict(call);
+      case 'resize':
+        if (call.request.verb === 'get') return { code: 200, body: this.#writes.get(type, keyIn(call.request)) };
+        if (call.request.verb !== 'patch') throw methodNotSupported(type, call.request.verb);
+        return this.#patch(call, 'resize');
       case 'binding':
         return this.#bind(call);
       case 'finalize':
@@ -157,7 +161,7 @@ export class ModelApi {
     return this.#writes.update(this.#writeCall(call, subresource), keyIn(call.request), produce);
   }
 
-  #patch(call: Call, subresource: 'status' | null): Answer {
+  #patch(call: Call, subresource: 'status' | 'resize' | null): Answer {
     const { request, type } = call;
     if (request.contentType === PATCH_TYPES.apply) {
       if ((request.query['fieldManager'] ?? '') === '') throw unnamedManager();

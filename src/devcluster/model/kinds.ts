@@ -113,6 +113,7 @@ export interface ContainerStatus {
   readonly image: string;
   readonly imageID: string;
   readonly containerID?: string | undefined;
+  readonly resources?: Container['resources'] | undefined;
 }
 
 export interface PodStatus {

@@ -35,7 +35,7 @@ export interface KindRules {
   /** Validates the object on creations and updates. */
   readonly errors: (object: IncomingObject, before: StoredObject | null) => readonly FieldError[];
   /** Checks immutable fields on every update except those of the status. */
-  readonly updateErrors?: (object: IncomingObject, before: StoredObject) => readonly FieldError[];
+  readonly updateErrors?: (object: IncomingObject, before: StoredObject, subresource: string | null) => readonly FieldError[];
 }
 
 export interface ScalePaths {

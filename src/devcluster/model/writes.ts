@@ -27,7 +27,7 @@ import type { World } from './world.ts';
 export interface WriteCall {
   readonly type: ResourceType;
   readonly namespace: string | null;
-  readonly subresource: 'status' | 'scale' | null;
+  readonly subresource: 'status' | 'scale' | 'resize' | null;
   readonly user: User;
   readonly manager: string;
   readonly dryRun: boolean;
@@ -212,7 +212,7 @@ export class Writes {
       ...metadataUpdateErrors(object, live),
       ...(type.kind === 'PersistentVolume' ? [] : metadataUpdateErrors(object, live)),
       ...rules.errors(object, live),
-      ...(subresource === 'status' ? [] : (rules.updateErrors?.(object, live) ?? [])),
+      ...(subresource === 'status' ? [] : (rules.updateErrors?.(object, live, subresource) ?? [])),
     ];
     if (errors.length > 0) throw invalid(groupOfKind(type), type.kind, name, errors);
     this.#validate(this.#attributes(call, name, object, live), call);

@@ -40,6 +40,7 @@ import type { RenderedObject } from '../render/applied.ts';
 import { portNumberOf } from '../render/services.ts';
 import type { AdminCall } from '../observe/node-client.ts';
 import type { Shard } from '../shard.ts';
+import { carryOutResize } from './resize-steps.ts';
 
 export type ExecuteWorld = Pick<
   ReconcileContext,
@@ -232,6 +233,9 @@ class Execution {
         return this.#world.api.evict(this.#key(step.member), { uid: step.uid }, { signal: this.#signal });
       case 'delete-broken-pod':
         return this.#world.api.delete(PODS, this.#key(step.member), { preconditions: { uid: step.uid }, signal: this.#signal });
+      case 'resize-pod':
+      case 'mark-pod-updated':
+        return carryOutResize(this.#world.api, this.#target.shard.cluster.metadata.namespace, step, this.#signal);
       case 'label-pod':
         return this.#labelPod(step);
       case 'accept-replacement':

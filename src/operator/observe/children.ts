@@ -36,6 +36,7 @@ import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
 import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
+import { ASKED_STORAGE_ANNOTATION, askedStorageOf } from '../render/asked-storage.ts';
 
 /** The longest time for which a check is reused. */
 export const CHILDREN_CHECK_INTERVAL_MS = 300_000;
@@ -280,7 +281,8 @@ export function claimTemplateOf(statefulSet: StatefulSet | null): StoredClaimTem
   if (template === undefined) return null;
   const { labels = {}, annotations } = template.metadata ?? {};
   const { resources, storageClassName } = template.spec ?? {};
-  return { size: resources?.requests?.storage ?? null, storageClassName, labels, annotations };
+  const asked = statefulSet?.metadata.annotations?.[ASKED_STORAGE_ANNOTATION];
+  return { size: resources?.requests?.storage ?? null, storageClassName, asked, labels, annotations };
 }
 
 /** Whether the template lacks changes of `spec.inheritedMetadata`. */
@@ -302,6 +304,7 @@ export function observeStatefulSet(
   const rendered = renderStatefulSet(shard, settings, { replicas, claims: claimTemplateOf(stored), kept: keptTemplate });
   const own = stateOf(shard.cluster, stored, rendered, memory);
   const state = own === 'current' && inheritsOtherMetadata(stored.spec.template, rendered) ? 'differs' : own;
+  const asked = askedStorageOf(shard.cluster.spec, claimTemplateOf(stored));
   return {
     uid: stored.metadata.uid,
     resourceVersion: stored.metadata.resourceVersion,
@@ -313,6 +316,7 @@ export function observeStatefulSet(
     rolledBack: rolledBackOf(stored, wanted),
     keptTemplate,
     claimSize: claimTemplateOf(stored)?.size ?? null,
-    claimClass: claimTemplateOf(stored)?.storageClassName ?? null,
+    askedSize: asked.size,
+    claimClass: asked.storageClassName,
   };
 }

@@ -18,6 +18,7 @@ import { settingsOfCluster } from '../render/settings.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { ShardName } from '../render/names.ts';
 import type { Shard } from '../shard.ts';
+import { observeResizes } from './resizes.ts';
 
 /** Higher ordinals are ignored: no cluster has as many members, and this limits the size of the observation. */
 export const ORDINALS_MAX = 64;
@@ -68,14 +69,20 @@ export async function observeShard(
   const answers = await queryNodes(world.nodes, pods, token, signal, ca);
   // The plan of shard 0 also covers what all shards share.
   const isFirst = shard.number === 0;
-  const [surroundings, podCreationFailure, link, zones] = await Promise.all([
+  const [surroundings, podCreationFailure, link, zones, resizes] = await Promise.all([
     surroundingsOf(world, objects, shard, answers, signal),
     missingPodsReason(world, objects, signal),
     isFirst ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token, all) : undefined,
     world.zones.observe(world.api, pods, signal),
+    observeResizes(world.api, objects, signal),
   ]);
   const own = observationOf(world, objects, shard, { ...children, surroundings, podCreationFailure }, answers);
-  return { observation: { ...own, generationFiles, archiver, link, zones, ...(isFirst && { tls, users }) }, objects, token, ca };
+  return {
+    observation: { ...own, generationFiles, archiver, link, zones, resizes, ...(isFirst && { tls, users }) },
+    objects,
+    token,
+    ca,
+  };
 }
 
 function hasArchiver({ cluster: { spec, status }, number }: Shard): boolean {

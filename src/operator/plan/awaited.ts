@@ -69,12 +69,7 @@ export function awaitedGate(facts: Facts, member: MemberObservation): Gate {
   const [{ name, pod, claim, node }, { namespace }] = [member, facts.cluster.metadata];
   const message = `Waiting for ${name}: ${waitReason(facts, member)}.`;
   if (claim?.classMissing === true)
-    return gate(
-      'PodStart',
-      name,
-      message,
-      'Create this StorageClass, or correct spec.storage.storageClassName.',
-    );
+    return gate('PodStart', name, message, 'Create this StorageClass, or correct spec.storage.storageClassName.');
   if (pod === null)
     return gate(
       'PodStart',

@@ -11,6 +11,7 @@ import type { LinkReport } from '../../api/site-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { Result } from '../../base/result.ts';
 import type { Shard } from '../shard.ts';
+import type { PodResize } from './resizing.ts';
 
 export interface Observation {
   readonly shard: Shard;
@@ -37,6 +38,7 @@ export interface Observation {
   readonly link?: Result<LinkReport, string> | undefined;
   /** By the name of a node that has a member; absent if they were not read. */
   readonly zones?: ReadonlyMap<string, string | null> | undefined;
+  readonly resizes?: readonly PodResize[];
   /** Absent if the cluster has one shard. */
   readonly otherShards?: OtherShards | undefined;
 }
@@ -75,8 +77,10 @@ export interface StatefulSetObservation {
   readonly rolledBack: RolledBack | null;
   /** The same for status: the note of the rollback, and the template in use. */
   readonly keptTemplate: KeptTemplate | null;
-  /** Size and StorageClass in the claim template, which is immutable. */
+  /** Size in the claim template, which is immutable. */
   readonly claimSize: string | null;
+  /** The size and the StorageClass that the spec asked for (render/asked-storage.ts). */
+  readonly askedSize: string | null;
   readonly claimClass: string | null;
 }
 

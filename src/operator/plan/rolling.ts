@@ -18,6 +18,7 @@ import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { successorOf } from './succession.ts';
 import { windowGate } from './windows.ts';
+import { planResize } from './resizing.ts';
 
 export function planRolling(facts: Facts, nowMs: number): Proposal {
   const rolledBack = facts.statefulSet?.rolledBack ?? null;
@@ -79,8 +80,11 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   const activity = { reason: 'Updating' as const, message: `still to be updated: ${names}` };
   const trial = judgeTrial(facts, nowMs);
   if (trial.kind === 'failed') return { ...trial.rollback, activity };
+  const resize = trial.kind === 'none' ? planResize(facts, outdated, nowMs) : null;
+  if (resize !== null) return resize;
   // Going back to the previous template is a repair.
-  const closed = trial.kind === 'none' && facts.statefulSet?.rolledBack === null ? windowGate(facts.cluster.spec, names, nowMs) : null;
+  const closed =
+    trial.kind === 'none' && facts.statefulSet?.rolledBack === null ? windowGate(facts.cluster.spec, names, nowMs) : null;
   if (closed !== null) return proposal({ blockedBy: [closed] });
   if (facts.leader === null) {
     const message = `${names} must be updated, but no leader has a quorum.`;

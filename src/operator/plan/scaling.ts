@@ -19,7 +19,10 @@ export function planScaleIn(facts: Facts): Proposal {
   if (victim === null) return NOTHING;
   const { leader, configurationRecorded, shard, cluster } = facts;
   const name = memberName(shard, victim);
-  const activity = { reason: 'ScalingIn' as const, message: `removing ${name}, because spec.replicas is ${cluster.spec.replicas}` };
+  const activity = {
+    reason: 'ScalingIn' as const,
+    message: `removing ${name}, because spec.replicas is ${cluster.spec.replicas}`,
+  };
   if (leader === null) {
     const message = `${name} must be removed, but no leader has a quorum.`;
     return proposal({ blockedBy: [gate('ConfirmedLeader', name, message, 'Waiting for a quorum of members.')], activity });

@@ -55,6 +55,10 @@ export function stepText(step: Action): string {
       return `transfer leadership from ${step.leader} to ${step.member}`;
     case 'evict-pod':
       return `evict the pod ${step.member}`;
+    case 'resize-pod':
+      return step.isTakenBack ? `take back the resize of ${step.member}` : `resize the pod ${step.member} without a restart`;
+    case 'mark-pod-updated':
+      return `mark the pod ${step.member} as updated`;
     case 'delete-broken-pod':
       return `delete the broken pod ${step.member}`;
     case 'switch-protocol':

@@ -11,6 +11,7 @@ import type { RolledBack } from './observation.ts';
 import type { TlsAction } from './tls.ts';
 import type { ClusterAction } from './cluster-step.ts';
 import type { VolumeChangeStatus } from '../../api/volume-change.ts';
+import type { PodResize } from './resizing.ts';
 
 export interface InitialMember {
   readonly id: MemberId;
@@ -114,6 +115,11 @@ export type Action =
   | { readonly type: 'transfer-leadership'; readonly leader: string; readonly member: string; readonly id: MemberId }
   | { readonly type: 'freeze-node'; readonly member: string; readonly isFrozen: boolean }
   | { readonly type: 'evict-pod'; readonly member: string; readonly uid: string }
+  | ({ readonly type: 'resize-pod'; readonly isTakenBack: boolean } & Pick<
+      PodResize,
+      'member' | 'uid' | 'resourceVersion' | 'revision' | 'resources'
+    >)
+  | ({ readonly type: 'mark-pod-updated' } & Pick<PodResize, 'member' | 'uid' | 'revision'>)
   | { readonly type: 'delete-broken-pod'; readonly member: string; readonly uid: string }
   | {
       readonly type: 'switch-protocol';
@@ -206,6 +212,8 @@ export function isDisruptive(step: Action): boolean {
     case 'switch-protocol':
     case 'raise-feature-level':
     case 'label-pod':
+    case 'resize-pod':
+    case 'mark-pod-updated':
     case 'apply-claim':
     case 'grow-claim':
     case 'delete-claim':

@@ -68,7 +68,8 @@ function differenceOf({ shard }: Observation, claim: ClaimObservation): string |
   const { size, storageClassName } = shard.cluster.spec.storage;
   const own = claim.storageClassName ?? '';
   // Only Kubernetes knows the default class.
-  const isLeft = storageClassName === undefined ? shard.status.volumeChange?.formerClasses.includes(own) : own !== storageClassName;
+  const isLeft =
+    storageClassName === undefined ? shard.status.volumeChange?.formerClasses.includes(own) : own !== storageClassName;
   if (isLeft === true) return `has the StorageClass ${own || 'none'} instead of ${storageClassName ?? 'the default one'}`;
   const cannotGrow = isSmaller(claim.requested, size) && (claim.growable === false || claim.volumeName === null);
   return cannotGrow || isSmaller(sizeKept(shard), claim.requested) ? `has ${claim.requested ?? ''} instead of ${size}` : null;

@@ -21,7 +21,8 @@ export function planClaimTemplate(facts: Facts): Proposal {
   const { statefulSet, cluster, shard, observation, volumeChange } = facts;
   if (statefulSet === null || isUnmanaged(facts)) return NOTHING;
   const { claimClass, claimSize } = statefulSet;
-  const isShrunk = isSmaller(sizeKept(shard), claimSize) && !isTakenBack(facts, claimSize);
+  const isLowered = volumeChange !== null || isSmaller(cluster.spec.storage.size, statefulSet.askedSize);
+  const isShrunk = isLowered && isSmaller(sizeKept(shard), claimSize) && !isTakenBack(facts, claimSize);
   const isEdited = isShrunk || claimClass !== (cluster.spec.storage.storageClassName ?? null);
   const lack = isEdited || (volumeChange?.remaining.length ?? 0) > 0 ? lackOfRoom(observation) : null;
   if (lack !== null) return proposal({ blockedBy: [gate('VolumeSize', null, lack, 'Raise spec.storage.size, or delete data.')] });
@@ -58,7 +59,7 @@ export function unfinishedVolumeChange({ volumeChange }: Facts): string | null {
   if (volumeChange === null || volumeChange.isComplete) return null;
   const { remaining, needsExtraMember } = volumeChange;
   if (remaining.length > 0) return `moving to new volumes; still to be replaced: ${remaining.join(', ')}`;
-  return `moving to new volumes; ${needsExtraMember ? 'the last member is catching up' : 'the extra member is leaving'}`;
+  return `moving to new volumes; ${needsExtraMember ? 'waiting for the last new member to join' : 'the extra member is leaving'}`;
 }
 
 /** Why this member is removed now; null if it stays. Voters go one at a time, the leader last, and only while there is an extra one. */

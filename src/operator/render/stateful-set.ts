@@ -13,6 +13,7 @@ import { imageOf, podTemplate } from './pod-template.ts';
 import { OPENSHIFT_ANNOTATION, VERSION_IMAGE_ANNOTATION } from './settings.ts';
 import type { RenderSettings } from './settings.ts';
 import type { Shard } from '../shard.ts';
+import { ASKED_STORAGE_ANNOTATION, askedStorageOf } from './asked-storage.ts';
 
 /**
  * Settings that do not come from the resource: the number of pods that the plan needs now, and the size in an immutable claim
@@ -32,6 +33,8 @@ export interface StatefulSetShape {
 export interface StoredClaimTemplate {
   readonly size: string | null;
   readonly storageClassName?: string | undefined;
+  /** From the StatefulSet (asked-storage.ts). */
+  readonly asked?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
@@ -60,6 +63,7 @@ export function statefulSet(shard: Shard, settings: RenderSettings, shape: State
   // The hash does not include replicas, the size of claims and inherited metadata: none of them makes the pods outdated.
   const annotations = {
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
+    [ASKED_STORAGE_ANNOTATION]: JSON.stringify(askedStorageOf(cluster.spec, shape.claims)),
     ...(shape.kept === null ? {} : { [ANNOTATIONS.rolledBack]: shape.kept.note }),
     ...(shape.kept === null && cluster.spec.image === undefined ? { [VERSION_IMAGE_ANNOTATION]: imageOf(shard, settings) } : {}),
     ...(shape.sameRevisions?.length ? { [SAME_REVISIONS_ANNOTATION]: shape.sameRevisions.join(',') } : {}),

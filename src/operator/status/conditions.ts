@@ -251,7 +251,9 @@ function unfinishedThaw({ observation }: Facts): string | null {
 function unfinishedScaleIn(facts: Facts): string | null {
   const asked = new Set(desiredMembers(facts));
   const leaving = (facts.configuration?.members ?? []).filter(({ name }) => !asked.has(name)).map(({ name }) => name);
-  return leaving.length === 0 ? null : `Still to be removed: ${listOf(leaving)} (spec.replicas is ${facts.cluster.spec.replicas}).`;
+  return leaving.length === 0
+    ? null
+    : `Still to be removed: ${listOf(leaving)} (spec.replicas is ${facts.cluster.spec.replicas}).`;
 }
 
 /** Only until the spec has been applied: a later change of a password does not make the cluster unready. */

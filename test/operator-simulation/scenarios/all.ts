@@ -49,6 +49,7 @@ import { promotion, shardsOfSites, switchover } from './sites.ts';
 import { rollOfShards, shardsAndBack } from './shards.ts';
 import { classChanged, shrunkAndTakenBack } from './volumes-changed.ts';
 import { maintenanceWindow } from './maintenance-window.ts';
+import { resized } from './resized.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   bootstrap,
@@ -75,6 +76,7 @@ export const SCENARIOS: readonly Scenario[] = [
   classChanged,
   shrunkAndTakenBack,
   maintenanceWindow,
+  resized,
   scaledByHand,
   deletedByHand,
   hibernate,

@@ -251,10 +251,6 @@ describe('essential rules', () => {
     ['S7: replicas 0 is rejected', '.spec.replicas: self != 0'],
     ['an even number of voters is rejected', '.spec.replicas: self == 0 || self in [1, 3, 5, 7]'],
     [
-      'a volume can only grow',
-      expect.stringContaining('quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0'),
-    ],
-    [
       'only protocols of this version',
       ".spec.replication.protocol: self in ['Raft', 'MultiPaxos', 'ThreePhaseCommit', 'PrimaryReplica']",
     ],

@@ -46,6 +46,7 @@ describe('the operator has minimal permissions', () => {
       'apps/controllerrevisions': ['get'],
       '/pods': ['list', 'watch', 'patch', 'delete'],
       '/pods/eviction': ['create'],
+      '/pods/resize': ['patch'],
       '/persistentvolumeclaims': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
       '/services': ['get', 'list', 'watch', 'create', 'patch', 'delete'],
       '/secrets': ['get', 'create', 'patch', 'delete'],

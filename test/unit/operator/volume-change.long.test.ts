@@ -10,7 +10,12 @@ const ROUNDS = 600;
 async function cluster(replicas: 1 | 3 | 5, more: object = {}): Promise<OperatorWorld> {
   const world = new OperatorWorld();
   const fast = { provisioner: LOCAL_PROVISIONER, volumeBindingMode: 'WaitForFirstConsumer' };
-  world.objects.put(STORAGE_CLASSES, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: 'fast' }, ...fast });
+  world.objects.put(STORAGE_CLASSES, {
+    apiVersion: 'storage.k8s.io/v1',
+    kind: 'StorageClass',
+    metadata: { name: 'fast' },
+    ...fast,
+  });
   world.create({ version: '0.1.0', replicas, ...more });
   await world.untilReady(replicas);
   return world;
@@ -92,6 +97,17 @@ describe('a lowered size', () => {
     await expectMoved(world, 3, `${DEFAULT_CLASS} 10Gi`);
   });
 
+  test('needs an edit of the size: volumes that autoscaling has grown outlast its bound', async () => {
+    const world = await cluster(3, { storage: { size: '1Gi' }, autoscale: { storageSizeMax: '2Gi' } });
+    world.nodes.usage = { diskTotalBytes: GIB, diskFreeBytes: GIB / 10 };
+    await world.writesOf(15);
+    world.nodes.usage = {};
+    await world.writesOf(10);
+    world.change({ autoscale: null });
+    await expectMoved(world, 3, `${DEFAULT_CLASS} 1536Mi`);
+    expect(world.disruptions).toEqual([]);
+  });
+
   test('leaves the volumes that autoscaling may have grown', async () => {
     const world = await cluster(1, { autoscale: { storageSizeMax: '10Gi' } });
     world.change({ storage: { size: '4Gi' } });
@@ -111,7 +127,8 @@ describe('taking the change back', () => {
   test('works after a typing mistake, which has disturbed no member', async () => {
     const world = await cluster(3);
     world.change({ storage: { storageClassName: 'fats' } });
-    const isNamed = (): boolean => world.status.blockedBy?.some(({ message }) => message.includes('fats does not exist')) === true;
+    const isNamed = (): boolean =>
+      world.status.blockedBy?.some(({ message }) => message.includes('fats does not exist')) === true;
     await world.until('the status names the class', isNamed);
     world.change({ storage: { storageClassName: null } });
     await expectMoved(world, 3, `${DEFAULT_CLASS} 10Gi`);

@@ -105,7 +105,7 @@ export const BUILTIN_KINDS: readonly ResourceType[] = [
     categories: ['all'],
     hasStatus: true,
     generation: 'spec',
-    subresources: ['binding', 'eviction', 'exec', 'log', 'portforward', 'proxy'],
+    subresources: ['binding', 'eviction', 'exec', 'log', 'portforward', 'proxy', 'resize'],
     selectableFields: [
       'spec.nodeName',
       'spec.restartPolicy',

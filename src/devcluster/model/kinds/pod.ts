@@ -57,8 +57,14 @@ function qosClassOf(spec: JsonObject): string {
 const IMMUTABLE_MESSAGE =
   'pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)';
 
-function updateErrors(pod: JsonObject, before: StoredObject): readonly FieldError[] {
+function updateErrors(pod: JsonObject, before: StoredObject, subresource: string | null): readonly FieldError[] {
   const [spec, specBefore] = [objectAt(pod, 'spec'), objectAt(before, 'spec')];
+  if (subresource === 'resize') {
+    const message = 'Pod QOS Class may not change as a result of resizing';
+    return qosClassOf(spec) === qosClassOf(specBefore)
+      ? []
+      : [fieldError('FieldValueInvalid', 'spec', message, qosClassOf(specBefore))];
+  }
   const rest = (whole: JsonObject): JsonObject =>
     withField(withField(withoutImages(whole), 'activeDeadlineSeconds', undefined), 'tolerations', undefined);
   const kept = listAt(specBefore, 'tolerations').every((toleration) =>

@@ -135,7 +135,12 @@ export class PodWorker {
   }
 
   #statuses(workers: readonly ContainerWorker[]): readonly ContainerStatus[] {
-    return workers.map(({ status }) => status);
+    if (this.#options.runtime.resizes !== true) return workers.map(({ status }) => status);
+    const { containers } = this.#pod.spec;
+    return workers.map(({ status }) => ({
+      ...status,
+      resources: containers.find(({ name }) => name === status.name)?.resources,
+    }));
   }
 
   /** Waits for volumes, Secrets and ConfigMaps, then sets up the network. */

@@ -67,6 +67,8 @@ export interface ContainerRuntime {
   /** Sets up the pod's network. The pod keeps its address until `removeSandbox`. */
   readonly createSandbox: (node: string, pod: Pod, done: (outcome: SandboxOutcome) => void) => void;
   readonly removeSandbox: (node: string, pod: Pod) => void;
+  /** Whether running containers get the changed resources of their pod. */
+  readonly resizes?: boolean;
   /** Updates the mounted files. A runtime without files does not need this. */
   readonly refresh?: (pod: Pod, mounts: readonly Mount[]) => void;
   /** Calls `exited` at most once, and never if `cutPower` ends the container. */

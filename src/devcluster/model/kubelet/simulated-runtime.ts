@@ -42,6 +42,7 @@ const KILLED: ContainerExit = { exitCode: 137, reason: 'Error' };
 const COMPLETED: ContainerExit = { exitCode: 0, reason: 'Completed' };
 
 export class SimulatedRuntime implements ContainerRuntime {
+  resizes = false;
   readonly #options: SimulatedRuntimeOptions;
   readonly #running = new Map<string, Simulated>();
   readonly #byPod = new Map<string, Set<string>>();

@@ -15,6 +15,7 @@ import {
   planOf,
   podOf,
   SILENT,
+  statefulSetOf,
   stepsOf,
   voter,
 } from '../../../support/operator-observation.ts';

@@ -182,6 +182,11 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
     new NodeCallError(nameOf(0), { kind: 'refused', status: 409, code: 'transfer-failed', message: 'no answer', leader: null }),
   ],
   Eviction: [{ type: 'evict-pod', member: nameOf(1), uid: 'pod-1', because: '' }, failure('throttled', 'disruption budget')],
+  MaintenanceWindow: outdated({ maintenanceWindows: [{ schedule: '0 0 29 2 *', durationMinutes: 30 }] }),
+  ValidWindows: outdated({ maintenanceWindows: [{ schedule: '0 0 30 2 *', durationMinutes: 30 }] }),
+  VolumeSize: healthy(3, { storage: { size: '2Gi' } }, (ordinal) => ({
+    node: answered(nodeStatus(ordinal, { dataBytes: 2 ** 31 })),
+  })),
   UpdatePaused: outdated({ update: { strategy: 'Paused' } }),
   PodDeletion: outdated({ update: { strategy: 'OnDelete' } }),
   Canary: healthy(3, {}, (ordinal) => ({

@@ -50,7 +50,9 @@ describe('a window', () => {
 });
 
 describe('outside of the windows', () => {
-  const closed = { maintenanceWindows: [{ schedule: `0 ${(new Date(NOW_MS).getUTCHours() + 2) % 24} * * *`, durationMinutes: 5 }] };
+  const closed = {
+    maintenanceWindows: [{ schedule: `0 ${(new Date(NOW_MS).getUTCHours() + 2) % 24} * * *`, durationMinutes: 5 }],
+  };
   const old = (ordinal: number) => ({ pod: podOf(ordinal, { revision: 'old' }) });
 
   test('no healthy member restarts', () => {
