@@ -162,8 +162,8 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one(
     'O15',
     rolling,
-    'if (!isFullyScaled(facts) || !facts.configurationRecorded) return proposal({ activity });',
-    'if (!facts.configurationRecorded || facts.target < 0 || (isFullyScaled(facts) && false)) return proposal({ activity });',
+    'if (!isFullyScaled(facts) || !facts.configurationRecorded ||',
+    'if (!facts.configurationRecorded || facts.target < 0 || (isFullyScaled(facts) && false) ||',
   ),
   one(
     'O16',
