@@ -260,7 +260,7 @@ describe('examples and documentation', () => {
   });
 
   test('kubectl explain describes every part', () => {
-    expect(succeeded(kubectl(['explain', 'stc.spec.storage.size']))).toContain('Volumes can only grow');
+    expect(succeeded(kubectl(['explain', 'stc.spec.storage.size']))).toContain('If you lower it');
     expect(succeeded(kubectl(['explain', 'stc.status.conditions']))).toContain('QuorumAvailable');
   });
 });
