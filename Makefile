@@ -18,7 +18,7 @@ ON_CLUSTER = KUBECONFIG=$(or $(KUBECONFIG),$(CACHE)/$(CLUSTER).kubeconfig) PATH=
 # The project of jest.config.js that `make e2e` runs.
 E2E_TIER ?= e2e
 # The tests start the program hundreds of times, and V8's cache of compiled code saves a third of each start.
-JEST := NODE_COMPILE_CACHE=$(CURDIR)/node_modules/.cache/v8 NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning' node node_modules/jest/bin/jest.js \
+JEST := NODE_COMPILE_CACHE=$(CURDIR)/node_modules/.cache/v8 NODE_OPTIONS='--experimental-vm-modules --disable-warning=ExperimentalWarning $(TEST_NODE_OPTIONS)' node node_modules/jest/bin/jest.js \
   --reporters=./scripts/jest-progress.mjs --reporters=summary
 # REPORTS=FOLDER collects Jest's reports as JSON.
 report = $(if $(REPORTS),--json --outputFile=$(REPORTS)/$(1).json)
@@ -57,7 +57,7 @@ test: node types ## check the types and run the quick tests of every area
 
 only: install node ## run some tests, including long ones: FILES=test/unit/disk TEST='words of a title'
 	$(JEST) --selectProjects unit integration scenarios pages -w 1 --testPathPatterns '$(or $(FILES),$(error FILES= is missing))' \
-	  $(if $(TEST),--testNamePattern '$(TEST)')
+	  $(if $(TEST),--testNamePattern '$(TEST)') $(call report,only)
 
 check: style long processes ## run what `make test` leaves out: the linter, long tests and the commands of the docs
 
@@ -111,6 +111,7 @@ suite.clients = build go redis maven
 suite.shard-clients = $(suite.clients)
 suite.juicefs = build redis
 suite.etcd = build go
+suite.clouds = go redis
 suite.s3 = build go python
 bench suite: export TMPDIR := $(or $(DISK),/var/tmp)
 

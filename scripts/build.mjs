@@ -25,6 +25,16 @@ const AWS_PACKAGES = [
   '@smithy/node-http-handler',
 ];
 
+/** Each is a part of its own in the program, which the launcher compiles when it is required. */
+const LIBRARIES = ['azure', 'gcs'];
+const separateLibraries = {
+  name: 'separate-libraries',
+  setup(bundler) {
+    const filter = new RegExp(`^\\./(${LIBRARIES.join('|')})-library\\.ts$`);
+    bundler.onResolve({ filter }, ({ path }) => ({ path: `quorate:${filter.exec(path)[1]}`, external: true }));
+  },
+};
+
 const BANNER = [
   // It only counts as the first statement.
   "'use strict';",
@@ -90,12 +100,27 @@ const bundles = await Promise.all([
     minifySyntax: true,
     lineLimit: 200,
   }),
-  build({ ...options, entryPoints: ['src/main.ts'] }),
-  build({ ...options, entryPoints: ['src/devcluster/main.ts'] }),
+  build({ ...options, entryPoints: ['src/main.ts'], plugins: [separateLibraries] }),
+  build({ ...options, entryPoints: ['src/devcluster/main.ts'], plugins: [separateLibraries] }),
+  ...LIBRARIES.map((name) =>
+    build({
+      ...options,
+      entryPoints: [`src/backup/archive/buckets/${name}-library.ts`],
+      minify: true,
+      keepNames: true,
+      lineLimit: 200,
+      // Only for lists in a format that we don't ask for.
+      external: ['apache-arrow'],
+    }),
+  ),
 ]);
-const [restart, member, others, development] = bundles.map((bundle) => asciiOf(bundle.outputFiles[0].text));
+const [restart, member, others, development, ...libraries] = bundles.map((bundle) => asciiOf(bundle.outputFiles[0].text));
 const programs = Object.entries({
-  'quorate.cjs': launcherOf(restart, member, others),
+  'quorate.cjs': launcherOf(restart, {
+    'quorate:member': member,
+    'quorate:others': others,
+    ...Object.fromEntries(LIBRARIES.map((name, at) => [`quorate:${name}`, libraries[at]])),
+  }),
   'quorate-dev.cjs': `#!/usr/bin/env node\n${development}`,
 });
 mkdirSync(resolve(root, outdir), { recursive: true });

@@ -1,5 +1,6 @@
 /** The fields of a StorageCluster that concern its archive: `spec.backup`, `spec.restoreFrom`, and their status. */
 import * as z from 'zod';
+import { azureField, gcsField, s3Field } from './bucket-fields.ts';
 import { clusterId, memberId } from './identity.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
@@ -8,69 +9,17 @@ import { companionResources } from './companion-resources.ts';
 export const GAPS_MAX = 8;
 export const DAMAGED_OBJECTS = ['Fail', 'Skip'] as const;
 export const RECOVERY_WINDOW = /^[1-9][0-9]{0,3}[hd]$/;
+const ONE_STORAGE = 'set exactly one of storage.s3, storage.azure, storage.gcs and storage.volume';
 
 export const timeField = (description: string) =>
   field(z.iso.datetime({ offset: true }).optional(), description, { format: 'date-time' });
 
-const endpoint = () =>
-  z
-    .string()
-    .max(512)
-    .regex(/^https?:\/\/[^/@?# ]+\/?$/)
-    .optional();
-
-const webIdentitySchema = z.object({
-  roleArn: field(
-    z
-      .string()
-      .max(2048)
-      .regex(/^arn:[^ $]+$/),
-    'Role to assume, such as arn:aws:iam::123456789012:role/backups.',
-  ),
-  audience: field(z.string().min(1).max(253).default('sts.amazonaws.com'), 'Audience of the token.'),
-});
-
-const s3Schema = z.object({
-  bucket: field(objectName(), 'Name of the bucket, which must exist.'),
-  endpoint: field(endpoint(), 'URL of the server, such as https://s3.example.com; Amazon S3 by default.'),
-  region: field(
-    z
-      .string()
-      .max(64)
-      .regex(/^[-a-zA-Z0-9_]+$/)
-      .optional(),
-    'Region of the bucket; us-east-1 by default.',
-  ),
-  credentialsSecret: field(
-    objectName().optional(),
-    'Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and optionally AWS_SESSION_TOKEN. Without it, the archiver uses webIdentity, or the IAM role of its service account.',
-  ),
-  webIdentity: field(
-    webIdentitySchema.optional(),
-    "Exchanges a token of the archiver's service account for temporary credentials. Not needed with IRSA or EKS Pod Identity.",
-  ),
-  stsEndpoint: field(endpoint(), "URL of the server that exchanges the token; by default, AWS STS in the bucket's region."),
-  caSecret: field(
-    objectName().optional(),
-    'Secret with the key ca.crt, if a private CA has issued the certificate of the S3 or STS server. The archiver reads it when it starts.',
-  ),
-  proxySecret: field(
-    objectName().optional(),
-    'Secret with any of the keys HTTPS_PROXY, HTTP_PROXY and NO_PROXY, if the server can only be reached through a proxy. The archiver reads it when it starts.',
-  ),
-});
-
 export const storageSchema = field(
   z
     .object({
-      s3: field(s3Schema.optional(), 'A bucket in S3-compatible storage.', {
-        rules: [
-          {
-            rule: '!has(self.credentialsSecret) || !has(self.webIdentity)',
-            message: 'set either s3.credentialsSecret or s3.webIdentity, but not both',
-          },
-        ],
-      }),
+      s3: s3Field,
+      azure: azureField,
+      gcs: gcsField,
       volume: field(
         z
           .object({ claimName: field(objectName(), 'Name of an existing PersistentVolumeClaim. ReadWriteOnce is enough.') })
@@ -94,11 +43,35 @@ export const storageSchema = field(
         'Secret whose entry "key", at least 32 random characters, encrypts the archive. Its other entries are earlier keys, which only decrypt. To turn encryption on or off later, also change the prefix.',
       ),
     })
-    .refine(({ s3, volume }) => (s3 === undefined) !== (volume === undefined), 'set either s3 or volume, but not both'),
+    .refine(({ s3, azure, gcs, volume }) => [s3, azure, gcs, volume].filter(Boolean).length === 1, ONE_STORAGE),
   'Where the archive is stored.',
-  { rules: [{ rule: 'has(self.s3) != has(self.volume)', message: 'set either storage.s3 or storage.volume, but not both' }] },
+  {
+    rules: [
+      {
+        rule: '(has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) + (has(self.volume) ? 1 : 0) == 1',
+        message: ONE_STORAGE,
+      },
+    ],
+  },
 );
 export type ArchiveStorage = DeepReadonly<z.output<typeof storageSchema>>;
+
+/** What the buckets of all clouds have in common. */
+export interface Bucket {
+  /** As the `archive` commands take it. */
+  readonly address: string;
+  readonly endpoint?: string | undefined;
+  readonly credentialsSecret?: string | undefined;
+  readonly caSecret?: string | undefined;
+  readonly proxySecret?: string | undefined;
+}
+
+/** Undefined for a volume. */
+export function bucketOf({ s3, azure, gcs }: ArchiveStorage): Bucket | undefined {
+  if (azure) return { ...azure, address: `azure://${azure.account}/${azure.container}` };
+  if (gcs) return { ...gcs, address: `gs://${gcs.bucket}` };
+  return s3 && { ...s3, address: `s3://${s3.bucket}` };
+}
 
 export const scheduleFields = {
   schedule: field(

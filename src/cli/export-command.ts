@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
+import { isBucketAddress } from '../backup/archive/buckets/open.ts';
 import { restore } from '../backup/archive/restore.ts';
 import { timeText } from '../backup/archive/timeline.ts';
 import { readSnapshotFile } from '../backup/snapshot-file.ts';
@@ -34,7 +35,7 @@ const READERS: Readonly<Record<string, string>> = {
 };
 
 const HELP = `
-SOURCE is the address of any member, a snapshot file, an archive (a folder or s3://BUCKET/FOLDER),
+SOURCE is the address of any member, a snapshot file, an archive (a folder, s3://, gs:// or azure://),
 or else the name of a StorageCluster. A running cluster stays available, and the file has every
 write that it acknowledged before the command started. The password can also be in REDISCLI_AUTH.
 
@@ -51,7 +52,7 @@ Examples:
 type SourceKind = 'address' | 'snapshot' | 'archive' | 'cluster';
 
 function kindOf(source: string): SourceKind {
-  if (source.includes('://')) return source.startsWith('s3://') ? 'archive' : 'address';
+  if (source.includes('://')) return isBucketAddress(source) ? 'archive' : 'address';
   const found = statSync(source, { throwIfNoEntry: false });
   if (found) return found.isDirectory() ? 'archive' : 'snapshot';
   if (CLUSTER_NAME.test(source)) return 'cluster';

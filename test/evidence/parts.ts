@@ -45,6 +45,7 @@ export const PARTS: readonly Part[] = [
   { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },
   { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
   { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
+  { name: 'clouds', kind: 'suite', command: 'suite NAME=clouds' },
   { name: 'files', kind: 'suite', command: 'suite NAME=juicefs', folders: ['PJDFSTEST_SOURCE'], needsRoot: true },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },

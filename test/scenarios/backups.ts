@@ -9,6 +9,7 @@ import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { TestCluster } from './test-cluster.ts';
 import { S3_KEYS, S3Client } from '../support/s3-client.ts';
+import { ARCHIVE_BUCKET } from '../support/buckets/archive-place.ts';
 import { BUCKET, S3_ENVIRONMENT, startS3Server } from '../support/s3-server.ts';
 import type { S3Server } from '../support/s3-server.ts';
 import { VERSION } from '../support/versions.ts';
@@ -37,6 +38,10 @@ export function backups(kubernetes: Kubernetes, kind: 's3' | 'volume'): void {
       const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
       await apply('v1', 'PersistentVolumeClaim', 'archive', { spec });
       return { volume: { claimName: 'archive' } };
+    }
+    if (ARCHIVE_BUCKET !== null) {
+      await apply('v1', 'Secret', 'bucket', { stringData: ARCHIVE_BUCKET.secret });
+      return ARCHIVE_BUCKET.storage;
     }
     server = await startS3Server('rclone');
     await apply('v1', 'Secret', 's3', { stringData: S3_ENVIRONMENT });

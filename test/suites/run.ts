@@ -38,6 +38,10 @@ const JOBS: Readonly<Record<string, Job>> = {
     about: 'S3 clients and suites, memory and throughput: ONLY=clients,suites GIB=10 TEST=^PutObject',
     load: () => import('./s3/run.ts'),
   },
+  clouds: {
+    about: 'the tests of the archive in emulators of Azure and Google Cloud: ONLY=Azurite FILES=kept',
+    load: () => import('./clouds/run.ts'),
+  },
   features: {
     about: 'single features on kind, such as TLS and partitions: FILES=interfaces',
     load: onKind('e2e-features'),

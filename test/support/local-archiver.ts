@@ -8,7 +8,6 @@ import { LogShipper } from '../../src/backup/archive/log-shipper.ts';
 import { MemberClient } from '../../src/backup/archive/member-client.ts';
 import { Restorer } from '../../src/backup/archive/restorer.ts';
 import { sealedStore } from '../../src/backup/archive/sealed-store.ts';
-import { folderStore } from '../../src/backup/archive/store.ts';
 import { folderOf } from '../../src/backup/archive/timeline.ts';
 import type { NewCluster } from '../../src/backup/archive/transfer.ts';
 import { Verifier } from '../../src/backup/archive/verifier.ts';
@@ -16,12 +15,14 @@ import { sameAddress } from '../../src/base/address-book.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { systemRandom } from '../../src/system/random.ts';
 import { waitFor } from '../scenarios/kubernetes.ts';
+import { archiveStore, archiveWords } from './buckets/archive-place.ts';
 import { TOKEN } from './local-cluster.ts';
 import type { LocalCluster, LocalMember } from './local-cluster.ts';
 
 export const clientOf = ({ httpPort }: LocalMember) =>
   new MemberClient({ host: '127.0.0.1', port: httpPort }, { token: () => TOKEN, authorities: null, addresses: sameAddress });
-export const storeOf = ({ folder }: LocalCluster) => sealedStore(folderStore(join(folder, 'archive')), () => []);
+export const storeOf = ({ folder }: LocalCluster) => sealedStore(archiveStore(join(folder, 'archive')), () => []);
+export const wordsOf = ({ folder }: LocalCluster) => archiveWords(join(folder, 'archive'));
 
 /** Runs one attempt of a restore into an empty member. Returns the skipped objects. @throws its problem */
 export async function seedMember(

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { SIGNATURE_HEADER, signatureOf } from '../../src/api/archiver-calls.ts';
 import { LINK_PATHS, linkReport } from '../../src/api/site-calls.ts';
 import type { LinkOrders, LinkReport, ShardAddresses } from '../../src/api/site-calls.ts';
+import { archiveWords } from './buckets/archive-place.ts';
 import { LocalCluster, TOKEN } from './local-cluster.ts';
 import type { LocalClusterOptions } from './local-cluster.ts';
 import { freePorts } from './ports.ts';
@@ -34,21 +35,22 @@ export class LocalSite {
     return new LocalSite(name, program, cluster, await freePorts(2));
   }
 
-  get archive(): string {
-    return join(this.cluster.folder, 'archive');
+  /** As the commands name it. */
+  get archive(): readonly string[] {
+    return archiveWords(join(this.cluster.folder, 'archive'));
   }
 
   /** @param peer the port of the other link, or its archive */
-  async startLink(peer: number | string): Promise<void> {
+  async startLink(peer: number | readonly string[]): Promise<void> {
     const keyFile = join(this.cluster.folder, 'site-key');
     writeFileSync(keyFile, 'a key that both sites share, and nobody else\n');
     const source =
-      typeof peer === 'string' ? [peer] : [`127.0.0.1:${peer}`, '--key-file', keyFile, '--link-port', `${this.linkPort}`];
+      typeof peer === 'object' ? peer : [`127.0.0.1:${peer}`, '--key-file', keyFile, '--link-port', `${this.linkPort}`];
     await this.#start('link', [...source, '--site', this.name, '--port', `${this.#port}`]);
   }
 
   async startArchiver(): Promise<void> {
-    await this.#start('archive', ['run', this.archive, '--log-interval', '1']);
+    await this.#start('archive', ['run', ...this.archive, '--log-interval', '1']);
   }
 
   /** Null if the link doesn't answer. */

@@ -5,9 +5,9 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import * as z from 'zod';
 import { Archive } from '../../backup/archive/archive.ts';
+import { BUCKET_ADDRESSES, openBucket } from '../../backup/archive/buckets/open.ts';
 import { KEY_CHARACTERS_MIN, sealedStore } from '../../backup/archive/sealed-store.ts';
 import { folderStore } from '../../backup/archive/store.ts';
-import { systemClock } from '../../system/clock.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { readSecretText } from '../../system/text-file.ts';
@@ -20,17 +20,17 @@ interface StorageOptions {
 }
 
 type Location = readonly [argument: '<ARCHIVE>' | '<SOURCE>', summary: string];
-const ARCHIVE: Location = ['<ARCHIVE>', 'a folder, or s3://BUCKET/FOLDER'];
+const ARCHIVE: Location = ['<ARCHIVE>', `a folder, ${BUCKET_ADDRESSES}`];
 
 export function storageCommand(parent: CommandUnknownOpts, name: string, [argument, summary]: Location = ARCHIVE) {
   return parent
     .command(name)
     .argument(argument, summary)
-    .option('--endpoint <URL>', 'S3 server (default: Amazon S3)')
-    .option('--region <REGION>', 'region of the bucket', 'us-east-1')
+    .option('--endpoint <URL>', 'server of the bucket (default: that of Amazon, Google or Microsoft)')
+    .option('--region <REGION>', 'region of an S3 bucket', 'us-east-1')
     .option(
       '--credentials <FOLDER>',
-      'folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: these environment variables, or those of a workload identity)',
+      'folder with the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, credentials.json for Google, or AZURE_STORAGE_KEY (default: the environment variables of the cloud)',
     )
     .option('--keys <FOLDER>', 'folder with the encryption key in the file "key", and earlier keys in other files');
 }
@@ -50,20 +50,14 @@ export function timeMsOf(text: string): number {
 export async function openArchive(location: string, options: StorageOptions, { env }: CommandContext): Promise<Archive> {
   const keys = (): readonly Buffer[] => (options.keys === undefined ? [] : keysIn(options.keys));
   if (!location.includes('://')) return new Archive(sealedStore(folderStore(resolve(location)), keys));
-  const [, bucket, path = ''] = /^s3:\/\/([-.\w]+)((?:\/\w[-.\w]*)*)\/?$/.exec(location) ?? [];
-  if (bucket === undefined)
-    throw new UsageError(
-      `ARCHIVE must be a folder or s3://BUCKET/FOLDER, with only letters, digits, ".", "_" and "-" (got ${location})`,
-    );
-  const { S3Store } = await import('../../backup/archive/s3-store.ts');
-  const { endpoint, region } = options;
-  const { s3Credentials } = await import('../../backup/archive/s3-credentials.ts');
-  const folder = options.credentials;
+  const { endpoint, region, credentials: folder } = options;
   const secret = folder === undefined ? undefined : (name: string): string => credentialIn(join(folder, name));
-  const credentials = await s3Credentials({ secret, env, region });
-  return new Archive(
-    sealedStore(new S3Store({ bucket, prefix: path.slice(1), endpoint, region, credentials, clock: systemClock, env }), keys),
-  );
+  const bucket = await openBucket(location, { endpoint, region, secret, env });
+  if (bucket === null)
+    throw new UsageError(
+      `ARCHIVE must be a folder, ${BUCKET_ADDRESSES}, with only letters, digits, ".", "_" and "-" (got ${location})`,
+    );
+  return new Archive(sealedStore(bucket, keys));
 }
 
 /** Empty if the file is missing. */

@@ -2,6 +2,7 @@
  * Before a hibernation stops the members, the archive gets their last writes. The members are frozen, and the operator waits until the
  * archive can be restored to that time. If it can't, they stop anyway, and `status.hibernation` says what is missing.
  */
+import { bucketOf } from '../../api/archive-fields.ts';
 import type { HibernationStatus } from '../../api/archive-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { refuse } from '../../base/result.ts';
@@ -55,7 +56,9 @@ export function nextHibernationState(seen: ClusterObservation, nowMs: number): H
 
 function archiveOf({ spec }: StorageCluster): string {
   const { s3, volume, prefix } = spec.backup?.storage ?? {};
-  return hashOf([s3?.endpoint ?? null, s3?.bucket ?? null, volume?.claimName ?? null, prefix ?? null]);
+  const bucket = spec.backup && bucketOf(spec.backup.storage);
+  // The hash is stored, so a bucket of S3 keeps its bare name.
+  return hashOf([bucket?.endpoint ?? null, s3?.bucket ?? bucket?.address ?? null, volume?.claimName ?? null, prefix ?? null]);
 }
 
 function followArchive(seen: ClusterObservation, before: HibernationStatus, nowMs: number): HibernationStatus {

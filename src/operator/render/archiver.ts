@@ -73,14 +73,14 @@ export function isArchiving(deployment: Deployment | RenderedObject | null): boo
 }
 
 /**
- * A pod that archives to S3 continues until its successor has verified a backup, so a mistake in the spec stops nothing. A
+ * A pod that archives to a bucket continues until its successor has verified a backup, so a mistake in the spec stops nothing. A
  * ReadWriteOnce volume cannot be attached to two nodes, so with a volume, the pod is stopped first.
  */
 function strategyOf(task: Task, current: Deployment | null): JsonObject {
   // A pod that is unready for a moment must not lose its place to a successor that can't work.
   const wasArchiving = current?.spec?.strategy?.type === 'RollingUpdate' && task.command === 'run';
   const isArchiving = wasArchiving || (current?.status?.readyReplicas ?? 0) > 0;
-  return isArchiving && task.storage.s3 !== undefined
+  return isArchiving && task.storage.volume === undefined
     ? { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } }
     : { type: 'Recreate' };
 }

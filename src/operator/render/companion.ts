@@ -2,6 +2,7 @@
  * The pod of an archiver or a link. It calls the members' admin API and decodes their data, so it has the image and
  * placement of a member. Only such pods get the credentials and keys of an archive.
  */
+import { bucketOf } from '../../api/archive-fields.ts';
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
 import { environmentOfMemory, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -22,6 +23,8 @@ export const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
 /** The name and the path of a member's volume, which no volume of the user can have. */
 const SCRATCH = { name: 'data', mountPath: '/data' } as const;
+/** For every cloud, because these names are reserved: a volume of the user could have any other. */
+const BUCKET_MOUNTS = { credentials: 's3', ca: 's3-ca' } as const;
 /** These releases keep their copy of the data in memory. */
 const WITHOUT_PAGES = /^v?0\.[1-4]\./;
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
@@ -46,10 +49,10 @@ export interface Companion {
 
 /** Where a cluster's archive is, as a companion's argument. */
 export function archiveLocation(
-  { s3, prefix }: ArchiveStorage,
+  storage: ArchiveStorage,
   source: { readonly namespace: string; readonly name: string },
 ): string {
-  return [s3 ? `s3://${s3.bucket}` : VOLUME_PATH, prefix ?? [], source.namespace, source.name].flat().join('/');
+  return [bucketOf(storage)?.address ?? VOLUME_PATH, storage.prefix ?? [], source.namespace, source.name].flat().join('/');
 }
 
 export function memberAddress({ metadata }: StorageCluster, member: string): string {
@@ -77,13 +80,15 @@ export function companionTemplate(cluster: StorageCluster, members: PodTemplateS
 
 function argumentsOf({ spec }: StorageCluster, { command, flags, archive }: Companion): readonly string[] {
   const { s3, encryptionSecret } = archive?.storage ?? {};
+  const bucket = archive && bucketOf(archive.storage);
   const all: Flags = {
     ...flags,
     port: PORTS.http,
     cacert: spec.tls.http === 'Disabled' ? undefined : `${SECRETS_PATH}/ca/ca.crt`,
     'token-file': `${SECRETS_PATH}/admin/${SECRET_KEYS.admin}`,
-    ...(s3 && { endpoint: s3.endpoint, region: s3.region }),
-    credentials: s3?.credentialsSecret === undefined ? undefined : `${SECRETS_PATH}/s3`,
+    endpoint: bucket?.endpoint,
+    region: s3?.region,
+    credentials: bucket?.credentialsSecret === undefined ? undefined : `${SECRETS_PATH}/${BUCKET_MOUNTS.credentials}`,
     keys: encryptionSecret === undefined ? undefined : `${SECRETS_PATH}/keys`,
   };
   const options = Object.entries(all).flatMap(([flag, value = []]) => [value].flat().map((each) => `--${flag}=${each}`));
@@ -104,7 +109,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
   const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion, hasPages), companion.archive];
   const environment = {
     ...environmentOfMemory(resources.limits['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
-    ...(storage.s3?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/s3-ca/ca.crt` }),
+    ...(bucketOf(storage)?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/${BUCKET_MOUNTS.ca}/ca.crt` }),
     ...identityEnvironment(storage),
     ...(hasPages && { TMPDIR: SCRATCH.mountPath }),
   };
@@ -163,8 +168,8 @@ function resourcesOf(
 }
 
 /** Only these keys: with others, whoever can write the Secret could run code in the pod. */
-function proxyEnvironment({ s3 }: ArchiveStorage): readonly JsonObject[] {
-  const name = s3?.proxySecret;
+function proxyEnvironment(storage: ArchiveStorage): readonly JsonObject[] {
+  const name = bucketOf(storage)?.proxySecret;
   if (name === undefined) return [];
   return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
 }
@@ -174,12 +179,13 @@ function mountsOf(
   { archive, secrets: further }: Companion,
   hasPages: boolean,
 ): readonly Mount[] {
-  const { s3, volume, encryptionSecret } = archive?.storage ?? {};
+  const { volume, encryptionSecret } = archive?.storage ?? {};
+  const bucket = archive && bucketOf(archive.storage);
   const secrets = {
     admin: secretName(metadata.name, 'admin'),
     ca: spec.tls.http === 'Disabled' ? undefined : tlsSecretName(metadata.name, 'ca'),
-    s3: s3?.credentialsSecret,
-    's3-ca': s3?.caSecret,
+    [BUCKET_MOUNTS.credentials]: bucket?.credentialsSecret,
+    [BUCKET_MOUNTS.ca]: bucket?.caSecret,
     keys: encryptionSecret,
     ...further,
   };

@@ -12,7 +12,7 @@ import { chunksOf } from '../../../src/s3/chunks/blocks.ts';
 import { blobPages } from '../../../src/s3/objects/contents.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
-import { archiverOf, storeOf } from '../../support/local-archiver.ts';
+import { archiverOf, storeOf, wordsOf } from '../../support/local-archiver.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { S3Client } from '../../support/s3-client.ts';
@@ -60,11 +60,11 @@ test('a kept backup outlasts the window with exactly its chunks, until it is rel
     .flatMap(chunksOf);
   await expect(later.chunks.read(timeline().folder, chunk!)).resolves.toBeInstanceOf(Buffer);
 
-  expect((await runQuorate(['archive', 'list', archive.location])).out).toContain('yearly  (kept)');
-  expect((await runQuorate(['archive', 'release', archive.location, '--backup=newest'])).err).toContain(
+  expect((await runQuorate(['archive', 'list', ...wordsOf(cluster)])).out).toContain('yearly  (kept)');
+  expect((await runQuorate(['archive', 'release', ...wordsOf(cluster), '--backup=newest'])).err).toContain(
     '--backup newest is not kept',
   );
-  expect((await runQuorate(['archive', 'release', archive.location, '--backup=yearly'])).code).toBe(0);
+  expect((await runQuorate(['archive', 'release', ...wordsOf(cluster), '--backup=yearly'])).code).toBe(0);
   expect(await prune()).toEqual([['empty', 'newest'], 0]);
 });
 

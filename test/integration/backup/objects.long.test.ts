@@ -10,7 +10,6 @@ import { restore } from '../../../src/backup/archive/restore.ts';
 import type { RestoreTarget } from '../../../src/backup/archive/choose-backup.ts';
 import { Restorer } from '../../../src/backup/archive/restorer.ts';
 import { sealedStore } from '../../../src/backup/archive/sealed-store.ts';
-import { folderStore } from '../../../src/backup/archive/store.ts';
 import type { ObjectStore } from '../../../src/backup/archive/store.ts';
 import { UNREACHABLE_CHUNK_MS_MAX } from '../../../src/backup/archive/verifier.ts';
 import { chunksOf, nameOf } from '../../../src/s3/chunks/blocks.ts';
@@ -29,6 +28,7 @@ import type { LocalClusterOptions, LocalMember } from '../../support/local-clust
 import { buildProgram } from '../../support/program.ts';
 import { chunkFiles, S3Client } from '../../support/s3-client.ts';
 import { eventually } from '../../support/system.ts';
+import { archiveStore } from '../../support/buckets/archive-place.ts';
 
 const program = buildProgram();
 const interfaces = ['s3', 'etcd'] as const;
@@ -71,7 +71,7 @@ async function objectsAt(target: RestoreTarget = {}): Promise<readonly string[]>
 async function fileInArchive(key: string): Promise<string> {
   const [blob] = objectOf((await restored()).state.spaces.view('objects'), { bucket: 'files', key })!.content as Blob[];
   const name = (await archivedChunks()).find((each) => each.endsWith(nameOf(chunksOf(blob!)[0]!)));
-  return join(raw.location, name!);
+  return name!;
 }
 
 async function emptyCluster(options: Partial<LocalClusterOptions> = {}) {
@@ -92,7 +92,7 @@ beforeAll(async () => {
   source = await LocalCluster.create({ program, members: 1, interfaces, limits: { garbageGraceMs: 1000 } });
   clusters.push(source);
   s3 = new S3Client(source.members[0]!);
-  raw = folderStore(join(source.folder, 'archive'));
+  raw = archiveStore(join(source.folder, 'archive'));
   const put: ObjectStore['put'] = async (name, bytes) => {
     if (!name.includes('/chunks/')) return raw.put(name, bytes);
     if (chunkWrites === 'fail') throw new Error('no space');
@@ -223,7 +223,7 @@ test('retention deletes exactly the chunks that no time in the window needs', as
 
 test('a restore fails on a damaged chunk and names its object, unless it is told to skip it', async () => {
   const file = await fileInArchive('waiting');
-  writeFileSync(file, readFileSync(file).fill(0, 100, 110));
+  await raw.put(file, (await raw.get(file))!.fill(0, 100, 110));
   const { first, ids, seed } = await emptyCluster();
   const withoutChunks = new StateUpload(clientOf(first), ids);
   await withoutChunks.add({ ...(await restored()), slots: [ALL_SLOTS] });
@@ -240,7 +240,7 @@ test('the scrubber replaces damaged and missing chunks, and a new key replaces t
   const scrub = async () => {
     while (await scrubber.step());
   };
-  rmSync(await fileInArchive('large'));
+  await raw.remove(await fileInArchive('large'));
   await archive.refresh();
   await scrub();
   await expect(objectsAt()).rejects.toThrow('changed after it was encrypted');
@@ -253,7 +253,7 @@ test('the scrubber replaces damaged and missing chunks, and a new key replaces t
   await round('rotated');
   await archive.prune(timeline(), Infinity);
   keys = ['second key'];
-  expect([existsSync(old), (await archivedChunks()).length, await objectsAt({ backup: 'rotated' })]).toEqual([
+  expect([(await raw.get(old)) !== null, (await archivedChunks()).length, await objectsAt({ backup: 'rotated' })]).toEqual([
     false,
     5,
     ['inline', 'large', 'replaced', 'waiting'],

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { Archive } from '../../../src/backup/archive/archive.ts';
 import { Restorer } from '../../../src/backup/archive/restorer.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
-import { archiverOf, clientOf, storeOf } from '../../support/local-archiver.ts';
+import { archiverOf, clientOf, storeOf, wordsOf } from '../../support/local-archiver.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { useShards } from '../../support/local-shards.ts';
 import { runQuorate } from '../../support/command-line.ts';
@@ -34,7 +34,7 @@ test('S26: the objects of two shards can be read, moved and deleted after a rest
     for (const { round } of [second, first]) await round();
     return Date.parse(first.verifier.recoverable?.latestRecoverableTime ?? '') >= timeMs;
   });
-  const { out } = await runQuorate(['archive', 'list', storeOf(source).location]);
+  const { out } = await runQuorate(['archive', 'list', ...wordsOf(source)]);
   expect(out).toMatch(/all shards\n {2}Recoverable from .*\n {2}Shard 0: .*\n {2}Shard 1: \d/);
   await source.kill(source.members[1]!);
 

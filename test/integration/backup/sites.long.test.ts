@@ -89,7 +89,7 @@ test('a standby follows an archive across restarts and a gap, both switch over, 
   const restored = await LocalCluster.prepare({ program, members: 1 });
   ends.push(() => restored.stop());
   const [file, { name, folder }] = [`${restored.folder}/saved`, restored.members[0]!];
-  expect(await runProgram(program, ['archive', 'export', east.archive, '--out', file])).toMatchObject({ code: 0 });
+  expect(await runProgram(program, ['archive', 'export', ...east.archive, '--out', file])).toMatchObject({ code: 0 });
   expect(await runProgram(program, ['snapshot', 'restore', file, '--data', folder, '--name', name])).toMatchObject({ code: 0 });
   await restored.startAll();
   await restored.leader();

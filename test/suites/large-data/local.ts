@@ -112,7 +112,7 @@ async function backup(source: Source): Promise<void> {
   await underLoad(source, 'a verified backup', async () => {
     await east.startArchiver();
     await until('it has a manifest', async () =>
-      readdirSync(east.archive, { recursive: true }).some((name) => /backups\/[\w-]+$/.test(String(name))),
+      readdirSync(join(east.cluster.folder, 'archive'), { recursive: true }).some((name) => /backups\/[\w-]+$/.test(String(name))),
     );
   });
   await east.kill('archive');
@@ -126,10 +126,10 @@ async function backup(source: Source): Promise<void> {
     `--member-id=${memberId}`,
     `--token-file=${join(target.folder, 'admin-token')}`,
   ];
-  await steps.measure('a restore', () => succeed('archive', 'seed', east.archive, '--new-cluster-id=restored', ...flags));
+  await steps.measure('a restore', () => succeed('archive', 'seed', ...east.archive, '--new-cluster-id=restored', ...flags));
   await data.verify(accessOf(member), mark);
   await target.stop();
-  rmSync(east.archive, { recursive: true });
+  rmSync(join(east.cluster.folder, 'archive'), { recursive: true });
 }
 
 async function files(source: Source): Promise<void> {

@@ -1,19 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { sealedStore } from '../../../../src/backup/archive/sealed-store.ts';
-import type { ObjectStore } from '../../../../src/backup/archive/store.ts';
 import { expiredIn, periodsOf } from '../../../../src/backup/archive/timeline.ts';
 import type { Manifest, Timeline } from '../../../../src/backup/archive/timeline.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
+import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 
 describe('encryption', () => {
   const objects = new Map<string, Buffer>();
-  const raw: ObjectStore = {
-    location: 'memory',
-    put: async (name, bytes) => void objects.set(name, bytes),
-    get: async (name) => objects.get(name) ?? null,
-    list: async () => [...objects.keys()],
-    remove: async (name) => void objects.delete(name),
-  };
+  const raw = storeOfMap(objects);
   const withKeys = (...keys: readonly string[]) => sealedStore(raw, () => keys.map((key) => Buffer.from(key.repeat(32))));
   const content = Buffer.from('an order');
 

@@ -11,7 +11,6 @@ import { chooseBackup } from '../../../../src/backup/archive/choose-backup.ts';
 import { restore } from '../../../../src/backup/archive/restore.ts';
 import type { RestoreTarget } from '../../../../src/backup/archive/choose-backup.ts';
 import { sealedStore } from '../../../../src/backup/archive/sealed-store.ts';
-import type { ObjectStore } from '../../../../src/backup/archive/store.ts';
 import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import { Verifier } from '../../../../src/backup/archive/verifier.ts';
 import { encodeBatch } from '../../../../src/store/batch-codec.ts';
@@ -22,16 +21,11 @@ import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { parseClusterId } from '../../../../src/base/ids.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
+import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 
 const TAIL_BYTES = 4096;
 const objects = new Map<string, Buffer>();
-const raw: ObjectStore = {
-  location: 'memory',
-  put: async (name, bytes) => void objects.set(name, bytes),
-  get: async (name) => objects.get(name) ?? null,
-  list: async () => [...objects.keys()],
-  remove: async (name) => void objects.delete(name),
-};
+const raw = storeOfMap(objects);
 let key: string;
 let group: NodeGroup;
 let archive: Archive;

@@ -10,19 +10,13 @@ import { joinBlocks } from '../../../../src/s3/chunks/whole-chunk.ts';
 import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
 import type { ClusterId } from '../../../../src/base/ids.ts';
 import { ByteSource } from '../../../../src/system/byte-source.ts';
+import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 
 const cluster = { clusterId: 'orders' as ClusterId, generation: FIRST_GENERATION };
 
 /** Has honest backups from the times 10, 20 and 30, and a forged one from the time 40. */
 async function archiveWith(forged: Partial<Manifest>): Promise<Archive> {
-  const objects = new Map<string, Buffer>();
-  const archive = new Archive({
-    location: 'memory',
-    put: async (name, bytes) => void objects.set(name, bytes),
-    get: async (name) => objects.get(name) ?? null,
-    list: async () => [...objects.keys()],
-    remove: async (name) => void objects.delete(name),
-  });
+  const archive = new Archive(storeOfMap(new Map()));
   const empty = { ...cluster, requests: [], stateHash: '', keys: 0, parts: 0, bytes: 0 };
   for (const at of [10, 20, 30, 40])
     await archive.writeManifest({ ...empty, id: `${at}-a`, index: at, timeMs: at, verifiedAtMs: at, ...(at === 40 && forged) });

@@ -4,8 +4,8 @@ import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ReadAhead } from '../../../../src/backup/archive/read-ahead.ts';
-import { awsEndpoint, S3Store } from '../../../../src/backup/archive/s3-store.ts';
-import type { S3Options } from '../../../../src/backup/archive/s3-store.ts';
+import { awsEndpoint, S3Store } from '../../../../src/backup/archive/buckets/s3-store.ts';
+import type { S3Options } from '../../../../src/backup/archive/buckets/s3-store.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { startProxy } from '../../../support/proxy.ts';
 

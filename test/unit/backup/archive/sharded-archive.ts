@@ -7,7 +7,6 @@ import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import { Restorer } from '../../../../src/backup/archive/restorer.ts';
 import type { RestorerParts } from '../../../../src/backup/archive/restorer.ts';
-import type { ObjectStore } from '../../../../src/backup/archive/store.ts';
 import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import { Verifier } from '../../../../src/backup/archive/verifier.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
@@ -34,6 +33,7 @@ import { Driver, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
 import { EmptyMember } from './empty-member.ts';
 import { memoryPages } from '../../../support/memory-pages.ts';
+import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 
 export const CLUSTER_ID = 'orders';
 export const KEYS = Array.from({ length: 24 }, (_, number) => `key-${number}`);
@@ -158,18 +158,7 @@ export class ShardedArchive {
   }
 
   open(): Archive {
-    const { files } = this;
-    const store: ObjectStore = {
-      location: 'memory',
-      put: async (name, bytes) => void files.set(name, Buffer.from(bytes)),
-      get: async (name) => {
-        const bytes = files.get(name);
-        return bytes ? Buffer.from(bytes) : null;
-      },
-      list: async () => [...files.keys()],
-      remove: async (name) => void files.delete(name),
-    };
-    return new Archive(store);
+    return new Archive(storeOfMap(this.files));
   }
 
   shard(number: number): Shard {

@@ -74,6 +74,34 @@ test('with webIdentity, the archiver gets a token for STS, and the variables tha
   expect(field(pod, 'volumes')).toContainEqual({ name: 'identity', projected: { sources: [{ serviceAccountToken }] } });
 });
 
+const [onAzure, onGke, federated] = [...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/^ {2}((azure|gcs):\n( {4}.*\n)+)/gm)]
+  .map(([, yaml = '']) => loadAll(yaml)[0] as ArchiveStorage)
+  .map((storage) => field(rendered(storage, 1).archiver, 'template.spec'));
+
+const variablesOf = (pod: unknown) =>
+  Object.fromEntries((field(pod, 'containers.0.env') as { name: string; value: string }[]).map(({ name, value }) => [name, value]));
+const tokenOf = (pod: unknown) => /"audience":"([^"]*)"/.exec(JSON.stringify(pod))?.[1];
+
+test('on Azure, the archiver gets a token for Microsoft Entra, and the variables that name it', () => {
+  expect(field(onAzure, 'containers.0.args.2')).toMatch(/^azure:\/\/shop\/backups\/\w+\/\w+$/);
+  expect(tokenOf(onAzure)).toBe('api://AzureADTokenExchange');
+  expect(variablesOf(onAzure)).toMatchObject({
+    AZURE_TENANT_ID: 'TENANT',
+    AZURE_CLIENT_ID: 'CLIENT',
+    AZURE_FEDERATED_TOKEN_FILE: '/etc/quorate/identity/token',
+  });
+});
+
+test("the archiver asks Google's metadata server only with gkeIdentity, and otherwise gets a token for the provider", () => {
+  const provider = 'projects/123/locations/global/workloadIdentityPools/shop/providers/cluster';
+  expect(field(onGke, 'containers.0.args.2')).toMatch(/^gs:\/\/backups\//);
+  expect(variablesOf(onGke)).toHaveProperty('GCE_METADATA_HOST');
+  expect(tokenOf(onGke)).toBeUndefined();
+  expect(variablesOf(federated)).not.toHaveProperty('GCE_METADATA_HOST');
+  expect(variablesOf(federated)).toMatchObject({ QUORATE_GCS_IDENTITY_PROVIDER: provider, QUORATE_GCS_TOKEN_FILE: '/etc/quorate/identity/token' });
+  expect(tokenOf(federated)).toBe(`https://iam.googleapis.com/${provider}`);
+});
+
 test('the archiver has the service account of the members, unless it has its own', () => {
   const { cluster } = healthy(3, { backup: { storage: { s3 } }, podTemplate: { spec: { serviceAccountName: 'orders' } } }).shard;
   const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });

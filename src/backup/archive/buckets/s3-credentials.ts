@@ -3,10 +3,11 @@
  * asked. In particular, the role of the machine is never used, because all pods on it would share that.
  */
 import { request } from 'undici';
-import type { Environment } from '../../api/settings.ts';
-import { errorMessage } from '../../base/error-message.ts';
-import { agentThrough, proxyFor } from '../../system/proxy.ts';
-import { awsEndpoint, CredentialsUnavailableError, failureText, textsOf } from './s3-store.ts';
+import type { Environment } from '../../../api/settings.ts';
+import { errorMessage } from '../../../base/error-message.ts';
+import { agentThrough, proxyFor } from '../../../system/proxy.ts';
+import { CredentialsUnavailableError, isTransient } from './calls.ts';
+import { awsEndpoint, failureText, textsOf } from './s3-store.ts';
 import type { S3Credentials } from './s3-store.ts';
 
 const CALL_MS = 10_000;
@@ -114,7 +115,7 @@ async function assumeRole(
     if (answer.statusCode !== 200) {
       const [code] = textsOf(xml, 'Code');
       // The error page of a proxy has no code.
-      const isBusy = code !== undefined && (answer.statusCode >= 500 || answer.statusCode === 429 || BUSY_CODES.has(code));
+      const isBusy = code !== undefined && (isTransient(answer.statusCode) || BUSY_CODES.has(code));
       throw new CredentialsUnavailableError(failureText(answer.statusCode, xml), isBusy);
     }
     const value = (tag: string): string => {

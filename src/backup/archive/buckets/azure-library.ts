@@ -1,0 +1,3 @@
+/** What Quorate uses of Microsoft's libraries. The build makes it a part of its own, which only a user of Azure loads. */
+export { ClientAssertionCredential } from '@azure/identity';
+export { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';

@@ -1,0 +1,90 @@
+/** The deadline and the retries of calls to a bucket. They are the same for every cloud, so the libraries' own retries are off. */
+import type { Clock } from '../../../base/clock.ts';
+import { refuse } from '../../../base/result.ts';
+import type { Result } from '../../../base/result.ts';
+import { backoffMs } from '../../../base/timing.ts';
+import { systemRandom } from '../../../system/random.ts';
+
+const CALL_MS = 60_000;
+const BACKOFF = { firstMs: 200, maxMs: 8000 };
+const ATTEMPTS_MIN = 3;
+const READ_RETRY_MS = 90_000;
+
+export type Method = 'GET' | 'PUT' | 'DELETE';
+
+export interface Failure {
+  readonly text: string;
+  readonly mayPass: boolean;
+  /** The storage itself has answered, so its address is right. The error page of a proxy doesn't show that. */
+  readonly isAnswer?: boolean;
+  /** The source of the credentials has said that it is busy, so its address is right. */
+  readonly isBusy?: boolean;
+}
+
+export type Attempt<Value> = (deadline: AbortSignal) => Promise<Result<Value, Failure>>;
+
+export interface BucketOptions {
+  /** Without a slash at either end; empty for the whole bucket. */
+  readonly prefix: string;
+  readonly endpoint: string | undefined;
+  readonly clock: Clock;
+  /** Names in each page of a list; the server's maximum by default. */
+  readonly pageSize?: number;
+  /** For each attempt; a minute by default. */
+  readonly callMs?: number;
+}
+
+/** The source of temporary credentials has failed in a way that a retry may fix. */
+export class CredentialsUnavailableError extends Error {
+  override readonly name = 'CredentialsUnavailableError';
+  readonly code = 'CREDENTIALS_UNAVAILABLE';
+  /** The source has said so. Otherwise, the configuration may be wrong. */
+  readonly isBusy: boolean;
+
+  constructor(message: string, isBusy: boolean, options?: ErrorOptions) {
+    super(message, options);
+    this.isBusy = isBusy;
+  }
+}
+
+/** The statuses that Amazon, Microsoft and Google all ask clients to retry. */
+export function isTransient(status: number): boolean {
+  return status >= 500 || status === 429 || status === 408;
+}
+
+/** A call that got no answer. @param field the one in `storage` that names the bucket */
+export function unreachable(reason: string, field: string): Failure {
+  const advice = reason.includes('certificate') ? 'caSecret (NODE_EXTRA_CA_CERTS)' : 'endpoint (--endpoint)';
+  return { text: `${reason}; check storage.${field}.${advice}`, mayPass: true };
+}
+
+export class BucketCalls {
+  readonly #location: string;
+  readonly #options: BucketOptions;
+  #hasAnswered = false;
+
+  constructor(location: string, options: BucketOptions) {
+    this.#location = location;
+    this.#options = options;
+  }
+
+  async run<Value>(method: Method, attempt: Attempt<Value>): Promise<Value> {
+    const { clock } = this.#options;
+    const startedAtMs = clock.monotonicMs();
+    for (let failures = 1; ; failures += 1) {
+      const outcome = await attempt(AbortSignal.timeout(this.#options.callMs ?? CALL_MS)).catch(failureOfCredentials);
+      this.#hasAnswered ||= outcome.ok || outcome.reason.isAnswer === true;
+      if (outcome.ok) return outcome.value;
+      // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
+      const isPatient = method === 'GET' && (this.#hasAnswered || outcome.reason.isBusy === true);
+      const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
+      if (!outcome.reason.mayPass || !hasTimeLeft) throw new Error(`${method} in ${this.#location} failed: ${outcome.reason.text}`);
+      await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
+    }
+  }
+}
+
+function failureOfCredentials(error: unknown): Result<never, Failure> {
+  if (!(error instanceof CredentialsUnavailableError)) throw error;
+  return refuse({ text: error.message, mayPass: true, isBusy: error.isBusy });
+}

@@ -1,0 +1,51 @@
+/** Access tokens from a vendor's library, which caches and renews them. */
+import { errorMessage } from '../../../base/error-message.ts';
+import { CredentialsUnavailableError, isTransient } from './calls.ts';
+
+const CALL_MS = 20_000;
+
+export interface TokenSource {
+  /** For errors: what has failed, and what to check. */
+  readonly failure: string;
+  readonly advice: string;
+  /** Returns the call of a new client, which has no token yet. */
+  connect(): () => Promise<string | null | undefined>;
+  /** Of the answer that caused the error, if there was one. */
+  statusOf(error: unknown): number | undefined;
+}
+
+export class Tokens {
+  readonly #source: TokenSource;
+  #client: ReturnType<TokenSource['connect']> | undefined;
+
+  constructor(source: TokenSource) {
+    this.#source = source;
+  }
+
+  /** @throws CredentialsUnavailableError */
+  async get(): Promise<string> {
+    const source = this.#source;
+    let timer: NodeJS.Timeout | undefined;
+    // The libraries wait for ever, and so would all later calls of the same client.
+    const deadline = new Promise<never>((_, reject) => {
+      timer = setTimeout(() => reject(new Error(`no answer within ${CALL_MS / 1000} s`)), CALL_MS);
+    });
+    try {
+      const token = await Promise.race([(this.#client ??= source.connect())(), deadline]);
+      if (!token) throw new Error('the answer has no token');
+      return token;
+    } catch (cause) {
+      this.forget();
+      const [reason] = errorMessage(cause).split(/\r?\n| Trace ID:| - Correlation ID:/);
+      const isBusy = isTransient(source.statusOf(cause) ?? 0);
+      throw new CredentialsUnavailableError(`${source.failure}: ${reason ?? ''}; ${source.advice}`, isBusy, { cause });
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** After the storage has rejected a token. */
+  forget(): void {
+    this.#client = undefined;
+  }
+}
