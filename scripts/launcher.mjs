@@ -35,7 +35,10 @@ const padded = (place) => place.map((number) => String(number).padStart(9)).join
 
 /** All must be ASCII. `restart` is a statement that runs before a member is compiled. `parts` has each source by its name. */
 export function launcherOf(restart, parts) {
-  let text = head(restart, Object.keys(parts).map((name) => [name, [0, 0, 0]]));
+  let text = head(
+    restart,
+    Object.keys(parts).map((name) => [name, [0, 0, 0]]),
+  );
   const headLength = text.length;
   const places = Object.entries(parts).map(([name, source]) => {
     const comment = `\n${source}`.replaceAll('\n', '\n//');

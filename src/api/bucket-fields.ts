@@ -50,7 +50,6 @@ const s3Schema = z.object({
   ),
 });
 
-
 export const s3Field = field(s3Schema.optional(), 'A bucket in S3-compatible storage.', {
   rules: [
     {

@@ -11,7 +11,6 @@ import { observeFirstShard } from './look.ts';
 import { permissionText, MissingPermissionError } from './rights.ts';
 import { plannedView, withChanges } from './view/explain-text.ts';
 import { drillText, restoreInPlaceText } from './view/restore-text.ts';
-import { plan } from '../operator/plan/plan.ts';
 import { LEASE_ASSUMPTION } from '../base/lease-assumption.ts';
 import { BUILD_VERSION } from '../base/build.ts';
 import { hasNoMembers } from '../operator/plan/restore-in-place.ts';
@@ -60,7 +59,7 @@ async function explainPlan(
       ['the cluster has several shards; for their members, this is what the operator recorded'],
     );
   try {
-    const { observation, missing } = await observeFirstShard(access, parsed.value, signal);
+    const { observation, planAt, missing } = await observeFirstShard(access, parsed.value, signal);
     const named = {
       namespace: status.namespace,
       name: status.name,
@@ -68,7 +67,7 @@ async function explainPlan(
       unseen: missing.map(permissionText),
       notes: [...status.notes, ...readNotes(status), ...versionNotes(status)],
     };
-    const planned = plannedView(named, plan(observation, nowMs), status.blockedBy);
+    const planned = plannedView(named, planAt(nowMs), status.blockedBy);
     // The operator calls the members directly, but kubectl needs the API server to reach them. So if none responds here, only the
     // operator knows their state.
     const running = observation.members.filter(({ pod }) => pod !== null);

@@ -13,11 +13,15 @@ import { observationOf, podsOf, surroundingsOf } from '../operator/observe/obser
 import { VolumesCache } from '../operator/observe/volumes.ts';
 import type { ReadOnlyApi } from '../operator/observe/volumes.ts';
 import { ChildrenCache, observeChildren } from '../operator/observe/children.ts';
-import type { ObservedChildren } from '../operator/observe/children.ts';
+import { observeSharedChildren } from '../operator/observe/shared.ts';
 import { queryNodes } from '../operator/observe/nodes.ts';
 import type { NodeAnswers, StatusClient } from '../operator/observe/nodes.ts';
 import type { ShardObjects } from '../operator/observe/objects.ts';
-import type { Observation, UsersObservation } from '../operator/plan/observation.ts';
+import type { Observation } from '../operator/plan/observation.ts';
+import { plan } from '../operator/plan/plan.ts';
+import type { Plan } from '../operator/plan/plan.ts';
+import type { UsersObservation } from '../operator/plan/shared-observation.ts';
+import { planShared, withShared } from '../operator/plan/shared.ts';
 import { selectorLabels, selectorText, secretName, statefulSetName, shardOfMember } from '../operator/render/names.ts';
 import { CONTAINER } from '../operator/render/pod-template.ts';
 import { OPENSHIFT_ANNOTATION } from '../operator/render/settings.ts';
@@ -42,6 +46,8 @@ import { firstShard } from '../operator/shard.ts';
 
 export interface ObservedShard {
   readonly observation: Observation;
+  /** For the cluster's own objects and for this shard. */
+  readonly planAt: (nowMs: number) => Plan;
   /** Missing rights that make the observation incomplete. */
   readonly missing: readonly Permission[];
 }
@@ -96,9 +102,13 @@ export async function observeFirstShard(access: Access, cluster: StorageCluster,
   ]);
   const objects: ShardObjects = { statefulSet, pods, claims };
   if (statefulSet !== null) memory.applied(statefulSet);
-  const children = await observeChildren({ api: reads, clock: access.clock, memory }, shard, signal);
+  const reading = { api: reads, clock: access.clock, memory };
+  const [shared, children] = await Promise.all([
+    observeSharedChildren(reading, cluster, signal),
+    observeChildren(reading, shard, signal),
+  ]);
   const own = podsOf(objects, shard);
-  const isTokenMissing = children.secrets.some(({ purpose, state }) => purpose === 'admin' && state === 'missing');
+  const isTokenMissing = shared.secrets.some(({ purpose, state }) => purpose === 'admin' && state === 'missing');
   const isTokenKnown = !isTokenMissing || reads.isDenied(SECRETS, secretName(name, 'admin'));
   const answers = isTokenKnown
     ? await queryMembers(access.proxy, own, signal)
@@ -112,7 +122,7 @@ export async function observeFirstShard(access: Access, cluster: StorageCluster,
     world,
     objects,
     shard,
-    { ...reads.seenOf(children), surroundings, podCreationFailure },
+    { children: reads.seenOf(children), surroundings, podCreationFailure },
     answers,
   );
   const tls = await reads.orElse(observeTls(access.api, cluster, access.clock.wallMs(), signal), null);
@@ -123,8 +133,11 @@ export async function observeFirstShard(access: Access, cluster: StorageCluster,
   });
   // Bindings contain the authorities. Without those, every binding would seem outdated.
   const users = tls === null ? undefined : await reads.orElse(readUsers(), undefined);
-  const secured = { tls: tls?.observation, generationFiles: tls?.generationFiles, ...(users && { users }) };
-  return { observation: { ...observation, ...secured }, missing: reads.missing };
+  const secrets = reads.seenOf(shared.secrets.map((secret) => ({ ...secret, kind: SECRETS.kind })));
+  const seen = { ...shared, children: reads.seenOf(shared.children), secrets, tls: tls?.observation, users };
+  const whole = { ...observation, generationFiles: tls?.generationFiles };
+  const planAt = (nowMs: number): Plan => withShared(plan(whole, nowMs), planShared(cluster, seen, [whole], nowMs).plan);
+  return { observation: whole, planAt, missing: reads.missing };
 }
 
 /** The image repository is a setting of the operator, so it is read from the StatefulSet that the operator applied. */
@@ -202,12 +215,8 @@ class TolerantReads {
   }
 
   /** Omits objects that could not be read, so that they do not count as missing. */
-  seenOf({ children, secrets, keepsSentinel }: ObservedChildren): ObservedChildren {
-    return {
-      keepsSentinel,
-      children: children.filter(({ kind, name }) => !this.#denied.has(`${kind}/${name}`)),
-      secrets: secrets.filter(({ name }) => !this.#denied.has(`Secret/${name}`)),
-    };
+  seenOf<Child extends { readonly kind: string; readonly name: string }>(children: readonly Child[]): readonly Child[] {
+    return children.filter(({ kind, name }) => !this.#denied.has(`${kind}/${name}`));
   }
 
   #note(right: Permission): void {

@@ -16,6 +16,9 @@ import { isRejection } from './execute/step-failure.ts';
 import { rejectionGates } from './plan/rejections.ts';
 import { numberOf } from './plan/sharding.ts';
 import type { PlannedShard } from './plan/sharding.ts';
+import { withShared } from './plan/shared.ts';
+import type { PlannedShared } from './plan/shared.ts';
+import { NOTHING } from './plan/proposal.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS, requeueAfterMs } from './requeue.ts';
 import { firstShard } from './shard.ts';
 import type { Shard } from './shard.ts';
@@ -46,8 +49,11 @@ export async function report(
   const shards = plan.shards.map((shard) => {
     const result = executed.shards.get(numberOf(shard)) ?? nothingDone(shard.facts.shard);
     // The status of shard 0 is the base of the cluster's, so it also gets what concerns no shard.
-    const outcome = numberOf(shard) === 0 ? outcomeOf(result, failed, companions.rejections) : outcomeOf(result, [], []);
-    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, outcome, nowMs) };
+    const shared = (numberOf(shard) === 0 && plan.shared) || undefined;
+    const outcome = shared
+      ? outcomeOf(result, [...executed.shared.failed, ...failed], companions.rejections)
+      : outcomeOf(result, [], []);
+    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, shared, outcome, nowMs) };
   });
   const [first, ...others] = shards;
   if (first === undefined) return reportWithoutShards(world, firstShard(cluster), plan, failure, signal);
@@ -59,7 +65,12 @@ export async function report(
   const whole = plan.sharding && shardedStatus({ cluster, shards, removing, plan: plan.sharding, failure }, nowMs);
   await writeStatus(world, first.facts.shard, first.result, whole ?? first.status, signal);
   const isResharding = (plan.sharding?.activity ?? null) !== null && failure === null;
-  const delays = shards.map((shard) => requeueAfterMs(shard, shard.result, shard.status));
+  const done = [...executed.shared.done, ...first.result.done];
+  const both = { ...first.result, done, failed: [...executed.shared.failed, ...first.result.failed] };
+  const delays = [
+    requeueAfterMs({ ...first, plan: withShared(first.plan, plan.shared?.plan ?? NOTHING) }, both, first.status),
+    ...others.map((shard) => requeueAfterMs(shard, shard.result, shard.status)),
+  ];
   return Math.min(isResharding || changed.length > STATUS_WRITES_MAX ? BUSY_REQUEUE_MS : IDLE_REQUEUE_MS, ...delays);
 }
 
@@ -88,16 +99,16 @@ function nothingDone({ holder: { resourceVersion } }: Shard): Executed {
 function statusOfShard(
   world: ReconcileContext,
   { facts, plan }: PlannedShard,
+  shared: PlannedShared | undefined,
   outcome: Omit<Outcome, 'operator'>,
   nowMs: number,
 ): StorageClusterStatus {
   const { observation, shard } = facts;
-  const derived = deriveStatus(observation, plan, { ...outcome, operator: world.operatorName }, nowMs);
+  const derived = deriveStatus(observation, plan, { ...outcome, operator: world.operatorName }, nowMs, shared);
   if (observation.otherShards === undefined) return derived;
   const owned = reportOf(facts)?.owned;
   const status = { ...derived, slots: owned && countSlots(owned) };
-  // That of shard 0 is the base of the cluster's status.
-  if (shard.number === 0) return status;
+  if (shared) return status;
   const own = Object.fromEntries(Object.entries(status).filter(([field]) => !(field in CLUSTER_WIDE_STATUS)));
   return withObservedAt(shard.status, own, nowMs);
 }

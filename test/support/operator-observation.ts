@@ -19,6 +19,10 @@ import type { Step } from '../../src/operator/plan/step.ts';
 import { firstShard, furtherShard } from '../../src/operator/shard.ts';
 import { stepText } from '../../src/operator/plan/step-text.ts';
 import type { Shard } from '../../src/operator/shard.ts';
+import { NO_SHARED_OBJECTS } from '../../src/operator/plan/shared-observation.ts';
+import type { SharedObjects } from '../../src/operator/plan/shared-observation.ts';
+import { planShared, withShared } from '../../src/operator/plan/shared.ts';
+import type { PlannedShared } from '../../src/operator/plan/shared.ts';
 
 export const NOW_MS = Date.parse('2026-01-01T12:00:00Z');
 export const CLUSTER_ID = 'uid-of-orders' as ClusterId;
@@ -274,23 +278,29 @@ export function healthy(
     shard: firstShard(clusterOf({ replicas: count as 1 | 3 | 5 | 7, ...spec }, formedStatus(members))),
     statefulSet: statefulSetOf(count),
     children: [],
-    secrets: [],
     members: membersUpTo(count, changes),
     podCreationFailure: null,
     leader: leaderOf({ members }),
   };
 }
 
-export function planOf(observation: Observation): Plan {
-  return plan(observation, NOW_MS);
+/** A cluster with one shard. Its own objects are as they should be, unless `shared` says otherwise. */
+export type Scene = Observation & { readonly shared?: Partial<SharedObjects> };
+
+export function sharedOf(scene: Scene): PlannedShared {
+  return planShared(scene.shard.cluster, { ...NO_SHARED_OBJECTS, ...scene.shared }, [scene], NOW_MS);
+}
+
+export function planOf(scene: Scene): Plan {
+  return withShared(plan(scene, NOW_MS), sharedOf(scene).plan);
 }
 
 /** Summarizes each step of the plan, without its reason. */
-export function stepsOf(observation: Observation): readonly string[] {
+export function stepsOf(observation: Scene): readonly string[] {
   return planOf(observation).steps.map(shortOf);
 }
 
-export function gatesOf(observation: Observation): readonly string[] {
+export function gatesOf(observation: Scene): readonly string[] {
   return planOf(observation).blockedBy.map(({ gate, member }) => (member === null ? gate : `${gate} ${member}`));
 }
 

@@ -1197,6 +1197,129 @@ spec:
                           x-kubernetes-validations:
                             - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
                               message: set either s3.credentialsSecret or s3.webIdentity, but not both
+                        azure:
+                          description: A container in Azure Blob Storage.
+                          type: object
+                          properties:
+                            account:
+                              description: Name of the storage account.
+                              type: string
+                              maxLength: 24
+                              pattern: ^[a-z0-9]{3,24}$
+                            container:
+                              description: Name of the container, which must exist.
+                              type: string
+                              maxLength: 63
+                              pattern: ^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$
+                            endpoint:
+                              description: URL of the account; by default, https://ACCOUNT.blob.core.windows.net.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# $]+(\/[a-z0-9]*)?$
+                            credentialsSecret:
+                              description: Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            workloadIdentity:
+                              description: Exchanges a token of the archiver's service account for one of this identity.
+                              type: object
+                              properties:
+                                tenantId:
+                                  description: ID of the Microsoft Entra tenant.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[-.a-zA-Z0-9]+$
+                                clientId:
+                                  description: Client ID of the managed identity or application.
+                                  type: string
+                                  maxLength: 64
+                                  pattern: ^[-a-zA-Z0-9]+$
+                                audience:
+                                  description: Audience of the token.
+                                  type: string
+                                  default: api://AzureADTokenExchange
+                                  minLength: 1
+                                  maxLength: 253
+                                authorityHost:
+                                  description: By default, https://login.microsoftonline.com.
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^https:\/\/[^/@?# $]+\/?$
+                              required:
+                                - tenantId
+                                - clientId
+                            caSecret:
+                              description: Like s3.caSecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: Like s3.proxySecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          required:
+                            - account
+                            - container
+                          x-kubernetes-validations:
+                            - rule: has(self.credentialsSecret) != has(self.workloadIdentity)
+                              message: set either azure.credentialsSecret or azure.workloadIdentity, but not both
+                        gcs:
+                          description: A bucket in Google Cloud Storage.
+                          type: object
+                          properties:
+                            bucket:
+                              description: Name of the bucket, which must exist.
+                              type: string
+                              maxLength: 222
+                              pattern: ^[a-z0-9][-_.a-z0-9]+[a-z0-9]$
+                            endpoint:
+                              description: URL of the server; by default, https://storage.googleapis.com.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# ]+\/?$
+                            credentialsSecret:
+                              description: Secret whose entry credentials.json is the key of a service account.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            gkeIdentity:
+                              description: If true, the archiver gets its tokens from GKE's metadata server.
+                              type: boolean
+                            workloadIdentity:
+                              description: Exchanges a token of the archiver's service account at this provider, outside GKE.
+                              type: object
+                              properties:
+                                provider:
+                                  description: projects/NUMBER/locations/global/workloadIdentityPools/POOL/providers/NAME.
+                                  type: string
+                                  maxLength: 256
+                                  pattern: ^projects\/[0-9]+\/locations\/[-a-z0-9]+\/workloadIdentityPools\/[-a-z0-9]+\/providers\/[-a-z0-9]+$
+                                stsEndpoint:
+                                  description: By default, https://sts.googleapis.com.
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^https?:\/\/[^/@?# ]+\/?$
+                              required:
+                                - provider
+                            caSecret:
+                              description: Like s3.caSecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: Like s3.proxySecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          required:
+                            - bucket
+                          x-kubernetes-validations:
+                            - rule: >-
+                                (has(self.credentialsSecret) ? 1 : 0) + (has(self.workloadIdentity) ? 1 : 0) +
+                                (has(self.gkeIdentity) && self.gkeIdentity ? 1 : 0) == 1
+                              message: set exactly one of gcs.credentialsSecret, gcs.gkeIdentity and gcs.workloadIdentity
                         volume:
                           description: A volume in the namespace of this StorageCluster.
                           type: object
@@ -1230,8 +1353,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
-                        - rule: has(self.s3) != has(self.volume)
-                          message: set either storage.s3 or storage.volume, but not both
+                        - rule: >-
+                            (has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) + (has(self.volume) ? 1 :
+                            0) == 1
+                          message: set exactly one of storage.s3, storage.azure, storage.gcs and storage.volume
                     recoveryWindow:
                       description: >-
                         How far back you can restore, in hours or days, such as 36h or 30d. What is not needed for this is
@@ -1424,6 +1549,129 @@ spec:
                           x-kubernetes-validations:
                             - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
                               message: set either s3.credentialsSecret or s3.webIdentity, but not both
+                        azure:
+                          description: A container in Azure Blob Storage.
+                          type: object
+                          properties:
+                            account:
+                              description: Name of the storage account.
+                              type: string
+                              maxLength: 24
+                              pattern: ^[a-z0-9]{3,24}$
+                            container:
+                              description: Name of the container, which must exist.
+                              type: string
+                              maxLength: 63
+                              pattern: ^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$
+                            endpoint:
+                              description: URL of the account; by default, https://ACCOUNT.blob.core.windows.net.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# $]+(\/[a-z0-9]*)?$
+                            credentialsSecret:
+                              description: Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            workloadIdentity:
+                              description: Exchanges a token of the archiver's service account for one of this identity.
+                              type: object
+                              properties:
+                                tenantId:
+                                  description: ID of the Microsoft Entra tenant.
+                                  type: string
+                                  maxLength: 253
+                                  pattern: ^[-.a-zA-Z0-9]+$
+                                clientId:
+                                  description: Client ID of the managed identity or application.
+                                  type: string
+                                  maxLength: 64
+                                  pattern: ^[-a-zA-Z0-9]+$
+                                audience:
+                                  description: Audience of the token.
+                                  type: string
+                                  default: api://AzureADTokenExchange
+                                  minLength: 1
+                                  maxLength: 253
+                                authorityHost:
+                                  description: By default, https://login.microsoftonline.com.
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^https:\/\/[^/@?# $]+\/?$
+                              required:
+                                - tenantId
+                                - clientId
+                            caSecret:
+                              description: Like s3.caSecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: Like s3.proxySecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          required:
+                            - account
+                            - container
+                          x-kubernetes-validations:
+                            - rule: has(self.credentialsSecret) != has(self.workloadIdentity)
+                              message: set either azure.credentialsSecret or azure.workloadIdentity, but not both
+                        gcs:
+                          description: A bucket in Google Cloud Storage.
+                          type: object
+                          properties:
+                            bucket:
+                              description: Name of the bucket, which must exist.
+                              type: string
+                              maxLength: 222
+                              pattern: ^[a-z0-9][-_.a-z0-9]+[a-z0-9]$
+                            endpoint:
+                              description: URL of the server; by default, https://storage.googleapis.com.
+                              type: string
+                              maxLength: 512
+                              pattern: ^https?:\/\/[^/@?# ]+\/?$
+                            credentialsSecret:
+                              description: Secret whose entry credentials.json is the key of a service account.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            gkeIdentity:
+                              description: If true, the archiver gets its tokens from GKE's metadata server.
+                              type: boolean
+                            workloadIdentity:
+                              description: Exchanges a token of the archiver's service account at this provider, outside GKE.
+                              type: object
+                              properties:
+                                provider:
+                                  description: projects/NUMBER/locations/global/workloadIdentityPools/POOL/providers/NAME.
+                                  type: string
+                                  maxLength: 256
+                                  pattern: ^projects\/[0-9]+\/locations\/[-a-z0-9]+\/workloadIdentityPools\/[-a-z0-9]+\/providers\/[-a-z0-9]+$
+                                stsEndpoint:
+                                  description: By default, https://sts.googleapis.com.
+                                  type: string
+                                  maxLength: 512
+                                  pattern: ^https?:\/\/[^/@?# ]+\/?$
+                              required:
+                                - provider
+                            caSecret:
+                              description: Like s3.caSecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                            proxySecret:
+                              description: Like s3.proxySecret.
+                              type: string
+                              maxLength: 253
+                              pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          required:
+                            - bucket
+                          x-kubernetes-validations:
+                            - rule: >-
+                                (has(self.credentialsSecret) ? 1 : 0) + (has(self.workloadIdentity) ? 1 : 0) +
+                                (has(self.gkeIdentity) && self.gkeIdentity ? 1 : 0) == 1
+                              message: set exactly one of gcs.credentialsSecret, gcs.gkeIdentity and gcs.workloadIdentity
                         volume:
                           description: A volume in the namespace of this StorageCluster.
                           type: object
@@ -1457,8 +1705,10 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                       x-kubernetes-validations:
-                        - rule: has(self.s3) != has(self.volume)
-                          message: set either storage.s3 or storage.volume, but not both
+                        - rule: >-
+                            (has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) + (has(self.volume) ? 1 :
+                            0) == 1
+                          message: set exactly one of storage.s3, storage.azure, storage.gcs and storage.volume
                     cluster:
                       description: Name of the StorageCluster that wrote the archive. It does not have to exist any more.
                       type: string
@@ -1820,6 +2070,129 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: '!has(self.credentialsSecret) || !has(self.webIdentity)'
                                       message: set either s3.credentialsSecret or s3.webIdentity, but not both
+                                azure:
+                                  description: A container in Azure Blob Storage.
+                                  type: object
+                                  properties:
+                                    account:
+                                      description: Name of the storage account.
+                                      type: string
+                                      maxLength: 24
+                                      pattern: ^[a-z0-9]{3,24}$
+                                    container:
+                                      description: Name of the container, which must exist.
+                                      type: string
+                                      maxLength: 63
+                                      pattern: ^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$
+                                    endpoint:
+                                      description: URL of the account; by default, https://ACCOUNT.blob.core.windows.net.
+                                      type: string
+                                      maxLength: 512
+                                      pattern: ^https?:\/\/[^/@?# $]+(\/[a-z0-9]*)?$
+                                    credentialsSecret:
+                                      description: Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    workloadIdentity:
+                                      description: Exchanges a token of the archiver's service account for one of this identity.
+                                      type: object
+                                      properties:
+                                        tenantId:
+                                          description: ID of the Microsoft Entra tenant.
+                                          type: string
+                                          maxLength: 253
+                                          pattern: ^[-.a-zA-Z0-9]+$
+                                        clientId:
+                                          description: Client ID of the managed identity or application.
+                                          type: string
+                                          maxLength: 64
+                                          pattern: ^[-a-zA-Z0-9]+$
+                                        audience:
+                                          description: Audience of the token.
+                                          type: string
+                                          default: api://AzureADTokenExchange
+                                          minLength: 1
+                                          maxLength: 253
+                                        authorityHost:
+                                          description: By default, https://login.microsoftonline.com.
+                                          type: string
+                                          maxLength: 512
+                                          pattern: ^https:\/\/[^/@?# $]+\/?$
+                                      required:
+                                        - tenantId
+                                        - clientId
+                                    caSecret:
+                                      description: Like s3.caSecret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    proxySecret:
+                                      description: Like s3.proxySecret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  required:
+                                    - account
+                                    - container
+                                  x-kubernetes-validations:
+                                    - rule: has(self.credentialsSecret) != has(self.workloadIdentity)
+                                      message: set either azure.credentialsSecret or azure.workloadIdentity, but not both
+                                gcs:
+                                  description: A bucket in Google Cloud Storage.
+                                  type: object
+                                  properties:
+                                    bucket:
+                                      description: Name of the bucket, which must exist.
+                                      type: string
+                                      maxLength: 222
+                                      pattern: ^[a-z0-9][-_.a-z0-9]+[a-z0-9]$
+                                    endpoint:
+                                      description: URL of the server; by default, https://storage.googleapis.com.
+                                      type: string
+                                      maxLength: 512
+                                      pattern: ^https?:\/\/[^/@?# ]+\/?$
+                                    credentialsSecret:
+                                      description: Secret whose entry credentials.json is the key of a service account.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    gkeIdentity:
+                                      description: If true, the archiver gets its tokens from GKE's metadata server.
+                                      type: boolean
+                                    workloadIdentity:
+                                      description: Exchanges a token of the archiver's service account at this provider, outside GKE.
+                                      type: object
+                                      properties:
+                                        provider:
+                                          description: projects/NUMBER/locations/global/workloadIdentityPools/POOL/providers/NAME.
+                                          type: string
+                                          maxLength: 256
+                                          pattern: ^projects\/[0-9]+\/locations\/[-a-z0-9]+\/workloadIdentityPools\/[-a-z0-9]+\/providers\/[-a-z0-9]+$
+                                        stsEndpoint:
+                                          description: By default, https://sts.googleapis.com.
+                                          type: string
+                                          maxLength: 512
+                                          pattern: ^https?:\/\/[^/@?# ]+\/?$
+                                      required:
+                                        - provider
+                                    caSecret:
+                                      description: Like s3.caSecret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                    proxySecret:
+                                      description: Like s3.proxySecret.
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                                  required:
+                                    - bucket
+                                  x-kubernetes-validations:
+                                    - rule: >-
+                                        (has(self.credentialsSecret) ? 1 : 0) + (has(self.workloadIdentity) ? 1 : 0) +
+                                        (has(self.gkeIdentity) && self.gkeIdentity ? 1 : 0) == 1
+                                      message: set exactly one of gcs.credentialsSecret, gcs.gkeIdentity and gcs.workloadIdentity
                                 volume:
                                   description: A volume in the namespace of this StorageCluster.
                                   type: object
@@ -1854,8 +2227,10 @@ spec:
                                   maxLength: 253
                                   pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                               x-kubernetes-validations:
-                                - rule: has(self.s3) != has(self.volume)
-                                  message: set either storage.s3 or storage.volume, but not both
+                                - rule: >-
+                                    (has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.gcs) ? 1 : 0) +
+                                    (has(self.volume) ? 1 : 0) == 1
+                                  message: set exactly one of storage.s3, storage.azure, storage.gcs and storage.volume
                             cluster:
                               description: Name of the StorageCluster in the other site.
                               type: string

@@ -1,6 +1,5 @@
 /** Reads the state of a cluster for the live view, the writer and the client port. */
 import { parseSpec, parseStatus, parseStorageCluster } from '../../api/storage-cluster.ts';
-import { plan } from '../../operator/plan/plan.ts';
 import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
 import { EVENTS, NODES, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import type { Access } from '../../inspect/access.ts';
@@ -76,14 +75,14 @@ async function plannedOf(
       plan: await explain(access, stored, nowMs),
       members: (await membersOf(access, stored, nowMs)).map(({ row }) => row),
     };
-  const { observation } = await observeFirstShard(access, parsed.value, AbortSignal.timeout(LOOK_MS));
+  const { observation, planAt } = await observeFirstShard(access, parsed.value, AbortSignal.timeout(LOOK_MS));
   const { name, namespace = 'default' } = stored.metadata;
   const view = clusterView(stored, nowMs);
   const members = observation.members
     .filter((member) => member.pod !== null || view.members.some(({ name: known }) => known === member.name))
     .map((member) => memberRow({ namespace, cluster: name, name: member.name }, member.node, observation.leader));
   const named = { operatorRunning: true, namespace, name, unseen: [], notes: [] };
-  return { plan: plannedView(named, plan(observation, nowMs), view.blockedBy), members };
+  return { plan: plannedView(named, planAt(nowMs), view.blockedBy), members };
 }
 
 /** Includes members that are not ready. They reject writes, and the writer then tries the next member. */

@@ -15,10 +15,12 @@ import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
 import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
 import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
 import { addressOfPod } from '../observe/node-client.ts';
-import { claimTemplateOf, inheritsOtherMetadata, keepsSentinelPort, resourceOfChild } from '../observe/children.ts';
+import { claimTemplateOf, inheritsOtherMetadata, resourceOfChild } from '../observe/children.ts';
 import { updateRevisionOf } from '../observe/objects.ts';
 import type { Step } from '../plan/step.ts';
-import { renderedChildren } from '../render/children.ts';
+import { keepsSentinelPort } from '../observe/shared.ts';
+import { DISRUPTION_BUDGET_TYPE, disruptionBudget } from '../render/disruption-budget.ts';
+import { sharedChildren } from '../render/shared.ts';
 import { containsFields } from '../render/holds.ts';
 import { inheritingTemplate, REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
 import { APPLIED_ANNOTATION, claimName, secretName, statefulSetName } from '../render/names.ts';
@@ -294,7 +296,6 @@ class Execution {
     const { shard } = this.#target;
     const { cluster } = shard;
     const options = { signal: this.#signal };
-    memory.invalidate(shard);
     switch (step.type) {
       case 'create-secret':
         await api.create(SECRETS, secret(cluster, step.purpose, random.hex(SECRET_HEX_DIGITS)), options);
@@ -306,7 +307,10 @@ class Execution {
         return;
       }
       case 'apply-child': {
-        const children = renderedChildren(shard, await keepsSentinelPort(api, shard, this.#signal));
+        const children =
+          step.kind === DISRUPTION_BUDGET_TYPE.kind
+            ? [disruptionBudget(shard)]
+            : sharedChildren(cluster, await keepsSentinelPort(api, cluster, this.#signal));
         const wanted = children.find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
         const object = present(wanted, 'only children that are rendered are applied');
         memory.applied(await applyChild(api, object, this.#signal));

@@ -14,8 +14,10 @@ import type { ReconcileContext } from '../world.ts';
 import { eventSubject, execute } from './execute.ts';
 import type { Executed, ExecuteTarget } from './execute.ts';
 import { eventOfDone, eventOfFailed } from './step-events.ts';
+import { NOTHING } from '../plan/proposal.ts';
 
 export interface ExecutedCluster {
+  readonly shared: Executed;
   /** By number. Shards whose steps have to wait for a later reconcile are missing. */
   readonly shards: ReadonlyMap<number, Executed>;
   readonly sequences: readonly Executed[];
@@ -34,6 +36,7 @@ export async function executeCluster(
     const shard = observed.shards.get(number);
     return shard ? targetOf(shard) : { shard: firstShard(cluster), statefulSet: null, pods: [], token: null, ca: null };
   };
+  const shared = await executePlan(world, targetFor(0), plan.shared?.plan ?? NOTHING, signal);
   const shards = await mapShards(
     plan.shards.filter((shard) => acting.has(numberOf(shard)) || shard.plan.steps.length === 0),
     async (shard) => [numberOf(shard), await executePlan(world, targetFor(numberOf(shard)), shard.plan, signal)] as const,
@@ -46,7 +49,7 @@ export async function executeCluster(
     executePlan(world, targetFor(calledShardOf(steps)), { steps, events: [] }, signal),
   );
   for (const event of plan.events) announce(world, cluster, event);
-  return { shards: new Map(shards), sequences };
+  return { shared, shards: new Map(shards), sequences };
 }
 
 export function targetOf({ observation: { shard }, objects: { statefulSet, pods }, token, ca }: Observed): ExecuteTarget {

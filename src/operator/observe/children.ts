@@ -2,30 +2,26 @@
  * Checks whether the child objects match their desired state. They are read by name if their desired state changed, if a watch
  * reports a change, while one of them differs, and at intervals, since the operator may not list or watch Secrets.
  */
-import { API_VERSION, KIND, LABELS, LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
+import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
-import type { KubernetesObject, PodTemplateSpec, Secret, StatefulSet } from '../../kubernetes/objects.ts';
-import {
-  CERTIFICATES,
-  DEPLOYMENTS,
-  DISRUPTION_BUDGETS,
-  NETWORK_POLICIES,
-  SECRETS,
-  SERVICES,
-} from '../../kubernetes/resources.ts';
-import type { ChildObservation, ChildState, SecretObservation, StatefulSetObservation, UserSecret } from '../plan/observation.ts';
+import type { KubernetesObject, PodTemplateSpec, StatefulSet } from '../../kubernetes/objects.ts';
+import { CERTIFICATES, DEPLOYMENTS, DISRUPTION_BUDGETS, NETWORK_POLICIES, SERVICES } from '../../kubernetes/resources.ts';
+import type { ChildObservation, ChildState, StatefulSetObservation } from '../plan/observation.ts';
+import { NO_SHARED_OBJECTS } from '../plan/shared-observation.ts';
+import type { SharedObjects, UserSecret } from '../plan/shared-observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';
-import { renderedChildren, disruptionBudgetName, DISRUPTION_BUDGET_TYPE, needsDisruptionBudget } from '../render/children.ts';
+import {
+  disruptionBudget,
+  disruptionBudgetName,
+  DISRUPTION_BUDGET_TYPE,
+  needsDisruptionBudget,
+} from '../render/disruption-budget.ts';
 import { containsFields } from '../render/holds.ts';
 import { INHERITED_ANNOTATION, recordOf } from '../render/inheritance.ts';
-import { NETWORK_POLICY_TYPE, networkPolicyName, wantsNetworkPolicy } from '../render/network-policy.ts';
-import { APPLIED_ANNOTATION, CLAIM_TEMPLATE, SECRET_KEYS, secretName } from '../render/names.ts';
-import type { SecretPurpose } from '../render/names.ts';
-import { CONTAINER, podTemplate, secretPurposes } from '../render/pod-template.ts';
-import { ownersOfSecret } from '../render/secrets.ts';
-import { isSentinelUndecided } from '../render/services.ts';
+import { APPLIED_ANNOTATION, CLAIM_TEMPLATE } from '../render/names.ts';
+import { CONTAINER, podTemplate } from '../render/pod-template.ts';
 import type { RenderSettings } from '../render/settings.ts';
 import { statefulSet as renderStatefulSet } from '../render/stateful-set.ts';
 import type { StoredClaimTemplate } from '../render/stateful-set.ts';
@@ -33,7 +29,6 @@ import { stringAt } from '../../base/json.ts';
 import { present } from '../../base/assert.ts';
 import { millisecondsOf, updateRevisionOf } from './objects.ts';
 import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
-import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
 import { ASKED_STORAGE_ANNOTATION, askedStorageOf } from '../render/asked-storage.ts';
@@ -47,11 +42,7 @@ const CHECK_INTERVAL_MS_MIN = 5000;
 export const CHILDREN_MEMORY_MAX = 100_000;
 const USER_SECRETS_CLUSTERS_MAX = 10_000;
 
-export interface ObservedChildren {
-  readonly children: readonly ChildObservation[];
-  readonly secrets: readonly SecretObservation[];
-  readonly keepsSentinel: boolean;
-}
+export type ObservedChildren = Pick<SharedObjects, 'children' | 'secrets' | 'keepsSentinel'>;
 
 /** The API calls that observing children needs. */
 export type LookupApi = Pick<KubernetesApi, 'find'>;
@@ -109,11 +100,6 @@ export class ChildrenCache {
     return checks;
   }
 
-  /** Call after the children were or may have been changed, so that they are read again. */
-  invalidate(shard: Shard): void {
-    this.#checks.delete(shard.holder.uid);
-  }
-
   /** Remembers the version that resulted from our apply: values that the API server normalized do not count as differences. */
   applied({ metadata }: KubernetesObject): void {
     if (this.#appliedVersions.size >= CHILDREN_MEMORY_MAX) this.#appliedVersions.clear();
@@ -124,18 +110,19 @@ export class ChildrenCache {
     return this.#appliedVersions.get(metadata.uid ?? '') === versionOf(metadata);
   }
 
-  last(clusterUid: string, wanted: string, nowMs: number): ObservedChildren | null {
-    const check = this.#checks.get(clusterUid);
+  last(key: string, wanted: string, nowMs: number): ObservedChildren | null {
+    const check = this.#checks.get(key);
     if (check === undefined || check.wanted !== wanted) return null;
-    // Further shards have no Secrets, so all their children are watched.
+    // Shards have no Secrets, so all their children are watched.
     return nowMs - check.atMs < (check.secrets.length === 0 ? CHILDREN_CHECK_INTERVAL_MS : this.intervalMs) ? check : null;
   }
 
-  keep(clusterUid: string, wanted: string, nowMs: number, found: ObservedChildren): void {
+  /** A check that has found something to change is not kept, so the next reconcile sees the result of the step. */
+  keep(key: string, wanted: string, nowMs: number, found: ObservedChildren): void {
     if (this.#checks.size >= CHILDREN_MEMORY_MAX) this.#checks.clear();
     const isAsWanted = [...found.children, ...found.secrets].every(({ state }) => state === 'current');
-    if (isAsWanted) this.#checks.set(clusterUid, { ...found, wanted, atMs: nowMs });
-    else this.#checks.delete(clusterUid);
+    if (isAsWanted) this.#checks.set(key, { ...found, wanted, atMs: nowMs });
+    else this.#checks.delete(key);
   }
 }
 
@@ -144,42 +131,33 @@ function versionOf({ generation, resourceVersion }: KubernetesObject['metadata']
   return generation === undefined ? `version ${resourceVersion ?? ''}` : `generation ${generation}`;
 }
 
+export type ChildrenWorld = { readonly api: LookupApi } & Pick<ReconcileContext, 'clock' | 'memory' | 'watchedChildren'>;
+
+/** Changes if one of these objects should change, or if a watch has reported that it did. */
+export function versionsOf({ watchedChildren }: ChildrenWorld, desired: readonly RenderedObject[]): unknown {
+  const stored = desired.map(({ kind, metadata }) => watchedChildren?.get(kind)?.get(metadata.namespace, metadata.name));
+  return [desired, stored.map((object) => object?.metadata.resourceVersion)];
+}
+
+/** A shard has one such child, its PodDisruptionBudget, unless it has only one member. */
 export async function observeChildren(
-  world: { readonly api: LookupApi } & Pick<ReconcileContext, 'clock' | 'memory' | 'watchedChildren'>,
+  world: ChildrenWorld,
   shard: Shard,
   signal: AbortSignal,
-): Promise<ObservedChildren> {
-  const { cluster } = shard;
+): Promise<readonly ChildObservation[]> {
   const { api, clock, memory } = world;
-  const desired = renderedChildren(shard);
-  const purposes = shard.number === 0 ? secretPurposes(cluster) : [];
-  const versions = desired.map(
-    ({ kind, metadata }) => world.watchedChildren?.get(kind)?.get(metadata.namespace, metadata.name)?.metadata.resourceVersion,
-  );
-  const hash = hashOf([desired, versions, purposes, isSentinelUndecided(cluster), cluster.spec.storage.retention.whenDeleted]);
-  const last = memory.last(shard.holder.uid, hash, clock.monotonicMs());
-  if (last !== null) return last;
-  const keepsSentinel = await keepsSentinelPort(api, shard, signal);
-  const [children, unwanted, secrets] = await Promise.all([
-    Promise.all(renderedChildren(shard, keepsSentinel).map((object) => observeChild(world, cluster, object, signal))),
-    Promise.all(unwantedChildren(shard).map((child) => observeUnwanted(api, cluster, child, signal))),
-    Promise.all(purposes.map((purpose) => observeSecret(api, cluster, purpose, signal))),
-  ]);
-  const found = { children: [...children, ...unwanted.flat()], secrets, keepsSentinel };
-  memory.keep(shard.holder.uid, hash, clock.monotonicMs(), found);
-  return found;
+  const budget = needsDisruptionBudget(shard) ? disruptionBudget(shard) : null;
+  const [key, hash] = [`members of ${shard.holder.uid}`, hashOf(versionsOf(world, budget ? [budget] : []))];
+  const last = memory.last(key, hash, clock.monotonicMs());
+  if (last !== null) return last.children;
+  const children = budget
+    ? [await observeChild(world, shard.cluster, budget, signal)]
+    : await observeUnwanted(api, shard.cluster, { ...DISRUPTION_BUDGET_TYPE, name: disruptionBudgetName(shard) }, signal);
+  memory.keep(key, hash, clock.monotonicMs(), { ...NO_SHARED_OBJECTS, children });
+  return children;
 }
 
-/** Release 0.3.0 published Sentinel's port without being asked. Such a Service keeps it until the user decides, or changes its type. */
-export async function keepsSentinelPort(api: LookupApi, shard: Shard, signal: AbortSignal): Promise<boolean> {
-  const { cluster } = shard;
-  if (shard.number > 0 || !isSentinelUndecided(cluster)) return false;
-  const { namespace, name } = cluster.metadata;
-  const { spec } = (await api.find(SERVICES, { namespace, name }, { signal })) ?? {};
-  return spec?.type === cluster.spec.service?.type && spec?.ports?.some(({ port }) => port === PORTS.sentinel) === true;
-}
-
-async function observeChild(
+export async function observeChild(
   { api, memory }: { readonly api: LookupApi; readonly memory: ChildrenCache },
   cluster: StorageCluster,
   wanted: RenderedObject,
@@ -191,27 +169,13 @@ async function observeChild(
   return { kind, name: metadata.name, state, uid: stored?.metadata.uid ?? null };
 }
 
-interface UnwantedChild {
+/** A child that only other settings need. If it exists, it is deleted. */
+export interface UnwantedChild {
   readonly kind: string;
   readonly name: string;
 }
 
-/** Children that only other settings need. If they exist, they are deleted. */
-function unwantedChildren(shard: Shard): readonly UnwantedChild[] {
-  const { cluster } = shard;
-  const { name } = cluster.metadata;
-  const budgets = needsDisruptionBudget(shard) ? [] : [{ kind: DISRUPTION_BUDGET_TYPE.kind, name: disruptionBudgetName(shard) }];
-  if (shard.number > 0) return budgets;
-  // Most clusters have no cert-manager, so a Certificate is only looked for if it was used.
-  const hadIssuer = shard.status.tls?.source === 'Issuer' && cluster.spec.tls.issuerRef === undefined;
-  return [
-    ...(hadIssuer ? [{ kind: CERTIFICATE_TYPE.kind, name: tlsSecretName(name, 'issued') }] : []),
-    ...budgets,
-    ...(wantsNetworkPolicy(cluster) ? [] : [{ kind: NETWORK_POLICY_TYPE.kind, name: networkPolicyName(name) }]),
-  ];
-}
-
-async function observeUnwanted(
+export async function observeUnwanted(
   api: LookupApi,
   cluster: StorageCluster,
   { kind, name }: UnwantedChild,
@@ -220,28 +184,6 @@ async function observeUnwanted(
   const stored = await api.find(resourceOfChild(kind), { namespace: cluster.metadata.namespace, name }, { signal });
   if (stored === null || ownershipOf(cluster, stored) !== 'ours') return [];
   return [{ kind, name, state: 'unwanted', uid: stored.metadata.uid ?? null }];
-}
-
-/** A Secret created by the user is used unchanged; it only needs the right key. */
-async function observeSecret(
-  api: LookupApi,
-  cluster: StorageCluster,
-  purpose: SecretPurpose,
-  signal: AbortSignal,
-): Promise<SecretObservation> {
-  const { namespace } = cluster.metadata;
-  const name = secretName(cluster.metadata.name, purpose);
-  const stored = await api.find(SECRETS, { namespace, name }, { signal });
-  return { purpose, name, state: stateOfSecret(cluster, stored, purpose), uid: stored?.metadata.uid ?? null };
-}
-
-function stateOfSecret(cluster: StorageCluster, stored: Secret | null, purpose: SecretPurpose): SecretObservation['state'] {
-  if (stored === null) return 'missing';
-  if (stored.metadata.deletionTimestamp !== undefined || ownershipOf(cluster, stored) === 'earlier-life') return 'leaving';
-  if ((stored.data?.[SECRET_KEYS[purpose]] ?? '') === '') return 'unusable';
-  const isOwned = stored.metadata.ownerReferences?.some(({ uid }) => uid === cluster.metadata.uid) === true;
-  const isWrong = ownershipOf(cluster, stored) === 'ours' && isOwned !== ownersOfSecret(cluster, purpose).length > 0;
-  return isWrong ? 'misowned' : 'current';
 }
 
 /** `earlier-life`: owned by a deleted resource with the same name, so the garbage collector will delete it. */

@@ -1,19 +1,21 @@
-/** Observes a whole cluster: each of its shards, its archivers and its link, and what is left of members that are being deleted. */
+/** Observes a whole cluster: its own objects, each of its shards, its archivers and its link, and what is left of members that are being deleted. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { mapShards } from '../concurrently.ts';
 import { NO_COMPANIONS } from '../plan/cluster-observation.ts';
 import type { ClusterObservation, CompanionsObservation, ShardList } from '../plan/cluster-observation.ts';
 import { hasNoMembers } from '../plan/restore-in-place.ts';
 import { SHARD_CHANGES_MAX } from '../plan/sharding.ts';
+import { NO_SHARED_OBJECTS } from '../plan/shared-observation.ts';
 import type { Shard } from '../shard.ts';
 import type { ReconcileContext } from '../world.ts';
 import { objectsByShard } from './cluster-objects.ts';
 import type { ClusterObjects } from './cluster-objects.ts';
 import { observeCompanions } from './companions.ts';
-import { observeShard, observeShared } from './observe.ts';
+import { observeShard } from './observe.ts';
 import type { Observed } from './observe.ts';
 import { remainsOfCluster, remainsOfShard } from './remains.ts';
 import { isSharded, listShards, sharesSlots } from './shard-list.ts';
+import { observeShared } from './shared.ts';
 
 export interface ObservedCluster {
   readonly observation: ClusterObservation;
@@ -47,7 +49,10 @@ async function observeWithoutMembers(
   const isDeleting = cluster.status?.restoreInPlace?.state === 'Deleting';
   const remains = isDeleting ? await remainsOfCluster(api, cluster, signal) : undefined;
   if (remains === null) return null;
-  return { observation: { cluster, shards: [], sharding: null, companions: NO_COMPANIONS, remains }, shards: new Map() };
+  return {
+    observation: { cluster, shared: NO_SHARED_OBJECTS, shards: [], sharding: null, companions: NO_COMPANIONS, remains },
+    shards: new Map(),
+  };
 }
 
 async function observeShards(
@@ -68,7 +73,7 @@ async function observeShards(
     mapShards(
       list.shards,
       async (shard) =>
-        reuse(shard) ?? observeShard(world, await objectsOf(shard.number), shard, { ...shared, all: list.shards }, signal),
+        reuse(shard) ?? observeShard(world, await objectsOf(shard.number), shard, shared.access, list.shards, signal),
     ),
     mapShards(removing, async (shard) => {
       return [shard.number, await remainsOfShard(world.api, shard, await objectsOf(shard.number), signal)] as const;
@@ -81,7 +86,7 @@ async function observeShards(
   const maySpreadLeaders = world.leaderSpread.isDue(cluster.metadata.uid);
   const sharding = hasSeveral ? { list, remains: new Map(remains), maySpreadLeaders } : null;
   return {
-    observation: { cluster, shards: observations, sharding, companions },
+    observation: { cluster, shared: shared.objects, shards: observations, sharding, companions },
     shards: new Map(shards.map((shard) => [shard.observation.shard.number, shard])),
   };
 }

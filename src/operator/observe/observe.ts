@@ -1,18 +1,14 @@
 /** Observes a shard: its objects, its members' status, and the confirmed leader, as one immutable value. */
-import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { adminToken } from './admin-token.ts';
 import type { PersistentVolumeClaim, Pod } from '../../kubernetes/objects.ts';
 import { missingPodsReason } from './missing-pods.ts';
 import { observeChildren, observeStatefulSet } from './children.ts';
-import type { ObservedChildren } from './children.ts';
 import { queryNodes } from './nodes.ts';
 import type { NodeAnswers } from './nodes.ts';
 import { claimObservation, podObservation, unlabelledClaims, UNKNOWN_DETAILS } from './objects.ts';
 import type { ClaimDetails, ShardObjects } from './objects.ts';
-import { observeUserSecrets } from './users.ts';
 import { observeVolumes } from './volumes.ts';
 import type { VolumesWorld } from './volumes.ts';
-import type { MemberObservation, Observation, UsersObservation } from '../plan/observation.ts';
+import type { MemberObservation, Observation } from '../plan/observation.ts';
 import { memberName, ordinalOf, ordinalOfClaim } from '../render/names.ts';
 import { settingsOfCluster } from '../render/settings.ts';
 import type { ReconcileContext } from '../world.ts';
@@ -32,27 +28,16 @@ export interface Observed {
   readonly ca: string | null;
 }
 
-/** What all shards have in common. */
-export interface Shared extends Pick<Observed, 'token' | 'ca'>, Pick<Observation, 'tls' | 'generationFiles'> {
-  readonly users: UsersObservation;
-  /** The shards of the cluster, for its link. */
-  readonly all?: readonly Shard[];
-}
+/** What the observation of a shard needs from the cluster's Secrets. */
+export type MemberAccess = Pick<Observed, 'token' | 'ca'> & Pick<Observation, 'generationFiles'>;
 
-export async function observeShared(world: ReconcileContext, cluster: StorageCluster, signal: AbortSignal): Promise<Shared> {
-  const [token, { ca, published, generationFiles, observation: tls }, secrets] = await Promise.all([
-    adminToken(world.api, cluster.metadata, signal),
-    world.tls.observe(world, cluster, signal),
-    observeUserSecrets(world, cluster, signal),
-  ]);
-  return { token, ca, tls, generationFiles, users: { secrets, adminToken: token, authorities: published } };
-}
-
+/** @param all the shards of the cluster, for its link */
 export async function observeShard(
   world: ReconcileContext,
   listed: ShardObjects,
   shard: Shard,
-  { token, ca, generationFiles, tls, users, all = [] }: Shared,
+  { token, ca, generationFiles }: MemberAccess,
+  all: readonly Shard[],
   signal: AbortSignal,
 ): Promise<Observed> {
   const { cluster } = shard;
@@ -67,18 +52,17 @@ export async function observeShard(
   ]);
   const objects = { ...listed, pods, claims: [...listed.claims, ...unlabelled] };
   const answers = await queryNodes(world.nodes, pods, token, signal, ca);
-  // The plan of shard 0 also covers what all shards share.
-  const isFirst = shard.number === 0;
   const [surroundings, podCreationFailure, link, zones, resizes] = await Promise.all([
     surroundingsOf(world, objects, shard, answers, signal),
     missingPodsReason(world, objects, signal),
-    isFirst ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token, all) : undefined,
+    // Shard 0 has the role of the site.
+    shard.number === 0 ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token, all) : undefined,
     world.zones.observe(world.api, pods, signal),
     observeResizes(world.api, objects, signal),
   ]);
-  const own = observationOf(world, objects, shard, { ...children, surroundings, podCreationFailure }, answers);
+  const own = observationOf(world, objects, shard, { children, surroundings, podCreationFailure }, answers);
   return {
-    observation: { ...own, generationFiles, archiver, link, zones, resizes, ...(isFirst && { tls, users }) },
+    observation: { ...own, generationFiles, archiver, link, zones, resizes },
     objects,
     token,
     ca,
@@ -101,7 +85,7 @@ export async function observeDeletedClaims(
   const deleted = { ...objects, claims };
   const noAnswers: NodeAnswers = { nodes: new Map(), leader: null };
   const surroundings = await surroundingsOf(world, deleted, shard, noAnswers, signal);
-  const seen = { children: [], secrets: [], keepsSentinel: false, surroundings, podCreationFailure: null };
+  const seen = { children: [], surroundings, podCreationFailure: null };
   return { observation: observationOf(world, deleted, shard, seen, noAnswers), objects: deleted, token: null, ca: null };
 }
 
@@ -124,7 +108,7 @@ export async function surroundingsOf(
   return observeVolumes(world, shard.cluster, claimsInUse(objects, shard), isSuspect, signal);
 }
 
-export interface SeenChildren extends ObservedChildren {
+export interface SeenChildren extends Pick<Observation, 'children'> {
   /** The state of each claim's volume, by claim. */
   readonly surroundings: ReadonlyMap<string, ClaimDetails>;
   readonly podCreationFailure: string | null;
@@ -135,7 +119,7 @@ export function observationOf(
   { settings, memory }: Pick<ReconcileContext, 'settings' | 'memory'>,
   objects: ShardObjects,
   shard: Shard,
-  { children, secrets, keepsSentinel, surroundings, podCreationFailure }: SeenChildren,
+  { children, surroundings, podCreationFailure }: SeenChildren,
   answers: NodeAnswers,
 ): Observation {
   const ownSettings = settingsOfCluster(settings, shard.cluster, objects.statefulSet, podsOf(objects, shard));
@@ -143,8 +127,6 @@ export function observationOf(
     shard,
     statefulSet: observeStatefulSet(objects.statefulSet, shard, ownSettings, memory),
     children,
-    secrets,
-    keepsSentinel,
     members: membersOf(objects, shard, answers, surroundings),
     podCreationFailure,
     leader: answers.leader,

@@ -16,7 +16,7 @@ import {
 } from '../../kubernetes/resources.ts';
 import type { Remains, Remnant } from '../plan/teardown.ts';
 import { archiverName, shardOfArchiver } from '../render/archiver.ts';
-import { disruptionBudgetName } from '../render/children.ts';
+import { disruptionBudgetName } from '../render/disruption-budget.ts';
 import { memberOfClaim, shardNamed, shardOfMember } from '../render/names.ts';
 import { shardIdPrefix } from '../render/shards.ts';
 import { parentIdOf } from '../shard.ts';

@@ -3,7 +3,7 @@ import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Secret } from '../../kubernetes/objects.ts';
 import { SECRETS } from '../../kubernetes/resources.ts';
-import type { UserSecret, UserSecrets } from '../plan/observation.ts';
+import type { UserSecret, UserSecrets } from '../plan/shared-observation.ts';
 import { aclSecretName, bindingName, generatedPasswordName, passwordSource, recordsIn } from '../render/users.ts';
 import type { ReconcileContext } from '../world.ts';
 import { ownershipOf } from './children.ts';

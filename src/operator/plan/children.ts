@@ -3,57 +3,31 @@
  * that name.
  */
 import type { Facts } from './facts.ts';
+import type { ChildObservation } from './observation.ts';
 import { isUnmanaged, foreignVolumes, hasExistingData, olderClaims } from './past.ts';
-import { gate, NOTHING, proposal } from './proposal.ts';
+import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Activity, Gate, Proposal } from './proposal.ts';
-import type { Step } from './step.ts';
 import { statefulSetName } from '../render/names.ts';
-import { copiesPassword } from '../render/users.ts';
 import { mayHibernate } from './claim-deletion.ts';
 
-/** Deleting the StorageCluster deletes what it owns, so this is updated even while the cluster is paused. */
-export function planSecretOwners({ observation }: Facts): Proposal {
-  const steps = observation.secrets.flatMap(({ purpose, name, state, uid }): readonly Step[] => {
-    if (state !== 'misowned' || uid === null) return [];
-    return [{ type: 'own-secret', purpose, uid, because: `Secret ${name} is kept or deleted together with the volumes` }];
-  });
-  return proposal({ steps });
+/** Those of one shard. */
+export function planChildren(facts: Facts): Proposal {
+  const { children, statefulSet } = facts.observation;
+  const isForeign = statefulSet?.state === 'taken' || statefulSet?.state === 'leaving';
+  const name = statefulSetName(facts.shard);
+  const own = isForeign ? planChild({ ...statefulSet, kind: 'StatefulSet', name }) : planStatefulSet(facts);
+  return joined([...children.map(planChild), own]);
 }
 
-export function planChildren(facts: Facts): Proposal {
-  const { children, secrets } = facts.observation;
-  const steps: Step[] = [];
-  const blockedBy: Gate[] = [];
-  let leaving: string | null = null;
-  for (const secret of secrets) {
-    if (secret.state === 'missing' && !(secret.purpose === 'client' && copiesPassword(facts.cluster)))
-      steps.push({
-        type: 'create-secret',
-        purpose: secret.purpose,
-        because: `Secret ${secret.name} is missing: a new value is generated`,
-      });
-    if (secret.state === 'leaving') leaving = `Secret ${secret.name}`;
-    if (secret.state === 'unusable') blockedBy.push(nameTaken('Secret', secret.name, 'lacks the key that the pods need'));
+export function planChild({ kind, name, state, uid }: ChildObservation): Proposal {
+  if (state === 'missing' || state === 'differs') {
+    const because = `${kind} ${name} ${state === 'missing' ? 'is missing' : 'differs from its desired state'}`;
+    return proposal({ steps: [{ type: 'apply-child', kind, name, because }] });
   }
-  for (const { kind, name, state, uid } of children) {
-    if (state === 'missing' || state === 'differs')
-      steps.push({
-        type: 'apply-child',
-        kind,
-        name,
-        because: `${kind} ${name} ${state === 'missing' ? 'is missing' : 'differs from its desired state'}`,
-      });
-    if (state === 'leaving') leaving = `${kind} ${name}`;
-    if (state === 'taken') blockedBy.push(nameTaken(kind, name, 'belongs to another owner'));
-    if (state === 'unwanted' && uid !== null)
-      steps.push({ type: 'delete-child', kind, name, uid, because: `${kind} ${name} is no longer needed` });
-  }
-  const statefulSet = planStatefulSet(facts);
-  if (facts.observation.statefulSet?.state === 'taken')
-    blockedBy.push(nameTaken('StatefulSet', statefulSetName(facts.shard), 'belongs to another owner'));
-  if (facts.observation.statefulSet?.state === 'leaving') leaving = `StatefulSet ${statefulSetName(facts.shard)}`;
-  const activity = leaving === null ? statefulSet.activity : awaitDeletion(leaving);
-  return proposal({ steps: [...steps, ...statefulSet.steps], blockedBy, activity });
+  if (state === 'leaving') return proposal({ activity: awaitDeletion(`${kind} ${name}`) });
+  if (state === 'taken') return proposal({ blockedBy: [nameTaken(kind, name, 'belongs to another owner')] });
+  if (state !== 'unwanted' || uid === null) return NOTHING;
+  return proposal({ steps: [{ type: 'delete-child', kind, name, uid, because: `${kind} ${name} is no longer needed` }] });
 }
 
 /**
@@ -73,7 +47,6 @@ function planStatefulSet(facts: Facts): Proposal {
     });
   }
   const { replicas, resourceVersion, state } = statefulSet;
-  if (state === 'taken' || state === 'leaving') return proposal({});
   if (wanted > replicas) {
     const because = `${wanted} pods are needed, the StatefulSet has ${replicas}`;
     return proposal({

@@ -4,11 +4,13 @@ import type { RenderedObject } from '../render/applied.ts';
 import type { CompanionNoun } from '../render/companions.ts';
 import type { Shard } from '../shard.ts';
 import type { ChildObservation, Observation } from './observation.ts';
+import type { SharedObjects } from './shared-observation.ts';
 import type { ShardingObservation } from './sharding.ts';
 import type { Remains } from './teardown.ts';
 
 export interface ClusterObservation {
   readonly cluster: StorageCluster;
+  readonly shared: SharedObjects;
   /** In order, starting with shard 0. Empty while a restore in place leaves the cluster without members. */
   readonly shards: readonly Observation[];
   /** Null if shard 0 is alone, and will stay alone. */

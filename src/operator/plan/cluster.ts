@@ -1,4 +1,4 @@
-/** Plans a whole cluster: each of its shards (plan.ts), what concerns several (sharding.ts), its archivers and its link. */
+/** Plans a whole cluster: its own objects (shared.ts), each of its shards (plan.ts), what concerns several (sharding.ts), its archivers and its link. */
 import type { HibernationStatus } from '../../api/archive-fields.ts';
 import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -18,11 +18,15 @@ import { nextRestoreState, withState } from './restore-in-place.ts';
 import { awaitsRestore } from './shard-restores.ts';
 import { numberOf, planSharding } from './sharding.ts';
 import type { PlannedShard, ShardingPlan, ShardingStep } from './sharding.ts';
+import { planShared } from './shared.ts';
+import type { PlannedShared } from './shared.ts';
 import type { Step } from './step.ts';
 import { planTeardown, teardownOfRestore } from './teardown.ts';
 import type { Remains, Teardown } from './teardown.ts';
 
 export interface ClusterPlan {
+  /** Its steps come first, because pods need these objects. Null if `shards` is empty. */
+  readonly shared: PlannedShared | null;
   /** In order, starting with shard 0. Empty if there are no members, or if a decision has to be recorded before anything else. */
   readonly shards: readonly PlannedShard[];
   /** Null if there is only shard 0. */
@@ -37,6 +41,7 @@ export interface ClusterPlan {
 }
 
 const NO_PLAN: ClusterPlan = {
+  shared: null,
   shards: [],
   sharding: null,
   sequences: [],
@@ -66,12 +71,17 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   const companions = planCompanions(seen.companions);
   const limited: readonly PlannedEvent[] =
     autoscale === null ? [] : [{ type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note: autoscale.because }];
-  return { ...members, sequences: [...members.sequences, ...companions.sequences], events: [...limited, ...companions.events] };
+  return {
+    ...members,
+    shared: planShared(cluster, seen.shared, seen.shards, nowMs),
+    sequences: [...members.sequences, ...companions.sequences],
+    events: [...limited, ...companions.events],
+  };
 }
 
 /** All steps that are executed now, in their order. */
-export function stepsOf({ shards, sequences }: ClusterPlan): readonly Step[] {
-  return [...shards.flatMap((shard) => shard.plan.steps), ...sequences.flat()];
+export function stepsOf({ shared, shards, sequences }: ClusterPlan): readonly Step[] {
+  return [...(shared?.plan.steps ?? []), ...shards.flatMap((shard) => shard.plan.steps), ...sequences.flat()];
 }
 
 function recording(restore: RestoreInPlaceStatus | undefined, erasesIdentity: boolean): ClusterPlan {
@@ -172,7 +182,6 @@ function otherShardsOf({ status }: StorageCluster, observations: readonly Observ
   const isUpdated = observations.every(({ statefulSet, members }) =>
     members.every(({ pod }) => pod === null || pod.revision === statefulSet?.updateRevision),
   );
-  const members = observations.slice(1).flatMap((observation) => observation.members);
   const firstLevelMax = isUpdated && rolledBack === null ? Infinity : 0;
   const first = observations[0] && factsOf(observations[0]);
   return (shard) => ({
@@ -180,6 +189,5 @@ function otherShardsOf({ status }: StorageCluster, observations: readonly Observ
     hasTurn: status?.sharding?.disrupted?.includes(shard) === true,
     rolledBack,
     featureLevelMax: shard === 0 ? firstLevelMax : (status?.featureLevel ?? 0),
-    members: shard === 0 ? members : [],
   });
 }

@@ -4,9 +4,7 @@
  * (S9, S20).
  */
 import type { NodeMember, NodeStatus } from '../../api/node-status.ts';
-import type { SecretPurpose } from '../render/names.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
-import type { TlsObservation } from './tls.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { Result } from '../../base/result.ts';
@@ -16,16 +14,10 @@ import type { PodResize } from './resizing.ts';
 export interface Observation {
   readonly shard: Shard;
   readonly statefulSet: StatefulSetObservation | null;
+  /** Its own, apart from the StatefulSet. */
   readonly children: readonly ChildObservation[];
-  /** The main Service publishes Sentinel's port, although the spec doesn't ask for that. */
-  readonly keepsSentinel?: boolean;
-  readonly secrets: readonly SecretObservation[];
-  /** Absent if its Secrets were not read. */
-  readonly tls?: TlsObservation | undefined;
   /** The files of api/generation-file.ts, by name. Absent if their Secret was not read, is missing, or is not ours. */
   readonly generationFiles?: Readonly<Record<string, string>> | undefined;
-  /** Absent if the observer does not read passwords, such as `kubectl quorate explain`. */
-  readonly users?: UsersObservation;
   /** By ordinal: every ordinal that has a pod or a claim, is wanted, or is an initial member or part of a configuration. */
   readonly members: readonly MemberObservation[];
   /** Why Kubernetes last failed to create a missing pod; null if unknown. */
@@ -53,13 +45,6 @@ export interface OtherShards {
   readonly featureLevelMax: number;
   /** If this shard doesn't exist yet, it may have to be restored from an archive. */
   readonly awaitsRestore?: boolean;
-  /** Only for shard 0, whose plan changes the certificates and users that all shards share. */
-  readonly members: readonly MemberObservation[];
-}
-
-/** The members that mount the cluster's Secrets. */
-export function membersOfAllShards({ members, otherShards }: Observation): readonly MemberObservation[] {
-  return otherShards === undefined ? members : [...members, ...otherShards.members];
 }
 
 export interface StatefulSetObservation {
@@ -108,18 +93,6 @@ export interface ChildObservation {
   readonly kind: string;
   readonly name: string;
   readonly state: ChildState;
-  /** Null when it is missing. */
-  readonly uid: string | null;
-}
-
-export interface SecretObservation {
-  readonly purpose: SecretPurpose;
-  readonly name: string;
-  /**
-   * `unusable`: it exists but lacks the key that the pods mount. `misowned`: deleting the StorageCluster would delete a password that
-   * must be kept with the volumes, or keep one that must not.
-   */
-  readonly state: 'current' | 'missing' | 'leaving' | 'unusable' | 'misowned';
   /** Null when it is missing. */
   readonly uid: string | null;
 }
@@ -238,25 +211,4 @@ export function answerOf(member: MemberObservation): NodeStatus | null {
 
 export function memberNamed(observation: Observation, name: string): MemberObservation | null {
   return observation.members.find((member) => member.name === name) ?? null;
-}
-
-/** It contains passwords, so it must never be logged (S19). */
-export interface UsersObservation {
-  readonly secrets: UserSecrets;
-  readonly adminToken: string | null;
-  /** For the bindings, in PEM format; empty if there are none yet. */
-  readonly authorities: string;
-}
-
-/** By name; null if missing. */
-export type UserSecrets = ReadonlyMap<string, UserSecret | null>;
-
-export interface UserSecret {
-  readonly uid: string;
-  readonly resourceVersion: string;
-  /** `leaving`: Kubernetes is about to delete it. */
-  readonly owner: 'ours' | 'other' | 'leaving';
-  readonly isDeletedWithCluster: boolean;
-  /** In clear text. */
-  readonly values: Readonly<Record<string, string>>;
 }

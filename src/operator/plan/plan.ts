@@ -1,11 +1,11 @@
 /**
- * The planner turns an observation into an ordered list of steps, each with its reason, and at most one of them disruptive. It
+ * The planner turns the observation of a shard into an ordered list of steps, each with its reason, and at most one of them disruptive. It
  * has no side effects. It keeps no state: every reconcile plans from scratch. The concerns have a fixed order, so that no two of
  * them can wait for each other.
  */
 import { planAwaited } from './awaited.ts';
 import { planBrokenPods } from './broken-pods.ts';
-import { planChildren, planSecretOwners } from './children.ts';
+import { planChildren } from './children.ts';
 import { mayHibernate, planClaimDeletion } from './claim-deletion.ts';
 import { planClaims, planClaimsOfAnotherClass, planOlderClaims, planRetainedClaims } from './claims.ts';
 import { planDeadMembers } from './dead-members.ts';
@@ -33,8 +33,6 @@ import { planRolling } from './rolling.ts';
 import { planScaleIn } from './scaling.ts';
 import { isExclusive, writesStatefulSet } from './step.ts';
 import type { Step } from './step.ts';
-import { planTls } from './tls.ts';
-import { planPasswordOwners, planUsers } from './users.ts';
 import { inTurn, unlessFailedElsewhere } from './turns.ts';
 import { planClaimTemplate } from './volume-change.ts';
 
@@ -64,24 +62,12 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     return [proposal({ activity: { reason: 'Deleting', message: 'Kubernetes deletes the child objects' } })];
   }
   // The user manages the cluster; only the role labels, which a Service selects by, are still updated (S21), and volumes stay safe.
-  if (cluster.spec.paused)
-    return [
-      planPause(),
-      planClaimDeletion(facts),
-      planRoles(facts),
-      planRetainedClaims(facts),
-      planSecretOwners(facts),
-      planPasswordOwners(facts),
-    ];
+  if (cluster.spec.paused) return [planPause(), planClaimDeletion(facts), planRoles(facts), planRetainedClaims(facts)];
   const restoring = planRestoring(facts, nowMs);
   const growth = [
     planClaimDeletion(facts),
     planAnnouncement(facts),
-    planSecretOwners(facts),
-    planPasswordOwners(facts),
-    planUsers(facts, nowMs),
     planClaimGrowth(facts),
-    planTls(facts, nowMs),
     ...(restoring === null
       ? [planChildren(facts), planClaimTemplate(facts)]
       : [restoring, withoutStatefulSet(planChildren(facts))]),

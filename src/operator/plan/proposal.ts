@@ -43,6 +43,16 @@ export function proposal(parts: Partial<Proposal>): Proposal {
   return { ...NOTHING, ...parts };
 }
 
+/** For proposals whose steps don't exclude each other. The first activity counts. */
+export function joined(proposals: readonly Proposal[]): Proposal {
+  return {
+    steps: proposals.flatMap(({ steps }) => steps),
+    blockedBy: distinctGates(proposals.flatMap(({ blockedBy }) => blockedBy)),
+    activity: proposals.find(({ activity }) => activity !== null)?.activity ?? null,
+    events: proposals.flatMap(({ events }) => events),
+  };
+}
+
 /** Keeps one entry for each gate and member: the first. */
 export function distinctGates(gates: readonly Gate[]): readonly Gate[] {
   return gates.filter(

@@ -7,11 +7,11 @@ import { sameModes } from '../../api/tls.ts';
 import type { TlsModes } from '../../api/tls.ts';
 import { tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import { awaitDeletion, nameTaken } from './children.ts';
-import type { Facts } from './facts.ts';
-import { answerOf, membersOfAllShards } from './observation.ts';
-import type { Observation } from './observation.ts';
+import { answerOf } from './observation.ts';
+import type { MemberObservation } from './observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
+import type { SharedObservation } from './shared-observation.ts';
 import type { Step } from './step.ts';
 
 /** What the planner may know about the Secrets of render/tls.ts: no keys. */
@@ -63,14 +63,13 @@ const REASONS: Readonly<Record<CertificateChange, string>> = {
   distrust: 'no member uses the previous certificate authority any longer',
 };
 
-export function planTls(facts: Facts, nowMs: number): Proposal {
-  const { cluster } = facts;
-  const { tls } = facts.observation;
+export function planTls(seen: SharedObservation, nowMs: number): Proposal {
+  const { cluster, tls } = seen;
   if (tls === undefined) return NOTHING;
   const { conflict, source, deployed } = tls;
   if (conflict?.isLeaving) return proposal({ activity: awaitDeletion(`Secret ${conflict.secret}`) });
   if (conflict) return proposal({ blockedBy: [nameTaken('Secret', conflict.secret, 'belongs to another owner')] });
-  const own = planSource(facts, source);
+  const own = planSource(seen, source);
   const publish: Step = { type: 'publish-authorities', because: 'applications need the authorities that the members trust' };
   if (deployed === null) {
     if ('problem' in source) return own;
@@ -80,7 +79,7 @@ export function planTls(facts: Facts, nowMs: number): Proposal {
     const because = `the members need a certificate in Secret ${tlsSecretName(cluster.metadata.name, 'members-tls')}`;
     return { ...own, steps: [...own.steps, { type: 'update-tls', revision: null, change: null, modes, because }, publish] };
   }
-  const next = planChange(facts, deployed, nowMs);
+  const next = planChange(seen, deployed, nowMs);
   return proposal({
     steps: [...own.steps, ...(deployed.publishedAtMs === null ? [publish] : []), ...next.steps],
     blockedBy: [...own.blockedBy, ...next.blockedBy],
@@ -88,7 +87,7 @@ export function planTls(facts: Facts, nowMs: number): Proposal {
   });
 }
 
-function planSource({ cluster }: Facts, source: TlsObservation['source']): Proposal {
+function planSource({ cluster }: SharedObservation, source: TlsObservation['source']): Proposal {
   const { secret } = tlsSourceOf(cluster);
   if (source.state === 'ready') return NOTHING;
   if (!('problem' in source))
@@ -99,9 +98,9 @@ function planSource({ cluster }: Facts, source: TlsObservation['source']): Propo
   return proposal({ blockedBy: [gate('TlsRollout', null, source.problem, unblock)] });
 }
 
-function planChange({ cluster, observation }: Facts, deployed: DeployedTls, nowMs: number): Proposal {
+function planChange({ cluster, members }: SharedObservation, deployed: DeployedTls, nowMs: number): Proposal {
   const { revision, due, validFromMs, expiresAtMs, publishedAtMs } = deployed;
-  const behind = membersBehind(observation, revision);
+  const behind = membersBehind(members, revision);
   const modes = nextModes(deployed.modes, cluster.spec.tls, behind.length === 0);
   const update = (change: CertificateChange | null, because: string): Proposal =>
     proposal({
@@ -130,8 +129,8 @@ function nextModes(current: TlsModes, { clients, members, http }: TlsModes, isLo
 }
 
 /** Members that may be using older files. One that is not running reads the newest files when it starts. */
-export function membersBehind(observation: Observation, revision: string): readonly string[] {
-  return membersOfAllShards(observation)
+export function membersBehind(members: readonly MemberObservation[], revision: string): readonly string[] {
+  return members
     .filter((member) => {
       const status = answerOf(member);
       return status === null ? member.pod?.containerRuns === true : status.tls !== undefined && status.tls.revision !== revision;

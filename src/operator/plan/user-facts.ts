@@ -13,8 +13,9 @@ import {
   recordsIn,
 } from '../render/users.ts';
 import type { UserRecord } from '../render/users.ts';
-import { answerOf, membersOfAllShards } from './observation.ts';
-import type { MemberObservation, Observation, UserSecret, UsersObservation } from './observation.ts';
+import { answerOf } from './observation.ts';
+import type { MemberObservation } from './observation.ts';
+import type { SharedObservation, UserSecret, UsersObservation } from './shared-observation.ts';
 
 /** If a password changes more often than this, the oldest ones are revoked early. */
 export const PREVIOUS_PASSWORDS_MAX = 4;
@@ -39,8 +40,11 @@ export function storedRecords({ metadata }: StorageCluster, { secrets }: UsersOb
 }
 
 /** The default user and those of the spec; none if clients need no password. */
-export function userFactsOf(observation: Observation, seen: UsersObservation, nowMs: number): readonly UserFacts[] {
-  const [{ cluster }, members] = [observation.shard, membersOfAllShards(observation)];
+export function userFactsOf(
+  { cluster, members }: SharedObservation,
+  seen: UsersObservation,
+  nowMs: number,
+): readonly UserFacts[] {
   if (!cluster.spec.auth.enabled) return [];
   const records = storedRecords(cluster, seen);
   return [{ name: DEFAULT_USER, rules: ALL_PERMISSIONS }, ...(cluster.spec.users ?? [])].map(({ name, rules: text }) => {

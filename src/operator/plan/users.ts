@@ -19,16 +19,15 @@ import {
 } from '../render/users.ts';
 import type { SecretValues } from '../render/users.ts';
 import { nameTaken } from './children.ts';
-import type { Facts } from './facts.ts';
-import type { UserSecrets, UsersObservation } from './observation.ts';
+import type { SharedObservation, UserSecrets, UsersObservation } from './shared-observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
 import { storedRecords, userFactsOf } from './user-facts.ts';
 import type { UserFacts } from './user-facts.ts';
 
-export function planUsers({ observation, cluster }: Facts, nowMs: number): Proposal {
-  const seen = observation.users;
+export function planUsers(observation: SharedObservation, nowMs: number): Proposal {
+  const { cluster, users: seen } = observation;
   if (seen === undefined) return NOTHING;
   if (!cluster.spec.auth.enabled) return proposal({ steps: writeBinding(cluster, seen, DEFAULT_USER, null) });
   const { secrets } = seen;
@@ -65,10 +64,10 @@ export function planUsers({ observation, cluster }: Facts, nowMs: number): Propo
 }
 
 /** Like that of the default user, generated passwords are kept as long as the data. */
-export function planPasswordOwners({ observation, cluster }: Facts): Proposal {
+export function planPasswordOwners({ cluster, users }: SharedObservation): Proposal {
   const isDeletedWithCluster = ownersOfSecret(cluster, 'client').length > 0;
   const steps = generatedNames(cluster).flatMap((name): readonly Step[] => {
-    const stored = observation.users?.secrets.get(name);
+    const stored = users?.secrets.get(name);
     if (stored?.owner !== 'ours' || stored.isDeletedWithCluster === isDeletedWithCluster) return [];
     return [
       { type: 'own-password', name, uid: stored.uid, because: `Secret ${name} is kept or deleted together with the volumes` },

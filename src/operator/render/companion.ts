@@ -48,10 +48,7 @@ export interface Companion {
 }
 
 /** Where a cluster's archive is, as a companion's argument. */
-export function archiveLocation(
-  storage: ArchiveStorage,
-  source: { readonly namespace: string; readonly name: string },
-): string {
+export function archiveLocation(storage: ArchiveStorage, source: { readonly namespace: string; readonly name: string }): string {
   return [bucketOf(storage)?.address ?? VOLUME_PATH, storage.prefix ?? [], source.namespace, source.name].flat().join('/');
 }
 

@@ -35,6 +35,7 @@ import { archiveFailure, ARCHIVER_SILENT_MS_MAX } from './archive.ts';
 import type { ArchiveStatuses } from './archive.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { unfinishedVolumeChange } from '../plan/volume-change.ts';
+import type { SharedObservation } from '../plan/shared-observation.ts';
 
 export interface Finding<Type extends ConditionType> {
   readonly status: ConditionStatus;
@@ -49,6 +50,8 @@ export interface Snapshot {
   readonly plan: Plan;
   readonly outcome: Outcome;
   readonly gates: readonly Gate[];
+  /** Absent for a further shard. */
+  readonly shared: SharedObservation | undefined;
   readonly users: readonly UserStatus[];
   readonly archive: ArchiveStatuses;
   readonly sites?: SitesStatus;
@@ -198,7 +201,8 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
   const { cluster, statefulSet, observation } = snapshot.facts;
   const taken = gateNamed(snapshot, 'NameTaken');
   if (taken) return { status: 'False', reason: 'NameTaken', message: `${taken.message} ${taken.unblock}` };
-  const missing = observation.children.filter(({ state }) => state === 'missing').map(({ kind, name }) => `${kind} ${name}`);
+  const children = [...(snapshot.shared?.children ?? []), ...observation.children];
+  const missing = children.filter(({ state }) => state === 'missing').map(({ kind, name }) => `${kind} ${name}`);
   if (missing.length > 0) return updating(`Not created yet: ${listOf(missing)}.`);
   if (cluster.spec.paused) return null;
   const invalid = gateNamed(snapshot, 'ValidUsers');
@@ -207,7 +211,7 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
     unfinishedThaw(snapshot.facts) ??
     unfinishedScaleIn(snapshot.facts) ??
     unfinishedGrowth(snapshot) ??
-    unfinishedTlsChange(observation) ??
+    (snapshot.shared && unfinishedTlsChange(snapshot.shared)) ??
     unfinishedUsers(snapshot) ??
     unfinishedRestore(snapshot.facts);
   if (unfinished !== null) return updating(unfinished);
@@ -366,7 +370,10 @@ const gatesOfUpdates: ReadonlySet<BlockingGate> = new Set([
 const CLOCK_OFFSET_MAX_MS = 5000;
 
 /** The condition Degraded: the cluster may be available, but something is wrong. Reports the most serious finding. */
-function degraded({ facts, outcome, gates, archive, sites }: Snapshot, quorum: Finding<'QuorumAvailable'>): Finding<'Degraded'> {
+function degraded(
+  { shared, facts, outcome, gates, archive, sites }: Snapshot,
+  quorum: Finding<'QuorumAvailable'>,
+): Finding<'Degraded'> {
   const worst = (reason: Finding<'Degraded'>['reason'], message: string): Finding<'Degraded'> => ({
     status: 'True',
     reason,
@@ -392,7 +399,7 @@ function degraded({ facts, outcome, gates, archive, sites }: Snapshot, quorum: F
   const full = said((member) => fullOf(member));
   if (full !== '') return worst('Full', full);
   if (chunksLackingCopies > 0) return worst('ChunksLackCopies', lackingText(chunksLackingCopies));
-  const certificate = certificateProblem(facts.observation);
+  const certificate = certificateProblem(shared, facts.observation.members);
   if (certificate !== null) return worst('CertificateInvalid', certificate);
   const invalidUsers = gates.find(({ gate }) => gate === 'ValidUsers');
   if (invalidUsers) return worst('InvalidUsers', invalidUsers.message);

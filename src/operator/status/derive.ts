@@ -16,6 +16,9 @@ import { isFullyScaled, isSteady } from '../plan/outdated.ts';
 import type { Plan } from '../plan/plan.ts';
 import { distinctGates } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';
+import type { SharedObservation } from '../plan/shared-observation.ts';
+import { withShared } from '../plan/shared.ts';
+import type { PlannedShared } from '../plan/shared.ts';
 import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
@@ -36,27 +39,37 @@ export const OBSERVED_AT_REFRESH_MS = 285_000;
 /** Limit in the CRD. */
 const TEMPLATE_CHARACTERS_MAX = 65_536;
 
-export function deriveStatus(observation: Observation, plan: Plan, outcome: Outcome, nowMs: number): StorageClusterStatus {
+/** @param shared only for the shard whose status is the base of the cluster's */
+export function deriveStatus(
+  observation: Observation,
+  own: Plan,
+  outcome: Outcome,
+  nowMs: number,
+  shared?: PlannedShared,
+): StorageClusterStatus {
+  const plan = shared ? withShared(own, shared.plan) : own;
   const facts = factsOf(observation);
   const previous = observation.shard.status;
   const gates = distinctGates([...plan.blockedBy, ...outcome.blockedBy]);
-  const usersStatus = usersStatusOf(observation, nowMs);
+  const ofCluster = shared ? sharedStatusOf(shared.observation, nowMs) : {};
   const archive = archiveStatuses(facts, plan, nowMs);
   const site = sitesStatusOf(facts, nowMs);
-  const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, users: usersStatus.users ?? [] }, nowMs);
+  const conditions = conditionsOf(
+    { facts, plan, outcome, gates, archive, ...site, shared: shared?.observation, users: ofCluster.users ?? [] },
+    nowMs,
+  );
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
   const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(facts.shard, site.sites, nowMs)];
   const storage = storageUsageOf(observation.members.flatMap((member) => answerOf(member) ?? []));
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
     ...countsOf(facts),
-    ...tlsStatusOf(observation),
     ...leadershipOf(facts),
     observedGeneration: observation.shard.cluster.metadata.generation,
     ...(outcome.operator === null ? {} : { operator: outcome.operator }),
     selector: selectorText(selectorLabels(observation.shard)),
     members: memberStatuses(facts),
-    ...usersStatus,
+    ...ofCluster,
     ...endpointsOf(observation),
     ...interfacesStatusOf(observation),
     ...(storage && { storage }),
@@ -67,14 +80,16 @@ export function deriveStatus(observation: Observation, plan: Plan, outcome: Outc
     ...archive,
     ...site,
     ...(confirmations.length === 0 ? {} : { confirmations }),
-    ...crossSlotWarningOf(observation),
     ...placementWarningOf(facts),
-    ...sentinelWarningOf(observation),
     blockedBy,
     conditions,
     phase: phaseOf(conditions),
   };
   return withObservedAt(previous, next, nowMs);
+}
+
+function sharedStatusOf(seen: SharedObservation, nowMs: number): StorageClusterStatus {
+  return { ...tlsStatusOf(seen), ...usersStatusOf(seen, nowMs), ...crossSlotWarningOf(seen), ...sentinelWarningOf(seen) };
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {

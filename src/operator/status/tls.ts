@@ -1,19 +1,18 @@
 /** What status says about TLS. */
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { sameModes } from '../../api/tls.ts';
-import { answerOf, membersOfAllShards } from '../plan/observation.ts';
-import type { Observation } from '../plan/observation.ts';
+import { answerOf } from '../plan/observation.ts';
+import type { MemberObservation } from '../plan/observation.ts';
+import type { SharedObservation } from '../plan/shared-observation.ts';
 import { membersBehind } from '../plan/tls.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 
 /** New settings appear only after every running member has loaded them (S20). */
-export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus, 'tls'> {
-  const deployed = observation.tls?.deployed ?? null;
-  const previous = observation.shard.status.tls;
-  if (deployed === null || membersBehind(observation, deployed.revision).length > 0) return previous ? { tls: previous } : {};
-  const modes = membersOfAllShards(observation)
-    .flatMap((member) => answerOf(member) ?? [])
-    .map(({ tls }) => tls?.clientCertificates);
+export function tlsStatusOf({ cluster, tls, members }: SharedObservation): Pick<StorageClusterStatus, 'tls'> {
+  const deployed = tls?.deployed ?? null;
+  const previous = cluster.status?.tls;
+  if (deployed === null || membersBehind(members, deployed.revision).length > 0) return previous ? { tls: previous } : {};
+  const modes = members.flatMap((member) => answerOf(member) ?? []).map((status) => status.tls?.clientCertificates);
   // The weakest one counts.
   const weakest = modes.includes(undefined) ? undefined : modes.includes('Optional') ? 'Optional' : 'Required';
   const clientCertificates = modes.length === 0 ? previous?.clientCertificates : weakest;
@@ -23,9 +22,9 @@ export function tlsStatusOf(observation: Observation): Pick<StorageClusterStatus
   };
 }
 
-export function unfinishedTlsChange(observation: Observation): string | null {
+export function unfinishedTlsChange(observation: SharedObservation): string | null {
   const { tls } = tlsStatusOf(observation);
-  const wanted = observation.shard.cluster.spec.tls;
+  const wanted = observation.cluster.spec.tls;
   if (tls === undefined) return null;
   if (!sameModes(tls, wanted)) return 'Not all members use the modes in spec.tls yet.';
   const isApplied =
@@ -36,8 +35,8 @@ export function unfinishedTlsChange(observation: Observation): string | null {
 }
 
 /** Why the certificate of the members can't be renewed; null if it can. */
-export function certificateProblem({ tls, members }: Observation): string | null {
-  if (tls?.source.state === 'invalid') return tls.source.problem;
+export function certificateProblem(shared: SharedObservation | undefined, members: readonly MemberObservation[]): string | null {
+  if (shared?.tls?.source.state === 'invalid') return shared.tls.source.problem;
   const rejections = members.flatMap((member) => {
     const problem = answerOf(member)?.tls?.problem ?? null;
     return problem === null ? [] : `${member.name} ${problem}`;

@@ -3,8 +3,9 @@ import { DEFAULT_USER } from '../../users/users-file.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { USER_STATUSES_MAX } from '../../api/user-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
-import { answerOf, membersOfAllShards } from '../plan/observation.ts';
-import type { MemberObservation, Observation } from '../plan/observation.ts';
+import { answerOf } from '../plan/observation.ts';
+import type { MemberObservation } from '../plan/observation.ts';
+import type { SharedObservation } from '../plan/shared-observation.ts';
 import { mayDiffer, previousPasswordMs, userFactsOf } from '../plan/user-facts.ts';
 import type { UserFacts } from '../plan/user-facts.ts';
 import { bindingName } from '../render/users.ts';
@@ -13,9 +14,8 @@ import { timestampOf } from '../../kubernetes/time.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 
-export function usersStatusOf(observation: Observation, nowMs: number): Pick<StorageClusterStatus, 'users' | 'binding'> {
-  const { cluster } = observation.shard;
-  const seen = observation.users;
+export function usersStatusOf(observation: SharedObservation, nowMs: number): Pick<StorageClusterStatus, 'users' | 'binding'> {
+  const { cluster, users: seen } = observation;
   if (seen === undefined) return {};
   const bindingOf = (user: string): Pick<UserStatus, 'binding'> => {
     const name = bindingName(cluster.metadata.name, user);
@@ -33,7 +33,7 @@ export function usersStatusOf(observation: Observation, nowMs: number): Pick<Sto
   return { ...bindingOf(DEFAULT_USER), ...(users.length === 0 ? {} : { users }) };
 }
 
-function stateOf({ shard: { cluster }, members, users }: Observation, user: UserFacts): Pick<UserStatus, 'state' | 'message'> {
+function stateOf({ cluster, members, users }: SharedObservation, user: UserFacts): Pick<UserStatus, 'state' | 'message'> {
   const { record, password, problems, awaited } = user;
   if (problems.length > 0) return { state: 'Failed', message: truncate(problems.join('; '), MESSAGE_CHARACTERS_MAX) };
   if (password === null) return { state: 'Pending', message: 'waiting for a generated password' };
@@ -44,9 +44,8 @@ function stateOf({ shard: { cluster }, members, users }: Observation, user: User
   return isPublished ? { state: 'Applied' } : { state: 'Pending', message: `the Secret ${binding} is not up to date yet` };
 }
 
-function removedUsers(observation: Observation, declared: readonly UserStatus[]): readonly UserStatus[] {
-  const [{ shard }, members] = [observation, membersOfAllShards(observation)];
-  const known = [...(shard.status.users ?? []), ...members.flatMap((member) => answerOf(member)?.users?.loaded ?? [])];
+function removedUsers({ cluster, members }: SharedObservation, declared: readonly UserStatus[]): readonly UserStatus[] {
+  const known = [...(cluster.status?.users ?? []), ...members.flatMap((member) => answerOf(member)?.users?.loaded ?? [])];
   return [...new Set(known.map(({ name }) => truncate(name, 63)))].flatMap((name): readonly UserStatus[] => {
     if (declared.some((user) => user.name === name)) return [];
     const awaited = members.filter((member) => mayDiffer(member, name, undefined));

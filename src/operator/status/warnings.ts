@@ -3,9 +3,9 @@ import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { quorumOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
-import { memberNamed, answerOf, membersOfAllShards } from '../plan/observation.ts';
-import type { Observation } from '../plan/observation.ts';
-import { memberName, membersServiceName } from '../render/names.ts';
+import { memberNamed, answerOf } from '../plan/observation.ts';
+import type { SharedObservation } from '../plan/shared-observation.ts';
+import { memberName, membersServiceName, shardNamed } from '../render/names.ts';
 import { isSentinelUndecided } from '../render/services.ts';
 
 /** Warns if the failure of one node or zone would cost the quorum. The scheduler only prefers to spread the members. */
@@ -31,15 +31,14 @@ export function placementWarningOf({
 }
 
 /** Either way, the user should know: the port is open to everyone, or applications can't find it at the usual address. */
-export function sentinelWarningOf({ shard, keepsSentinel }: Observation): Pick<StorageClusterStatus, 'sentinelWarning'> {
-  const { cluster } = shard;
-  if (shard.number > 0 || !isSentinelUndecided(cluster)) return {};
+export function sentinelWarningOf({ cluster, keepsSentinel }: SharedObservation): Pick<StorageClusterStatus, 'sentinelWarning'> {
+  if (!isSentinelUndecided(cluster)) return {};
   const { name } = cluster.metadata;
   const state =
     keepsSentinel === true
       ? `The Service ${name} publishes port ${PORTS.sentinel} of Sentinel outside Kubernetes, and that port needs no password.`
       : `The Service ${name} lacks port ${PORTS.sentinel} of Sentinel, because it would publish it without a password.`;
-  const address = `${memberName(shard, 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
+  const address = `${memberName(shardNamed(name, 0), 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
   return {
     sentinelWarning: `${state} Give applications the addresses of the members, such as ${address}, and set spec.service.publishSentinel to false. To publish the port, set it to true.`,
   };
@@ -53,12 +52,12 @@ const CROSS_SLOT_WARNING =
  * Warns about commands that fail with several shards, before `spec.shards` is raised.
  * Members count since their start, so the warning ends when all of them answer and none has seen such a command.
  */
-export function crossSlotWarningOf(observation: Observation): Pick<StorageClusterStatus, 'crossSlotWarning'> {
-  const answers = membersOfAllShards(observation).map(answerOf);
+export function crossSlotWarningOf({ cluster, members }: SharedObservation): Pick<StorageClusterStatus, 'crossSlotWarning'> {
+  const answers = members.map(answerOf);
   const isReported = answers.some((answer) => (answer?.crossSlotCommands ?? 0) > 0);
-  const { spec } = observation.shard.cluster;
+  const { spec, status } = cluster;
   // Autoscaling restarts the members when it raises their memory, and must still remember it when it considers shards.
   const mayBeSharded = spec.shards === 1 && (spec.autoscale?.shardsMax ?? 1) > 1;
-  const mayRemain = observation.shard.status.crossSlotWarning !== undefined && (mayBeSharded || answers.includes(null));
+  const mayRemain = status?.crossSlotWarning !== undefined && (mayBeSharded || answers.includes(null));
   return isReported || mayRemain ? { crossSlotWarning: CROSS_SLOT_WARNING } : {};
 }

@@ -41,12 +41,21 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-const environmentWith = (login: Variables): Variables => ({ ...login, NODE_OPTIONS: LOOPBACK_ONLY, NODE_EXTRA_CA_CERTS: path('ca.crt') });
+const environmentWith = (login: Variables): Variables => ({
+  ...login,
+  NODE_OPTIONS: LOOPBACK_ONLY,
+  NODE_EXTRA_CA_CERTS: path('ca.crt'),
+});
 const place = (address = emulator.bucket.address) => [`${address}/shop/orders`, `--endpoint=${emulator.bucket.endpoint}`];
-const archive = (login: Variables, ...words: readonly string[]) => runProgram(program, ['archive', ...words], '', environmentWith(login));
+const archive = (login: Variables, ...words: readonly string[]) =>
+  runProgram(program, ['archive', ...words], '', environmentWith(login));
 
 function signature(): string {
-  const values = { containerName: 'backups', permissions: ContainerSASPermissions.parse('rl'), expiresOn: new Date(Date.now() + 3_600_000) };
+  const values = {
+    containerName: 'backups',
+    permissions: ContainerSASPermissions.parse('rl'),
+    expiresOn: new Date(Date.now() + 3_600_000),
+  };
   return generateBlobSASQueryParameters(values, new StorageSharedKeyCredential('tester', AZURE_KEY)).toString();
 }
 
@@ -107,7 +116,8 @@ describe.each([
   });
 
   test('the other kinds of credentials read the archive', async () => {
-    for (const login of others()) expect(await archive(login, 'list', ...place())).toMatchObject({ out: expect.stringMatching(/2\d keys/) });
+    for (const login of others())
+      expect(await archive(login, 'list', ...place())).toMatchObject({ out: expect.stringMatching(/2\d keys/) });
   });
 
   test('a read outlasts a busy source of tokens', async () => {
@@ -119,7 +129,10 @@ describe.each([
   test('an untrusted identity, a wrong key and a missing bucket are errors that say what to check', async () => {
     const missing = await archive(identity(), 'list', ...place(`${emulator.bucket.address}2`));
     expect(missing).toMatchObject({ code: 1, err: expect.stringMatching(/check storage\.(azure\.container|gcs\.bucket)/) });
-    expect(await archive(wrongKey(), 'list', ...place())).toMatchObject({ code: 1, err: expect.stringMatching(/check .*credentials/) });
+    expect(await archive(wrongKey(), 'list', ...place())).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/check .*credentials/),
+    });
     tokens.subjectToken = 'another';
     const untrusted = await archive(identity(), 'list', ...place());
     expect(untrusted).toMatchObject({ code: 1, err: expect.stringMatching(/not trusted.*storage.serviceAccountName/) });

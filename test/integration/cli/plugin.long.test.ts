@@ -11,7 +11,7 @@ import { downloadSnapshot } from '../../../src/backup/snapshot-file.ts';
 import type { Advice } from '../../../src/inspect/view/advice-text.ts';
 import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
 import type { StoredStorageCluster } from '../../../src/kubernetes/objects.ts';
-import { renderedChildren } from '../../../src/operator/render/children.ts';
+import { sharedChildren } from '../../../src/operator/render/shared.ts';
 import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
 import { present } from '../../../src/base/assert.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
@@ -22,7 +22,6 @@ import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
-import { firstShard } from '../../../src/operator/shard.ts';
 
 const NAMESPACE = 'shop';
 const program = buildProgram();
@@ -224,7 +223,7 @@ describe('explain', () => {
     const parsed = parseStorageCluster(stored);
     if (!parsed.ok) throw new Error(parsed.reason);
     const rendered = present(
-      renderedChildren(firstShard(parsed.value)).find(({ kind }) => kind === 'NetworkPolicy'),
+      sharedChildren(parsed.value).find(({ kind }) => kind === 'NetworkPolicy'),
       'a cluster has a NetworkPolicy',
     );
     const collection = 'networking.k8s.io/v1/networkpolicies';

@@ -112,7 +112,9 @@ async function backup(source: Source): Promise<void> {
   await underLoad(source, 'a verified backup', async () => {
     await east.startArchiver();
     await until('it has a manifest', async () =>
-      readdirSync(join(east.cluster.folder, 'archive'), { recursive: true }).some((name) => /backups\/[\w-]+$/.test(String(name))),
+      readdirSync(join(east.cluster.folder, 'archive'), { recursive: true }).some((name) =>
+        /backups\/[\w-]+$/.test(String(name)),
+      ),
     );
   });
   await east.kill('archive');

@@ -25,7 +25,8 @@ export function archiveStore(folder: string): ObjectStore {
   const location = addressOf(ARCHIVE_BUCKET, folder);
   const secret = (name: string): string => (name in ARCHIVE_BUCKET.secret ? readFileSync(join(credentials, name), 'utf8') : '');
   let opened: Promise<ObjectStore | null> | undefined;
-  const store = async (): Promise<ObjectStore> => (await (opened ??= openBucket(location, { endpoint, region: '', secret, env: {} })))!;
+  const store = async (): Promise<ObjectStore> =>
+    (await (opened ??= openBucket(location, { endpoint, region: '', secret, env: {} })))!;
   return {
     location,
     put: async (name, bytes) => (await store()).put(name, bytes),

@@ -58,7 +58,9 @@ export class TokenServer {
     const [path = ''] = (call.url ?? '').split('?');
     const form = new URLSearchParams(await text(call));
     const send = (status: number, body: object): void =>
-      void response.writeHead(status, { 'content-type': 'application/json', 'metadata-flavor': 'Google' }).end(JSON.stringify(body));
+      void response
+        .writeHead(status, { 'content-type': 'application/json', 'metadata-flavor': 'Google' })
+        .end(JSON.stringify(body));
     const base = `${this.url}/${TENANT}`;
     if (path === `/${TENANT}/v2.0/.well-known/openid-configuration`)
       return send(200, {
@@ -72,7 +74,13 @@ export class TokenServer {
     if (!this.#accepts(path, form, call)) return send(400, { error: 'invalid_grant', error_description: 'not trusted' });
     const now = Math.floor(Date.now() / 1000);
     // Azurite checks these claims, but no signature.
-    const claims = { aud: 'https://storage.azure.com', iss: `https://sts.windows.net/${TENANT}/`, iat: now, nbf: now, exp: now + 3600 };
+    const claims = {
+      aud: 'https://storage.azure.com',
+      iss: `https://sts.windows.net/${TENANT}/`,
+      iat: now,
+      nbf: now,
+      exp: now + 3600,
+    };
     const token = `${encoded({ alg: 'RS256', typ: 'JWT' })}.${encoded({ ...claims, jti: this.issued.length })}.c2lnbmF0dXJl`;
     this.issued.push(token);
     send(200, { access_token: token, token_type: 'Bearer', expires_in: this.lifetimeSeconds });
@@ -94,9 +102,15 @@ export class TokenServer {
         audience: `//iam.googleapis.com/${PROVIDER}`,
         subject_token: this.subjectToken,
       });
-    if (path === '/computeMetadata/v1/instance/service-accounts/default/token') return call.headers['metadata-flavor'] === 'Google';
+    if (path === '/computeMetadata/v1/instance/service-accounts/default/token')
+      return call.headers['metadata-flavor'] === 'Google';
     const [head = '', claims = '', signature = ''] = (form.get('assertion') ?? '').split('.');
-    const isSigned = verify('sha256', Buffer.from(`${head}.${claims}`), this.#keys.publicKey, Buffer.from(signature, 'base64url'));
+    const isSigned = verify(
+      'sha256',
+      Buffer.from(`${head}.${claims}`),
+      this.#keys.publicKey,
+      Buffer.from(signature, 'base64url'),
+    );
     return path === '/token' && isSigned && Buffer.from(claims, 'base64url').includes('devstorage.read_write');
   }
 }

@@ -78,7 +78,8 @@ export class BucketCalls {
       // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
       const isPatient = method === 'GET' && (this.#hasAnswered || outcome.reason.isBusy === true);
       const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
-      if (!outcome.reason.mayPass || !hasTimeLeft) throw new Error(`${method} in ${this.#location} failed: ${outcome.reason.text}`);
+      if (!outcome.reason.mayPass || !hasTimeLeft)
+        throw new Error(`${method} in ${this.#location} failed: ${outcome.reason.text}`);
       await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
     }
   }

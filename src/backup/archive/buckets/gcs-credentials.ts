@@ -20,8 +20,17 @@ const serviceAccount = z.object({
   private_key: z.string(),
   token_uri: z.url().default('https://oauth2.googleapis.com/token'),
 });
-const externalAccount = z.looseObject({ type: z.literal('external_account'), audience: z.string(), subject_token_type: z.string() });
-const user = z.object({ type: z.literal('authorized_user'), client_id: z.string(), client_secret: z.string(), refresh_token: z.string() });
+const externalAccount = z.looseObject({
+  type: z.literal('external_account'),
+  audience: z.string(),
+  subject_token_type: z.string(),
+});
+const user = z.object({
+  type: z.literal('authorized_user'),
+  client_id: z.string(),
+  client_secret: z.string(),
+  refresh_token: z.string(),
+});
 const anyFile = z.discriminatedUnion('type', [serviceAccount, externalAccount, user]);
 type CredentialsFile = z.output<typeof anyFile>;
 
@@ -37,9 +46,15 @@ export function gcsCredentials(env: Environment, secret?: (name: string) => stri
   const read = (name: string): string => env[name] ?? '';
   // With the other types, whoever can write the Secret could have the pod's files sent anywhere.
   if (secret !== undefined)
-    return fromFile(() => secret(KEY_ENTRY), serviceAccount, `${KEY_ENTRY} in storage.gcs.credentialsSecret`, 'the JSON key of a service account');
+    return fromFile(
+      () => secret(KEY_ENTRY),
+      serviceAccount,
+      `${KEY_ENTRY} in storage.gcs.credentialsSecret`,
+      'the JSON key of a service account',
+    );
   const path = read('GOOGLE_APPLICATION_CREDENTIALS');
-  if (path !== '') return fromFile(() => readFileSync(path, 'utf8'), anyFile, path, 'a JSON file with credentials for Google Cloud');
+  if (path !== '')
+    return fromFile(() => readFileSync(path, 'utf8'), anyFile, path, 'a JSON file with credentials for Google Cloud');
   const [provider, metadataHost] = [read('QUORATE_GCS_IDENTITY_PROVIDER'), read('GCE_METADATA_HOST')];
   if (provider !== '') {
     const file: CredentialsFile = {

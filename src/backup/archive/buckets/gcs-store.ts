@@ -111,13 +111,19 @@ export class GcsStore implements ObjectStore {
       const { data } = await this.#objects.list(query, options);
       if (data.kind !== 'storage#objects') throw new Error('the answer is not a list of objects');
       // Google's console stores a folder as an object whose name ends with a slash.
-      const names = (data.items ?? []).flatMap(({ name }) => (name && !name.endsWith('/') ? name.slice(this.#prefix.length) : []));
+      const names = (data.items ?? []).flatMap(({ name }) =>
+        name && !name.endsWith('/') ? name.slice(this.#prefix.length) : [],
+      );
       return { names, token: data.nextPageToken ?? '' };
     });
   }
 
   /** A missing object, a missing bucket and a wrong endpoint all have the status 404, so a list has to confirm the first. */
-  async #unlessMissing<Value>(method: Method, name: string, act: (options: CallOptions) => Promise<Value>): Promise<Value | null> {
+  async #unlessMissing<Value>(
+    method: Method,
+    name: string,
+    act: (options: CallOptions) => Promise<Value>,
+  ): Promise<Value | null> {
     const attempt = (): Promise<Value | null> =>
       this.#call(method, (options) =>
         act(options).catch((error: unknown) => {
@@ -157,5 +163,9 @@ function failureOf(error: unknown): Failure {
   const text = isArrayBuffer(data) ? Buffer.from(data).toString() : errorBody.safeParse(data).data?.error.message;
   if (!text || text.trimStart().startsWith('<')) return { ...unreachable(`HTTP ${status}`, 'gcs'), mayPass: isTransient(status) };
   const advice = ADVICE[status] === undefined ? '' : `; ${ADVICE[status]}`;
-  return { text: `HTTP ${status}: ${text.replaceAll(/\s+/g, ' ').slice(0, 400)}${advice}`, mayPass: isTransient(status), isAnswer: true };
+  return {
+    text: `HTTP ${status}: ${text.replaceAll(/\s+/g, ' ').slice(0, 400)}${advice}`,
+    mayPass: isTransient(status),
+    isAnswer: true,
+  };
 }

@@ -25,7 +25,10 @@ export async function openBucket(address: string, { endpoint, region, secret, en
   if (bucket === undefined) return null;
   const common = { prefix: path.slice(1), endpoint, clock: systemClock };
   if (account !== undefined) {
-    const [{ AzureStore }, { azureCredentials }] = await Promise.all([import('./azure-store.ts'), import('./azure-credentials.ts')]);
+    const [{ AzureStore }, { azureCredentials }] = await Promise.all([
+      import('./azure-store.ts'),
+      import('./azure-credentials.ts'),
+    ]);
     return new AzureStore({ ...common, account, container: bucket, credentials: azureCredentials(env, secret) });
   }
   if (scheme === 'gs') {

@@ -95,7 +95,12 @@ export class S3Store implements ObjectStore {
     return this.#calls.run(method, (deadline) => this.#attempt(method, path, body, deadline));
   }
 
-  async #attempt(method: Method, path: string, body: Buffer | undefined, signal: AbortSignal): Promise<Result<Buffer | null, Failure>> {
+  async #attempt(
+    method: Method,
+    path: string,
+    body: Buffer | undefined,
+    signal: AbortSignal,
+  ): Promise<Result<Buffer | null, Failure>> {
     const { url, headers } = await this.#sign(await this.#options.credentials(), method, path, body);
     try {
       const answer = await request(url, {

@@ -71,13 +71,18 @@ const azure = {
     }),
   headers: { etag: '"1"' },
   error: (status: number, code: string) =>
-    xml(status, `<Error><Code>${code}</Code><Message>It failed.\nRequestId:1\nTime:now</Message></Error>`, { 'x-ms-error-code': code }),
+    xml(status, `<Error><Code>${code}</Code><Message>It failed.\nRequestId:1\nTime:now</Message></Error>`, {
+      'x-ms-error-code': code,
+    }),
   list: (names: readonly string[], next = '') => {
     const blobs = names.map((name) => {
       const properties = `<Properties><Content-Length>${name.endsWith('/') ? 0 : 9}</Content-Length></Properties>`;
       return `<Blob><Name>shop/${name.replace(/\/$/, '')}</Name>${properties}</Blob>`;
     });
-    return xml(200, `<EnumerationResults ContainerName="backups"><Blobs>${blobs.join('')}</Blobs><NextMarker>${next}</NextMarker></EnumerationResults>`);
+    return xml(
+      200,
+      `<EnumerationResults ContainerName="backups"><Blobs>${blobs.join('')}</Blobs><NextMarker>${next}</NextMarker></EnumerationResults>`,
+    );
   },
   stored: answer(201, {}),
 };
@@ -93,7 +98,8 @@ const gcs = {
     return new GcsStore({ ...optionsWith(more), bucket: 'backups', credentials: () => tokens });
   },
   headers: { 'x-goog-generation': '1' },
-  error: (code: number, reason: string) => json(code, { error: { code, message: reason, errors: [{ reason, message: reason }] } }),
+  error: (code: number, reason: string) =>
+    json(code, { error: { code, message: reason, errors: [{ reason, message: reason }] } }),
   list: (names: readonly string[], next?: string) =>
     json(200, {
       kind: 'storage#objects',

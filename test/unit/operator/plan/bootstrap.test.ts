@@ -45,7 +45,6 @@ function seen({ spec = {}, status, annotations, pods = 3, members, leader = null
     shard: firstShard(clusterOf(spec, status, annotations === undefined ? {} : { annotations })),
     statefulSet: pods === null ? null : statefulSetOf(pods),
     children: [],
-    secrets: [],
     podCreationFailure: null,
     members,
     leader,
@@ -105,7 +104,7 @@ describe('S6: creating a cluster', () => {
   ])('S16: if shard 0 is known to have feature level %i, a further shard starts with %i', (featureLevelMax, expected) => {
     const levelsOf = (observation: Observation) =>
       planOf(observation).steps.flatMap((step) => (step.type === 'bootstrap-node' ? [step.featureLevel] : []));
-    const otherShards = { hasTurn: false, rolledBack: null, featureLevelMax, members: [] };
+    const otherShards = { hasTurn: false, rolledBack: null, featureLevelMax };
     const first = { ...seen({ spec: { replicas: 1 }, pods: 1, members: [fresh(0)] }), otherShards };
     expect(levelsOf(first)).toEqual([undefined]);
     const name = 'orders-shard-1-0';

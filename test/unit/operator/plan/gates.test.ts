@@ -44,6 +44,7 @@ import { planSharding } from '../../../../src/operator/plan/sharding.ts';
 import { shardedStatus } from '../../../../src/operator/status/sharding.ts';
 import { lostShard, runningShard, shardedCluster } from './shard-facts.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
+import type { Scene } from '../../../support/operator-observation.ts';
 
 const outdated = (spec: object = {}) => healthy(3, spec, (ordinal) => ({ pod: podOf(ordinal, { revision: 'old' }) }));
 const only = (ordinal: number, changes: Partial<MemberObservation>, spec: object = {}) =>
@@ -152,7 +153,7 @@ test.each([
   expect(removalIn(withNeededChunks(observation))).toMatchObject({ id: idOf(2), ignoresChunkCopies: true });
 });
 
-const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus | readonly [Step, Error]>> = {
+const closed: Readonly<Record<BlockingGate, Scene | StorageClusterStatus | readonly [Step, Error]>> = {
   QuorumMargin: {
     ...only(2, { pod: null, node: { kind: 'absent' }, claim: claimOf(2, { volume: { kind: 'gone' } }) }),
     leader: leaderOf({ members: voters(3), behind: [1, 2] }),
@@ -160,7 +161,7 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   ValidUsers: {
     ...healthy(3),
     shard: firstShard(clusterOf({ users: [{ name: 'app', rules: '+gte' }] }, healthy(3).shard.cluster.status)),
-    users: { secrets: new Map(), adminToken: null, authorities: '' },
+    shared: { users: { secrets: new Map(), adminToken: null, authorities: '' } },
   },
   ConfirmedLeader: { ...outdated(), leader: null },
   InitialMembers: unformed({ ...identity, bootstrap }, (ordinal) => ({
@@ -207,20 +208,22 @@ const closed: Readonly<Record<BlockingGate, Observation | StorageClusterStatus |
   ValidSpec: unseenStatus({}, { reason: 'InvalidSpec', message: 'spec.replicas: 4' }, 2, NOW_MS),
   Certificate: {
     ...healthy(3),
-    tls: { conflict: null, source: { state: 'invalid', problem: 'Secret own has no ca.crt.' }, deployed: null },
+    shared: { tls: { conflict: null, source: { state: 'invalid', problem: 'Secret own has no ca.crt.' }, deployed: null } },
   },
   TlsRollout: {
     ...healthy(3),
-    tls: { conflict: null, source: { state: 'pending', problem: 'The certificate is not issued yet.' }, deployed: null },
+    shared: {
+      tls: { conflict: null, source: { state: 'pending', problem: 'The certificate is not issued yet.' }, deployed: null },
+    },
   },
   Rejected: deriveStatus(healthy(3), planOf(healthy(3)), { ...NOTHING_DONE, blockedBy: rejectionGates(['no quota']) }, NOW_MS),
-  ShardTurn: { ...outdated(), otherShards: { hasTurn: false, rolledBack: null, featureLevelMax: 1, members: [] } },
+  ShardTurn: { ...outdated(), otherShards: { hasTurn: false, rolledBack: null, featureLevelMax: 1 } },
   SlotOwner: twoShards(2, half(0), {}),
   SlotMove: twoShards(2, half(0), { ...half(8192), outgoing: { target: 0, slots: [], phase: 'copying', problem: 'no answer' } }),
   ShardRoom: twoShards(1, half(0, 2 ** 40), half(8192, 2 ** 40)),
   ShardObjects: twoShards(1, { ...half(0), objectShards: [{ number: 1, blobs: 7 }] }, half(8192)),
   ShardRestore: withLostShard(),
-  NameTaken: { ...healthy(3), children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] },
+  NameTaken: { ...healthy(3), shared: { children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] } },
 };
 
 function statusOf(scene: (typeof closed)[BlockingGate]): StorageClusterStatus {

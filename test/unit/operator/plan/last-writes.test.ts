@@ -8,6 +8,7 @@ import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
 import { answered, claimOf, healthy, nodeStatus, NOW_MS, planOf } from '../../../support/operator-observation.ts';
+import { NO_SHARED_OBJECTS } from '../../../../src/operator/plan/shared-observation.ts';
 
 const hibernating = { hibernate: true, backup: { storage: { volume: { claimName: 'archive' } } } };
 const timeAt = (laterMs: number): string => new Date(NOW_MS + laterMs).toISOString();
@@ -25,7 +26,13 @@ function reporting(spec: StorageClusterSpecInput, reported: Partial<NodeStatus>)
 }
 
 function next(observation: Observation) {
-  const seen = { cluster: observation.shard.cluster, shards: [observation], sharding: null, companions: NO_COMPANIONS };
+  const seen = {
+    cluster: observation.shard.cluster,
+    shared: NO_SHARED_OBJECTS,
+    shards: [observation],
+    sharding: null,
+    companions: NO_COMPANIONS,
+  };
   return nextHibernationState(seen, NOW_MS);
 }
 

@@ -485,7 +485,7 @@ describe('S12: an old copy of a disk is recognized by its volume', () => {
 test('a shard asks for its turn before it replaces a healthy member', () => {
   const shard = firstShard(clusterOf({}, formedStatus(voters(3)), { annotations: { 'quorate.io/replace': idOf(2) } }));
   const planWith = (hasTurn: boolean) =>
-    planOf({ ...healthy(3), shard, otherShards: { hasTurn, rolledBack: null, featureLevelMax: 1, members: [] } });
+    planOf({ ...healthy(3), shard, otherShards: { hasTurn, rolledBack: null, featureLevelMax: 1 } });
   expect(planWith(false)).toMatchObject({ wantsTurn: true, steps: [] });
   expect(planWith(true)).toMatchObject({ wantsTurn: undefined, steps: [{ type: 'remove-member' }] });
 });

@@ -23,6 +23,7 @@ import {
   voters,
 } from '../../../support/operator-observation.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
+import type { Scene } from '../../../support/operator-observation.ts';
 
 interface Rolling {
   readonly outdated: readonly number[];
@@ -320,16 +321,18 @@ describe('children', () => {
       state,
       uid: 'child',
     });
-    const observation: Observation = {
+    const observation: Scene = {
       ...healthy(3),
-      children: [
-        child('a', 'missing'),
-        child('b', 'differs'),
-        child('c', 'unwanted'),
-        child('d', 'taken'),
-        child('e', 'current'),
-      ],
-      secrets: [{ purpose: 'peer', name: 'orders-peer', state: 'missing', uid: null }],
+      shared: {
+        children: [
+          child('a', 'missing'),
+          child('b', 'differs'),
+          child('c', 'unwanted'),
+          child('d', 'taken'),
+          child('e', 'current'),
+        ],
+        secrets: [{ purpose: 'peer', name: 'orders-peer', state: 'missing', uid: null }],
+      },
     };
     expect(stepsOf(observation)).toEqual([
       'create-secret peer',
@@ -341,9 +344,9 @@ describe('children', () => {
   });
 
   test('children of a deleted resource with the same name must be gone before ours are created', () => {
-    const observation: Observation = {
+    const observation: Scene = {
       ...healthy(3),
-      children: [{ kind: 'Service', name: 'orders', state: 'leaving', uid: 'child' }],
+      shared: { children: [{ kind: 'Service', name: 'orders', state: 'leaving', uid: 'child' }] },
       statefulSet: statefulSetOf(3, { state: 'leaving' }),
       members: membersUpTo(3),
     };

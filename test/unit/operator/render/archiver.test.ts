@@ -74,12 +74,16 @@ test('with webIdentity, the archiver gets a token for STS, and the variables tha
   expect(field(pod, 'volumes')).toContainEqual({ name: 'identity', projected: { sources: [{ serviceAccountToken }] } });
 });
 
-const [onAzure, onGke, federated] = [...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/^ {2}((azure|gcs):\n( {4}.*\n)+)/gm)]
+const [onAzure, onGke, federated] = [
+  ...readFileSync('docs/guides/back-up.md', 'utf8').matchAll(/^ {2}((azure|gcs):\n( {4}.*\n)+)/gm),
+]
   .map(([, yaml = '']) => loadAll(yaml)[0] as ArchiveStorage)
   .map((storage) => field(rendered(storage, 1).archiver, 'template.spec'));
 
 const variablesOf = (pod: unknown) =>
-  Object.fromEntries((field(pod, 'containers.0.env') as { name: string; value: string }[]).map(({ name, value }) => [name, value]));
+  Object.fromEntries(
+    (field(pod, 'containers.0.env') as { name: string; value: string }[]).map(({ name, value }) => [name, value]),
+  );
 const tokenOf = (pod: unknown) => /"audience":"([^"]*)"/.exec(JSON.stringify(pod))?.[1];
 
 test('on Azure, the archiver gets a token for Microsoft Entra, and the variables that name it', () => {
@@ -98,7 +102,10 @@ test("the archiver asks Google's metadata server only with gkeIdentity, and othe
   expect(variablesOf(onGke)).toHaveProperty('GCE_METADATA_HOST');
   expect(tokenOf(onGke)).toBeUndefined();
   expect(variablesOf(federated)).not.toHaveProperty('GCE_METADATA_HOST');
-  expect(variablesOf(federated)).toMatchObject({ QUORATE_GCS_IDENTITY_PROVIDER: provider, QUORATE_GCS_TOKEN_FILE: '/etc/quorate/identity/token' });
+  expect(variablesOf(federated)).toMatchObject({
+    QUORATE_GCS_IDENTITY_PROVIDER: provider,
+    QUORATE_GCS_TOKEN_FILE: '/etc/quorate/identity/token',
+  });
   expect(tokenOf(federated)).toBe(`https://iam.googleapis.com/${provider}`);
 });
 

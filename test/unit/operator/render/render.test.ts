@@ -5,7 +5,8 @@ import { NODE_SETTINGS } from '../../../../src/api/node-settings.ts';
 import { settingsIn } from '../../../../src/api/settings.ts';
 import { REPLICA_COUNTS } from '../../../../src/api/storage-cluster.ts';
 import { podSpecSchema } from '../../../../src/api/pod-template.ts';
-import { renderedChildren } from '../../../../src/operator/render/children.ts';
+import { disruptionBudget, needsDisruptionBudget } from '../../../../src/operator/render/disruption-budget.ts';
+import { sharedChildren } from '../../../../src/operator/render/shared.ts';
 import { containsFields } from '../../../../src/operator/render/holds.ts';
 import { ordinalOf, ordinalOfClaim, selectorLabels, selectorText, shardNamed } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
@@ -157,7 +158,10 @@ describe('the StatefulSet', () => {
 
 describe('other children', () => {
   const children = new Map(
-    renderedChildren(firstShard(clusterOf())).map((object) => [`${object.kind} ${object.metadata.name}`, object]),
+    [...sharedChildren(clusterOf()), disruptionBudget(firstShard(clusterOf()))].map((object) => [
+      `${object.kind} ${object.metadata.name}`,
+      object,
+    ]),
   );
 
   test('are the following, each owned by the resource', () => {
@@ -194,9 +198,8 @@ describe('other children', () => {
       maxUnavailable: 1,
       unhealthyPodEvictionPolicy: 'AlwaysAllow',
     });
-    const kinds = (cluster: Parameters<typeof renderedChildren>[0]) => renderedChildren(cluster).map(({ kind }) => kind);
-    expect(kinds(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(1)))))).not.toContain('PodDisruptionBudget');
-    expect(kinds(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(3)))))).toContain('PodDisruptionBudget');
+    expect(needsDisruptionBudget(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(1)))))).toBe(false);
+    expect(needsDisruptionBudget(firstShard(clusterOf({ replicas: 1 }, formedStatus(voters(3)))))).toBe(true);
   });
 
   test('Secrets contain the generated value, and the client password is kept as long as the volumes', () => {
@@ -211,7 +214,8 @@ describe('other children', () => {
 
 test('S4: no object has a finalizer, so that no deletion waits for an operator', () => {
   const made = [
-    ...renderedChildren(firstShard(clusterOf())),
+    ...sharedChildren(clusterOf()),
+    disruptionBudget(firstShard(clusterOf())),
     statefulSet(firstShard(clusterOf()), settings, { replicas: 3, claims: null, kept: null }),
     secret(clusterOf(), 'peer', 'x'),
   ];

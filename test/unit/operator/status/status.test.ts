@@ -27,14 +27,16 @@ import {
   NOW_MS,
   planOf,
   podOf,
+  sharedOf,
   SILENT,
   statefulSetOf,
   voters,
 } from '../../../support/operator-observation.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
+import type { Scene } from '../../../support/operator-observation.ts';
 
-function derive(observation: Observation, outcome: Outcome = NOTHING_DONE, nowMs = NOW_MS): StorageClusterStatus {
-  return deriveStatus(observation, planOf(observation), outcome, nowMs);
+function derive(observation: Scene, outcome: Outcome = NOTHING_DONE, nowMs = NOW_MS): StorageClusterStatus {
+  return deriveStatus(observation, planOf(observation), outcome, nowMs, sharedOf(observation));
 }
 
 function conditionsIn(status: StorageClusterStatus): Record<string, string> {
@@ -50,7 +52,6 @@ const NEVER_SEEN: Observation = {
   shard: firstShard(clusterOf()),
   statefulSet: null,
   children: [],
-  secrets: [],
   podCreationFailure: null,
   members: membersUpTo(3, () => ({ pod: null, claim: null, node: { kind: 'absent' } })),
   leader: null,
@@ -71,7 +72,7 @@ describe('S20: conditions', () => {
     });
   });
 
-  test.each<[string, Observation, Record<string, string>, string]>([
+  test.each<[string, Scene, Record<string, string>, string]>([
     [
       'a healthy cluster',
       healthy(3),
@@ -169,7 +170,7 @@ describe('S20: conditions', () => {
     ],
     [
       'a missing Service',
-      { ...healthy(3), children: [{ kind: 'Service', name: 'orders', state: 'missing', uid: null }] },
+      { ...healthy(3), shared: { children: [{ kind: 'Service', name: 'orders', state: 'missing', uid: null }] } },
       { Ready: 'False Updating' },
       'Updating',
     ],

@@ -1,28 +1,9 @@
-/** All child objects that are applied as rendered, except for the StatefulSet. */
+/** The PodDisruptionBudget of a shard. */
 import type { RenderedObject } from './applied.ts';
-import { networkPolicy, wantsNetworkPolicy } from './network-policy.ts';
-import { clientService, leaderService, membersService } from './services.ts';
-import { certificates } from './tls.ts';
 import { renderedObject } from './applied.ts';
 import { membersServiceName, selectorLabels, statefulSetName } from './names.ts';
 import type { ShardName } from './names.ts';
 import type { Shard } from '../shard.ts';
-
-/** In the order of creation: objects that pods need to start come first. */
-export function renderedChildren(shard: Shard, keepsSentinel = false): readonly RenderedObject[] {
-  const { cluster } = shard;
-  const budgets = needsDisruptionBudget(shard) ? [disruptionBudget(shard)] : [];
-  // All shards share the other children.
-  if (shard.number > 0) return budgets;
-  return [
-    ...certificates(cluster),
-    membersService(cluster),
-    ...(wantsNetworkPolicy(cluster) ? [networkPolicy(cluster)] : []),
-    clientService(cluster, keepsSentinel),
-    leaderService(cluster),
-    ...budgets,
-  ];
-}
 
 export const DISRUPTION_BUDGET_TYPE = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' } as const;
 
@@ -40,7 +21,7 @@ export function needsDisruptionBudget(shard: Shard): boolean {
  * Allows one disruption at a time in each shard, by node drains and by the operator (S8). Unhealthy pods may always be evicted, so that they
  * never block a drain. A cluster with a single member has no budget, which would block every drain.
  */
-function disruptionBudget(shard: Shard): RenderedObject {
+export function disruptionBudget(shard: Shard): RenderedObject {
   return renderedObject(
     shard.cluster,
     { ...DISRUPTION_BUDGET_TYPE, name: disruptionBudgetName(shard) },
