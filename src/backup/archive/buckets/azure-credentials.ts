@@ -41,7 +41,7 @@ export function azureCredentials(env: Environment, secret?: (name: string) => st
       const client = new ClientAssertionCredential(tenantId, clientId, assertion, options);
       return async () => (await client.getToken(SCOPE)).token;
     },
-    statusOf: (error) => (error as { readonly status?: number }).status,
+    statusOf: (error) => (error as { readonly cause?: { readonly status?: number } }).cause?.status,
   });
   return () => ({ type: 'identity', tokens });
 }

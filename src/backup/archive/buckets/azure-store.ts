@@ -19,7 +19,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   ContainerNotFound: 'check storage.azure.container',
   InvalidResourceName: 'check storage.azure.container',
   AuthenticationFailed: 'check storage.azure.account, and whether its credentials are right and have not expired',
-  InvalidAuthenticationInfo: 'check storage.azure.account and storage.azure.workloadIdentity',
+  InvalidAuthenticationInfo: 'check storage.azure.account and its credentials',
   KeyBasedAuthenticationNotPermitted: 'use storage.azure.workloadIdentity',
   AuthorizationFailure: "check the credentials, and the account's network rules",
   AuthorizationPermissionMismatch: PERMISSIONS,

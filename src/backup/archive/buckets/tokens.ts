@@ -36,7 +36,10 @@ export class Tokens {
       return token;
     } catch (cause) {
       this.forget();
-      const [reason] = errorMessage(cause).split(/\r?\n| Trace ID:| - Correlation ID:/);
+      // Microsoft's times and IDs would change the status at each attempt.
+      const [reason] = errorMessage(cause)
+        .replace(/ - Timestamp: .*? - /, ' - ')
+        .split(/\r?\n| Trace ID:| - Correlation ID:/);
       const isBusy = isTransient(source.statusOf(cause) ?? 0);
       throw new CredentialsUnavailableError(`${source.failure}: ${reason ?? ''}; ${source.advice}`, isBusy, { cause });
     } finally {
