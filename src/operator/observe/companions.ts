@@ -55,7 +55,11 @@ export async function observeCompanions(
   const deployments = new Map(surroundings.deployments.map((deployment) => [deployment.metadata.name, deployment]));
   try {
     const template = await provenTemplate(world.api, cluster, members, signal);
-    const rendered = render(cluster, template, { ...archivedShards(cluster, surroundings), deployments });
+    const rendered = render(cluster, template, {
+      ...archivedShards(cluster, surroundings),
+      shards: surroundings.list.shards,
+      deployments,
+    });
     if (!rendered.ok) return { ...NO_COMPANIONS, failure: rendered.reason };
     const companions = await mapShards(rendered.value, async (companion) => ({
       noun: companion.noun,

@@ -44,14 +44,16 @@ export function archiveSettingsHash({ metadata, spec }: StorageCluster, shard = 
  * Null if the cluster needs none now.
  * @param members a template with which the members work
  * @param current the stored Deployment
+ * @param ofShard the status that lists the shard's members
  */
 export function archiverDeployment(
   cluster: StorageCluster,
   members: PodTemplateSpec,
   current: Deployment | null,
   shard = 0,
+  ofShard = cluster.status,
 ): RenderedObject | null {
-  const task = taskOf(cluster, shard);
+  const task = taskOf(cluster, shard, ofShard);
   if (task === null) return null;
   const { name } = cluster.metadata;
   return renderedObject(
@@ -93,7 +95,7 @@ export function archiverPolicy(cluster: StorageCluster, shard = 0): RenderedObje
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }
 
-function taskOf(cluster: StorageCluster, shard: number): Task | null {
+function taskOf(cluster: StorageCluster, shard: number, ofShard: StorageCluster['status']): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
@@ -119,7 +121,7 @@ function taskOf(cluster: StorageCluster, shard: number): Task | null {
   }
   if (backup === undefined || status.configuration === undefined) return null;
   const flags = {
-    address: memberAddresses(cluster, shard),
+    address: memberAddresses(cluster, shard, ofShard),
     ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
     'recovery-window': backup.recoveryWindow,
     'log-interval': backup.logIntervalSeconds,

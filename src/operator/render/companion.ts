@@ -56,12 +56,12 @@ export function memberAddress({ metadata }: StorageCluster, member: string): str
   return `${memberHost(metadata, member)}:${PORTS.http}`;
 }
 
-/** Those that the spec wants, and those that are still members. Status lists the members of shard 0, and all shards are scaled alike. */
-export function memberAddresses(cluster: StorageCluster, shard = 0): readonly string[] {
-  const { metadata, spec, status } = cluster;
-  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
-  const listed = status?.configuration?.members.map(({ name }) => ordinalOf(shardNamed(metadata.name, 0), name) ?? 0) ?? [];
-  const names = [...new Set([...wanted, ...listed])].map((ordinal) => memberName(shardNamed(metadata.name, shard), ordinal));
+/** Those that the spec wants, and those that are members besides. @param status that of the shard */
+export function memberAddresses(cluster: StorageCluster, shard = 0, status = cluster.status): readonly string[] {
+  const named = shardNamed(cluster.metadata.name, shard);
+  const wanted = Array.from({ length: cluster.spec.replicas }, (_, ordinal) => ordinal);
+  const listed = status?.configuration?.members.map(({ name }) => ordinalOf(named, name) ?? 0) ?? [];
+  const names = [...new Set([...wanted, ...listed])].map((ordinal) => memberName(named, ordinal));
   return names.map((member) => memberAddress(cluster, member));
 }
 

@@ -5,6 +5,7 @@ import type { RenderedObject } from './applied.ts';
 import { archiverDeployment, archiverName, archiverPolicy, isArchiving } from './archiver.ts';
 import { linkDeployment, linkName, linkPolicy, linkService } from './link.ts';
 import { wantsNetworkPolicy } from './network-policy.ts';
+import type { Shard } from '../shard.ts';
 
 export type CompanionNoun = 'archiver' | 'link';
 
@@ -17,6 +18,7 @@ export interface RenderedCompanion {
 }
 
 interface CompanionShards {
+  readonly shards: readonly Shard[];
   /** The shards that may need an archiver. */
   readonly archived: readonly number[];
   /** Shards that have an archiver, but no longer exist. */
@@ -29,12 +31,13 @@ interface CompanionShards {
 export function renderedCompanions(
   cluster: StorageCluster,
   members: PodTemplateSpec,
-  { archived, gone, deployments }: CompanionShards,
+  { shards, archived, gone, deployments }: CompanionShards,
 ): readonly RenderedCompanion[] {
   const { name } = cluster.metadata;
+  const statuses = new Map(shards.map(({ number, status }) => [number, status]));
   const archivers = archived.map((shard) => {
     const current = deployments.get(archiverName(name, shard)) ?? null;
-    const wanted = archiverDeployment(cluster, members, current, shard);
+    const wanted = archiverDeployment(cluster, members, current, shard, statuses.get(shard) ?? {});
     // One that restores has to run anyway: without its report, the cluster is never created.
     const isEarly = awaitsRole(cluster) && isArchiving(wanted) && !isArchiving(current);
     return archiver(cluster, shard, isEarly ? null : wanted);

@@ -10,7 +10,7 @@ import { archiverDeployment } from '../../../../src/operator/render/archiver.ts'
 import { archiverLabels } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field } from '../../../support/model-api.ts';
-import { healthy } from '../../../support/operator-observation.ts';
+import { formedStatus, healthy, voters } from '../../../support/operator-observation.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import type { CompanionResources } from '../../../../src/api/companion-resources.ts';
 
@@ -33,6 +33,14 @@ test('a pod that archives to S3 is only stopped when its successor is ready', ()
   expect(rendered({ s3 }, 0, 'RollingUpdate').archiver['strategy']).toEqual(archiver['strategy']);
   for (const other of [rendered({ s3 }, 0), rendered({ volume: { claimName: 'archive' } }, 1)])
     expect(other.archiver['strategy']).toEqual({ type: 'Recreate' });
+});
+
+test('the archiver of a further shard knows the extra member that this shard has while its volumes change', () => {
+  const { cluster } = healthy(3, { backup: { storage: { s3 } } }).shard;
+  const members = voters(4).map((member, ordinal) => ({ ...member, name: `orders-shard-1-${ordinal}` }));
+  const template: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
+  const archiver = archiverDeployment(cluster, template, null, 1, formedStatus(members));
+  expect(JSON.stringify(archiver).match(/(?<=--address=)[-\w]+/g)).toEqual(members.map(({ name }) => name));
 });
 
 test('the archiver gets the variables of a proxy', () => {
