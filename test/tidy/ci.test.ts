@@ -1,0 +1,18 @@
+import { execFileSync } from 'node:child_process';
+import { expect, test } from '@jest/globals';
+
+const linesOf = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: 'utf8' }).trim().split('\n');
+const turns = Array.from({ length: 12 }, (_, turn) => linesOf('.ci/long-tests.sh', String(1000 + turn)));
+const runsOf = (file: string): number => turns.flat().filter((each) => each === file).length;
+const files = linesOf('find', 'test', '-name', '*.test.ts').filter((file) => /\.long\.|^test\/(scenarios|pages)\//.test(file));
+
+test('in twelve commits, CI runs each long file once or every time', () => {
+  expect(files.length).toBeGreaterThan(100);
+  expect(files.filter((file) => ![1, turns.length].includes(runsOf(file)))).toEqual([]);
+});
+
+test('the crash tests of the engine run every time', () => {
+  const engine = files.filter((file) => /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability/.test(file));
+  expect(engine).toContain('test/unit/pages/model.long.test.ts');
+  expect(engine.filter((file) => runsOf(file) < turns.length)).toEqual([]);
+});
