@@ -93,6 +93,7 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 bench.speed = build go
 bench.redis = $(bench.speed) redis
 bench.protocols = $(bench.speed)
+bench.disk = $(bench.speed)
 bench.restore = build
 bench.standby = build
 bench.memory = build redis
@@ -143,8 +144,11 @@ long: install node
 	$(JEST) --selectProjects unit -w 2 $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG)) \
 	  $(if $(TEST_MS_MAX),--testTimeout $(TEST_MS_MAX)) $(shard) $(call report,long)
 
+# $(call needed,FILE,TOOL) is the tool, unless PATHS leaves out this file.
+needed = $(if $(findstring $(1),$(or $(PATHS),$(1))),$(2))
+
 # The long tests that start processes. They often wait, so three run at once on two cores.
-processes: install node redis newer-servers go python s3-servers $(if $(PATHS),,chromium release-tools)
+processes: install node redis newer-servers go python s3-servers $(call needed,console/browser,chromium) $(call needed,/release.long,release-tools)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
 	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \

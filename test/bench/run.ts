@@ -8,6 +8,10 @@ const JOBS: Readonly<Record<string, Job>> = {
       "Quorate, Valkey and etcd under the same load (an hour): SAMPLE=quick|competitors|protocols ROUNDS=3 ONLY='etcd;Quorate;64 KiB'",
     load: () => import('./speed.ts'),
   },
+  disk: {
+    about: 'Quorate and Kvrocks with more data than memory; needs root: DATA_MIB=2048 ROUNDS=5',
+    load: () => import('./disk.ts'),
+  },
   shards: {
     about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
     load: () => import('./shards.ts'),
@@ -29,7 +33,8 @@ const JOBS: Readonly<Record<string, Job>> = {
     load: () => import('./standby.ts'),
   },
   memory: {
-    about: 'the memory of members and keys: ONLY=writes,keyspace,large-values WRITES=1000000 KEYS=1000000 LOAD_SECONDS=15',
+    about:
+      'the memory of members and keys: ONLY=writes,keyspace,per-key,large-values WRITES=1000000 KEYS=1000000 LOAD_SECONDS=15',
     load: () => import('./memory/run.ts'),
   },
   lua: { about: "the CPU time of Lua's libraries, and Valkey's: ROUNDS=7", load: () => import('./lua.ts') },

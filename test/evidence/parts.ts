@@ -13,6 +13,7 @@ export interface Part {
 
 export const PARTS: readonly Part[] = [
   { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
+  { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true },
   {
     name: 'failover',
     kind: 'benchmark',

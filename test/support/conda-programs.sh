@@ -4,11 +4,12 @@ set -euo pipefail
 case "${1:-}" in
   valkey) package=valkey-server=9.1 ;;
   redis) package=redis-server=8.8 ;;
+  kvrocks) package=kvrocks=2.14 ;;
   etcd) package=etcd ;;
   kubernetes) package=kubernetes-server=1.34.3 ;;
   kubectl) package=kubernetes-client=1.34.3 ;;
   helm) package=kubernetes-helm=3.19.0 ;;
-  *) echo 'usage: conda-programs.sh valkey|redis|etcd|kubernetes|kubectl|helm' >&2; exit 2 ;;
+  *) echo 'usage: conda-programs.sh valkey|redis|kvrocks|etcd|kubernetes|kubectl|helm' >&2; exit 2 ;;
 esac
 folder="${XDG_CACHE_HOME:-$HOME/.cache}/quorate/$package"
 folder="${folder//=/-}"

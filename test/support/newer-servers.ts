@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { startRedisServer } from './redis-server.ts';
 import type { RedisServer } from './redis-server.ts';
 
-type Package = 'valkey' | 'redis' | 'etcd';
+type Package = 'valkey' | 'redis' | 'kvrocks' | 'etcd';
 
 /** The path of a program such as `valkey-cli`. Installs its package if needed. */
 export function programOf(name: Package, program: string): string {

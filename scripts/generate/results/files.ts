@@ -3,7 +3,7 @@ import { pageWith } from '../markdown.ts';
 import { evidenceFigures } from './evidence.ts';
 import { etcdSummary, losses, performanceFigures } from './performance.ts';
 import { Published } from './published.ts';
-import { CHART, speedChart, speedSummary } from './speed.ts';
+import { CHART, diskSummary, speedChart, speedSummary } from './speed.ts';
 
 export function resultFiles(published = new Published()): readonly (readonly [path: string, content: string])[] {
   const speed = published.reportOf('speed');
@@ -13,6 +13,7 @@ export function resultFiles(published = new Published()): readonly (readonly [pa
     pageWith('README.md', {
       speed: published.text('speed', speedSummary),
       'etcd API': published.text('etcd-speed', etcdSummary),
+      disk: published.text('disk', diskSummary),
       losses: published.text('failover', losses),
     }),
     ...(speed ? [[CHART, speedChart(speed)] as const] : []),

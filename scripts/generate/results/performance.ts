@@ -4,7 +4,7 @@ import { copiesFigures, etcdCapacity } from './large-data.ts';
 import type { Published } from './published.ts';
 import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
-import { protocolTable, speedTables } from './speed.ts';
+import { diskTable, protocolTable, speedTables } from './speed.ts';
 
 const EVENTS = {
   kill: 'is killed (`SIGKILL`)',
@@ -59,7 +59,7 @@ function largeData(report: Report): string {
 }
 
 function memory(report: Report): string {
-  return ['A member with 512Mi', 'Redis keys'].map((heading) => report.table(heading)).join('\n');
+  return ['A member with 512Mi', 'Bytes for a key of 16 bytes'].map((heading) => report.table(heading)).join('\n');
 }
 
 function shards(report: Report): string {
@@ -141,6 +141,7 @@ function files(report: Report): string {
 export function performanceFigures(published: Published): Readonly<Record<string, string>> {
   return {
     speed: published.section('speed', speedTables),
+    disk: published.section('disk', diskTable),
     failovers: published.section('failover', (report) => `${gaps(report)}\n${losses(report)}`),
     'hit ratio': published.section('hit-ratio', hitRatio),
     protocols: published.section('protocols', protocolTable),

@@ -1,4 +1,4 @@
-/** The comparison with Valkey and etcd: its tables, its chart, and the README's summary. */
+/** The comparisons with Valkey, etcd and Kvrocks: its tables, its chart, and the README's summary. */
 import { basename } from 'node:path';
 import { table } from '../markdown.ts';
 import { barChart } from './chart.ts';
@@ -33,6 +33,12 @@ function ratioOf(report: Report, name: string, system: string, to: string): stri
   return cells(to) === '–' ? '' : String(Number((numberIn(cells(system)) / numberIn(cells(to))).toPrecision(2)));
 }
 
+/** With the range of the rounds. */
+function rangeOf(report: Report, name: string, other: string): string {
+  const cells = report.row(RATES, name);
+  return cells(other) === '–' ? '' : cells(`Quorate / ${other}`);
+}
+
 /** The largest deviation of a round from its median, in percent. */
 function spreadOf(report: Report, systems: readonly string[]): number {
   const cells = casesOf(report).flatMap((name) =>
@@ -52,7 +58,7 @@ export function speedTables(report: Report): string {
     return [
       name,
       report.row(RATES, name)('Quorate'),
-      ...OTHERS.map((other) => (isComparable(name, other) ? ratioOf(report, name, 'Quorate', other) : 'see below')),
+      ...OTHERS.map((other) => (isComparable(name, other) ? rangeOf(report, name, other) : 'see below')),
       `${ours('p50')}, ${ours('p99')}`,
       `${ours('CPU per operation')}, ${theirs('CPU per operation')}`,
     ];
@@ -64,9 +70,32 @@ export function speedTables(report: Report): string {
   return `![${CHART_TEXT}](${basename(CHART)})
 
 ${table(head, rows)}
-Each figure is the median of ${rounds} rounds of ${seconds} seconds, and ± is the largest deviation.
+Each figure is the median of ${rounds} rounds of ${seconds} seconds, and ± is the largest deviation. A ratio has the range of its rounds.
 The competitors were Valkey ${valkey} and etcd ${etcd}. Their rounds deviated by up to ${spreadOf(report, OTHERS)}%. The disk synced 4 KiB in ${syncMs}.
 With one connection, Valkey with \`WAITAOF\` reached ${alone} writes per second: without further writes, its replicas report their syncs only once a second.`;
+}
+
+function dataOf(report: Report): string {
+  const fact = (name: string): string => report.row('Setup', name)('');
+  const gib = (numberIn(fact('Keys')) * numberIn(fact('Bytes of a value'))) / 1024 ** 3;
+  return `${Number(gib.toFixed(1))} GiB of data on servers with ${fact('MiB of memory')} MiB`;
+}
+
+export function diskTable(report: Report): string {
+  const fact = (name: string): string => report.row('Setup', name)('');
+  const costs = report.rows('Case', 'System');
+  const rows = casesOf(report).map((name) => {
+    const at = costs.findIndex((cells) => cells('Case') === name);
+    const p99 = costs.slice(at, at + 2).map((cells) => cells('p99'));
+    return [name, ...['Quorate', 'Kvrocks'].map(report.row(RATES, name)), rangeOf(report, name, 'Kvrocks'), p99.join(', ')];
+  });
+  return `${table(['Per second', 'Quorate', 'Kvrocks', 'Ratio', "p99, and Kvrocks'"], rows)}
+Kvrocks ${fact('Kvrocks')}; ${dataOf(report)}: ${fact('Keys')} keys, of which ${fact('Hot keys')} are hot. Medians of ${fact('Rounds')}.`;
+}
+
+export function diskSummary(report: Report): string {
+  const [set, get] = ['SET', 'GET'].map((verb) => rangeOf(report, `${verb} of any key`, 'Kvrocks'));
+  return `With ${dataOf(report)} and random keys, Quorate reaches ${set} of Kvrocks' \`SET\`s, and ${get} of its \`GET\`s.\n`;
 }
 
 export function protocolTable(report: Report): string {
@@ -92,10 +121,10 @@ export function speedSummary(report: Report): string {
     [`Valkey ${valkey}, two replicas, \`appendfsync always\`, \`WAITAOF\` after each write`, 'Valkey with WAITAOF'],
     ['The same without `WAITAOF`, so a failover can lose writes', 'Valkey'],
     [`etcd ${etcd}, three members`, 'etcd'],
-  ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => ratioOf(report, name, 'Quorate', other))]);
+  ].map(([setup = '', other = '']) => [setup, ...[set, get].map((name) => rangeOf(report, name, other))]);
   const head = ["Quorate's speed with 50 connections, divided by that of", '`SET`', '`GET`'];
   const cores = report.row('Machine', 'Cores')('');
-  return `All servers and their clients shared ${cores} cores. Single rounds deviated by up to ${spreadOf(report, ['Quorate', ...OTHERS])}% from these medians.\n\n${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
+  return `All servers and their clients shared ${cores} cores. In parentheses is the range of ${report.match(/median of (\d+) rounds/)[0]} rounds.\n\n${table(head, rows)}\n![${CHART_TEXT}](${CHART})\n`;
 }
 
 export function speedChart(report: Report): string {

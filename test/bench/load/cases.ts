@@ -14,6 +14,8 @@ export interface Case {
   readonly rate?: number;
   /** Makes each round this many times as long, so that a low rate has enough samples for its percentiles. */
   readonly stretch?: number;
+  /** Before each round; half a second by default. */
+  readonly warmUpSeconds?: number;
   readonly from?: 'followers';
   /** A command of Redis other than SET and GET, with the placeholders {key}, {value} and {number}. etcd has no equivalent. */
   readonly command?: string;

@@ -101,8 +101,17 @@ function throughputRow({ case: { name, command }, outcomes }: CaseResult): strin
     const failures = rounds.length < roundsMax ? `, ${roundsMax - rounds.length} of ${roundsMax} rounds failed` : '';
     return `${digits(median)}${deviation}${failures}${election}${rejected > 0 ? `, ${digits(rejected)} rejected` : ''}`;
   });
-  const ratios = rates.slice(1).map(({ median }) => digits(Number(((rates[0]?.median ?? 0) / median).toPrecision(2))));
+  const ratios = outcomes.slice(1).map(({ rounds }) => ratioText(outcomes[0]?.rounds ?? [], rounds));
   return [name, ...cells, ...ratios];
+}
+
+/** The ratio of the medians. With several rounds, also the lowest and the highest ratio within a round, in which the systems took turns. */
+function ratioText(ours: readonly Measurement[], theirs: readonly Measurement[]): string {
+  const text = (ratio: number): string => digits(Number(ratio.toPrecision(2)));
+  const median = text(rate(ours).median / rate(theirs).median);
+  if (ours.length < 2 || ours.length !== theirs.length) return median;
+  const each = ours.map((round, at) => rate([round]).median / rate(theirs.slice(at, at + 1)).median);
+  return `${median} (${text(Math.min(...each))}–${text(Math.max(...each))})`;
 }
 
 /** What makes a figure unfit for a comparison. */
@@ -152,7 +161,7 @@ export function describeMethod(rounds: number, seconds: number): string {
 | etcd | Three members | Is on the disks of two members, and survives the loss of one | Is up to date, from every member |
 
 - ${rounds === 1 ? 'One round' : `The median of ${rounds} rounds`} of ${seconds} s; ± is the largest deviation from it. The systems take turns. Values have 256 random bytes unless the case
-  says otherwise. A ratio that is closer to 1 than the deviations shows no difference.
+  says otherwise. The range after a ratio is that of the single rounds.
 - The longest pause is the longest time without any reply. CPU time is that of all members together. Disk syncs are those of each of
   Quorate's members during all rounds and their warm-up, the leader first. Allocated bytes are those on the JavaScript heaps of all its
   members, in the median round.
@@ -162,6 +171,7 @@ export function describeMethod(rounds: number, seconds: number): string {
   and etcd's client for etcd. It runs on the same CPUs as the members.
 - "50 × 16 pipelined" means 50 connections with 16 commands in flight each. For etcd, these are concurrent calls on one
   connection, because its protocol has no pipelines.
+- Connections are spread over all members, as by a Service. Those of Valkey go to its primary.
 - Keys are random among 10,000, or fewer if their values take more than 32 MiB.
 - \`LPUSH\`, \`SADD\` and \`XADD\` add a random number to one of the keys. \`ZADD\` changes a score in one sorted set of 10,000 members.
   \`LRANGE\` and \`ZRANGE\` return ten elements, \`HGETALL\` one field and \`XRANGE\` one entry. \`XADD\` doesn't trim and \`BLMOVE\`

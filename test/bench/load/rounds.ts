@@ -20,7 +20,7 @@ const IDLE_MS = 200;
 const IDLE_CPU_MS_MAX = IDLE_MS / 5;
 /** etcd gives up on writes that wait for the disk for more than a few seconds. */
 const FILL_BYTES_IN_FLIGHT = 4 * 1024 * 1024;
-/** Far more than any measurement takes, so it is only reached if something hangs. */
+/** Far more than any measurement takes, so it is only reached if something hangs. Each key adds a millisecond for the fill. */
 const TIMEOUT_MS = 120_000;
 
 export interface Plan {
@@ -30,6 +30,8 @@ export interface Plan {
   readonly rounds: number;
   readonly seconds: number;
   readonly signal: AbortSignal;
+  /** Gets each server that has started, before it has data. */
+  readonly adopt?: (processId: number) => void;
 }
 
 /** The order of the systems in a round. It rotates and changes direction, so that none always follows the same one. */
@@ -82,9 +84,19 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
   for (const system of plan.systems) {
     plan.signal.throwIfAborted();
     await system.start(linkMs);
+    for (const { processId } of await system.members()) plan.adopt?.(processId);
     for (const valueBytes of sizes) {
+      const read = group.map((result) => result.case as Case).filter((each) => each.valueBytes === valueBytes);
+      const keys = Math.max(keysOf(valueBytes), ...read.flatMap((each) => each.keys ?? []));
       const connections = Math.max(1, Math.min(50, Math.floor(FILL_BYTES_IN_FLIGHT / valueBytes)));
-      const fill = { name: 'fill', operation: 'fill', connections, valueBytes } as const;
+      const fill = {
+        name: 'fill',
+        operation: 'fill',
+        connections,
+        valueBytes,
+        keys,
+        depth: keys > keysOf(valueBytes) ? 16 : 1,
+      } as const;
       // Just after its start, or on a busy machine, a system can reject writes.
       await eventually(`${system.name} has all keys of ${valueBytes} bytes`, async () =>
         load(plan, system, fill, (await system.members()).slice(0, 1)).then(
@@ -204,10 +216,10 @@ async function load(
     'value-bytes': valueBytes,
     keys: each.keys ?? keysOf(valueBytes),
     rate: each.rate ?? 0,
-    'warm-up': `${WARM_UP_SECONDS}s`,
+    'warm-up': `${each.warmUpSeconds ?? WARM_UP_SECONDS}s`,
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,
   };
   const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-  const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout: TIMEOUT_MS });
+  const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout: TIMEOUT_MS + flags.keys });
   return stdout;
 }

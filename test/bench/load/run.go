@@ -207,12 +207,16 @@ func fill(options Options, workers []*worker) error {
 	for _, each := range workers {
 		go func() {
 			for {
-				number := int(next.Add(1)) - 1
-				if number >= options.Keys {
+				end := int(next.Add(int64(len(each.commands))))
+				var commands []Command
+				for number := end - len(each.commands); number < min(end, options.Keys); number++ {
+					commands = append(commands, Command{Key: options.key(number)})
+				}
+				if len(commands) == 0 {
 					errs <- nil
 					return
 				}
-				rejected, err := each.client.Do([]Command{{Key: options.key(number)}})
+				rejected, err := each.client.Do(commands)
 				if err = errors.Join(append(rejected, err)...); err != nil {
 					errs <- err
 					return

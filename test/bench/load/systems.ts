@@ -121,6 +121,7 @@ interface QuorateSettings {
   /** Between members. */
   readonly hasTls?: boolean;
   readonly readsUnderLease?: boolean;
+  readonly dataBytesMax?: number;
 }
 
 export class Quorate extends LocalSystem implements System {
@@ -139,14 +140,14 @@ export class Quorate extends LocalSystem implements System {
   }
 
   async start(linkMs: number): Promise<void> {
-    const { protocol = 'Raft', hasTls = true, readsUnderLease } = this.#settings;
+    const { protocol = 'Raft', hasTls = true, readsUnderLease, dataBytesMax } = this.#settings;
     this.#cluster = await LocalCluster.prepare({
       program: withProbe(this.programs.quorate),
       protocol,
       readsUnderLease,
       tls: hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
       memoryLimit: DEFAULT_MEMORY_LIMIT,
-      limits: { segmentBytes: 16 * 1024 * 1024 },
+      limits: { segmentBytes: 16 * 1024 * 1024, ...(dataBytesMax !== undefined && { dataBytesMax }) },
       link: (ports) => this.link(ports, linkMs),
     });
     await this.#cluster.startAll();
@@ -220,9 +221,14 @@ export class Valkey extends LocalSystem implements System {
   }
 
   async start(linkMs: number): Promise<void> {
+    this.#members = await this.launch(linkMs);
+  }
+
+  /** Returns when the replicas follow the first one. */
+  protected async launch(linkMs: number): Promise<readonly Member[]> {
     const ports = await freePorts(3);
     const [linkPort = 0] = await this.link(ports.slice(0, 1), linkMs);
-    this.#members = ports.map((port, index) => {
+    const members = ports.map((port, index) => {
       const settings = {
         port: String(port),
         bind: '127.0.0.1',
@@ -238,11 +244,12 @@ export class Valkey extends LocalSystem implements System {
     });
     // After its first copy, a replica rewrites its log before it syncs further writes.
     const ready = ['master_link_status:up', 'aof_rewrite_in_progress:0', 'aof_rewrite_scheduled:0'];
-    for (const replica of this.#members.slice(1))
+    for (const replica of members.slice(1))
       await eventually('the replica is connected', async () => {
         const info = await askValkey(replica, 'INFO');
         return ready.every((line) => info.includes(line));
       });
+    return members;
   }
 
   async members(): Promise<readonly Member[]> {
@@ -274,7 +281,7 @@ export class Valkey extends LocalSystem implements System {
 }
 
 /** Empty if the server doesn't answer. */
-async function askValkey(member: Member, ...command: readonly string[]): Promise<string> {
+export async function askValkey(member: Member, ...command: readonly string[]): Promise<string> {
   const client = await RespClient.connect({ host: '127.0.0.1', port: portOf(member) }).catch(() => null);
   const outcome = await client?.call(...command);
   client?.close();

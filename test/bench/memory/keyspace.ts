@@ -1,5 +1,5 @@
 /**
- * Measures the memory and time that KEYS keys of 16 bytes with values of 16 bytes need.
+ * Measures the time that KEYS keys of 16 bytes with values of 16 bytes need.
  *
  * Times are CPU times, so that they are meaningful on a busy machine. A pause is the longest step, including garbage collection
  * on all threads: an entry with a hundred commands, or a chunk of a snapshot. A member does nothing else during a step.
@@ -10,7 +10,7 @@ import { commandTable } from '../../../src/redis/command-table.ts';
 import { StateMachineRestorer, StateMachine } from '../../../src/store/state-machine.ts';
 import { present } from '../../../src/base/assert.ts';
 import { CATALOG } from '../../../src/catalog.ts';
-import { table, whole } from '../../support/report.ts';
+import { table } from '../../support/report.ts';
 import type { Row } from '../../support/report.ts';
 import { countOf } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
@@ -47,12 +47,6 @@ function measure(name: string, count: number, steps: Iterable<unknown>): Row {
   return [name, ((beforeUs - startUs) / count).toFixed(2), (longestUs / 1000).toFixed(1)];
 }
 
-function memoryBytes(): number {
-  globalThis.gc?.();
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  return heapUsed + arrayBuffers;
-}
-
 class Member {
   readonly state = StateMachine.empty(CATALOG, memoryPages());
   #index = 0;
@@ -85,9 +79,7 @@ export function measureKeyspace(run: Run): void {
   const increment = (at: number): Command => commandOf('incr', keyOf(keys + (at % 1000)));
 
   const member = new Member();
-  const emptyBytes = memoryBytes();
   const rows = [measure('SET of new keys', keys, member.apply(keys, create))];
-  const keyBytes = [memoryBytes() - emptyBytes, member.state.dataBytes].map((bytes) => whole(bytes / keys));
   rows.push(
     measure('SET', some, member.apply(some, set)),
     measure('GET', some, member.read(some, get)),
@@ -102,8 +94,6 @@ export function measureKeyspace(run: Run): void {
     measure('Restore', keys, restore(snapshot)),
   );
   run.report(`## The keyspace\n\n${table(['Operation', 'CPU time for each key, µs', 'Longest pause, ms'], rows)}`);
-  const head = ['Redis keys', 'Memory for each, bytes', 'Counted towards `limits.dataBytesMax`, bytes'];
-  run.report(table(head, [[`${whole(keys)} keys and values of 16 bytes each`, ...keyBytes]]));
 }
 
 function* collect(from: Iterable<Buffer>, snapshot: Buffer[]): Generator<void, void, undefined> {

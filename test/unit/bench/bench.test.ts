@@ -75,6 +75,14 @@ test('tables compare the first system with the others, and state what each one g
   ]);
 });
 
+test('a ratio has the range of its rounds', () => {
+  const outcomes = [
+    { system: 'Quorate', guarantee: strong, rounds: [1_000, 3_000, 2_000].map((count) => measured(count)) },
+    { system: 'Valkey', guarantee: weak, rounds: [4_000, 4_000, 5_000].map((count) => measured(count)) },
+  ];
+  expect(throughputTable([{ case: { name: 'SET' }, outcomes }])).toMatch(/\| 0.5 \(0.25–0.75\) \|$/);
+});
+
 test('the table shows rounds that failed, and tells them from commands that etcd lacks', () => {
   const outcomes = [
     { system: 'Quorate', guarantee: strong, rounds: [measured(2_000)] },
