@@ -109,8 +109,6 @@ const bundles = await Promise.all([
       minify: true,
       keepNames: true,
       lineLimit: 200,
-      // Only for lists in a format that we don't ask for.
-      external: ['apache-arrow'],
     }),
   ),
 ]);

@@ -14,6 +14,7 @@ import { LOOPBACK_ONLY } from '../../support/buckets/loopback-only.ts';
 import { CLIENT, PROVIDER, TENANT, TokenServer } from '../../support/buckets/token-server.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
+import { startProxy } from '../../support/proxy.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
 import { newTlsFiles } from '../../support/tls.ts';
@@ -118,6 +119,19 @@ describe.each([
   test('the other kinds of credentials read the archive', async () => {
     for (const login of others())
       expect(await archive(login, 'list', ...place())).toMatchObject({ out: expect.stringMatching(/2\d keys/) });
+  });
+
+  test('the bucket and the source of tokens are reached through a proxy, but never the metadata server', async () => {
+    const { port } = new URL(emulator.bucket.endpoint);
+    const [toBucket, toTokens] = [await startProxy(Number(port)), await startProxy(Number(new URL(tokens.url).port))];
+    const direct = others().at(-1)!;
+    const throughProxy = await archive({ ...direct, HTTPS_PROXY: toBucket.url, HTTP_PROXY: toBucket.url }, 'list', ...place());
+    const named = place().map((word) => word.replace('127.0.0.1', 'localhost'));
+    await archive({ ...identity(), HTTPS_PROXY: toTokens.url, NO_PROXY: 'localhost' }, 'list', ...named);
+    for (const proxy of [toBucket, toTokens]) proxy.close();
+    expect(throughProxy).toMatchObject({ code: 0 });
+    expect(new Set(toBucket.hosts)).toEqual(new Set([`127.0.0.1:${port}`]));
+    expect(new Set(toTokens.hosts)).toEqual(new Set([new URL(tokens.url).host]));
   });
 
   test('a read outlasts a busy source of tokens', async () => {

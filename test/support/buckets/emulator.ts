@@ -45,7 +45,7 @@ function azurite(port: number, folder: string, tls?: TlsFiles): Setup {
   const options = { retryOptions: { maxTries: 1 }, ...(tls && { tlsOptions: { ca: tls['ca.crt'] } }) };
   const container = new ContainerClient(`${endpoint}/backups`, new StorageSharedKeyCredential('tester', AZURE_KEY), options);
   return {
-    words: [`--blobHost=${HOST}`, `--blobPort=${port}`, '--disableTelemetry', '--silent', '--skipApiVersionCheck', ...secure],
+    words: [`--blobHost=${HOST}`, `--blobPort=${port}`, '--disableTelemetry', '--silent', ...secure],
     bucket: {
       address: 'azure://tester/backups',
       endpoint,

@@ -5,7 +5,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Environment } from '../../../api/settings.ts';
 import { ClientAssertionCredential } from './azure-library.ts';
-import { Tokens } from './tokens.ts';
+import { TOKEN_CALL_MS, Tokens } from './tokens.ts';
 
 const SCOPE = 'https://storage.azure.com/.default';
 const NO_SOURCE =
@@ -39,7 +39,7 @@ export function azureCredentials(env: Environment, secret?: (name: string) => st
     advice: "check the identity's federated credential, storage.serviceAccountName, and storage.azure.workloadIdentity",
     connect() {
       const client = new ClientAssertionCredential(tenantId, clientId, assertion, options);
-      return async () => (await client.getToken(SCOPE)).token;
+      return async () => (await client.getToken(SCOPE, { abortSignal: AbortSignal.timeout(TOKEN_CALL_MS) })).token;
     },
     statusOf: (error) => (error as { readonly cause?: { readonly status?: number } }).cause?.status,
   });

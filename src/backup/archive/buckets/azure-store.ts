@@ -24,6 +24,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   AuthorizationFailure: "check the credentials, and the account's network rules",
   AuthorizationPermissionMismatch: PERMISSIONS,
   AuthorizationResourceTypeMismatch: PERMISSIONS,
+  SnapshotsPresent: "delete the blob's snapshots, and take none of an archive",
   BlobArchived: 'move the blob out of the archive tier',
 };
 
@@ -88,13 +89,15 @@ export class AzureStore implements ObjectStore {
   }
 
   #page(folder: string, marker: string, after?: string): Promise<{ readonly names: readonly string[]; readonly marker: string }> {
-    const start = marker === '' && after !== undefined && { startFrom: this.#prefix + after };
+    const start = after !== undefined && { startFrom: this.#prefix + after };
     const paging = { maxPageSize: this.#options.pageSize ?? PAGE_SIZE_MAX, ...(marker !== '' && { continuationToken: marker }) };
     return this.#call('GET', async (container, abortSignal) => {
-      for await (const page of container.listBlobsFlat({ prefix: this.#prefix + folder, ...start, abortSignal }).byPage(paging)) {
+      for await (const page of container
+        .listBlobsFlat({ prefix: this.#prefix + folder, ...start, includeMetadata: true, abortSignal })
+        .byPage(paging)) {
         if (!page.containerName) break;
-        // An account with a hierarchical namespace also lists its folders. Like nothing of ours, they are empty.
-        const blobs = page.segment.blobItems.filter(({ properties }) => properties.contentLength !== 0);
+        // An account with a hierarchical namespace also lists its folders.
+        const blobs = page.segment.blobItems.filter(({ metadata }) => metadata?.['hdi_isfolder'] !== 'true');
         return { names: blobs.map(({ name }) => name.slice(this.#prefix.length)), marker: page.continuationToken ?? '' };
       }
       throw new Error('the answer is not a list of blobs');

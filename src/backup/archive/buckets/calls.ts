@@ -54,7 +54,7 @@ export function isTransient(status: number): boolean {
 
 /** A call that got no answer. @param field the one in `storage` that names the bucket */
 export function unreachable(reason: string, field: string): Failure {
-  const advice = reason.includes('certificate') ? 'caSecret (NODE_EXTRA_CA_CERTS)' : 'endpoint (--endpoint)';
+  const advice = reason.includes('certificate') ? 'caSecret (NODE_EXTRA_CA_CERTS)' : 'endpoint (--endpoint), and any proxy';
   return { text: `${reason}; check storage.${field}.${advice}`, mayPass: true };
 }
 
@@ -72,7 +72,7 @@ export class BucketCalls {
     const { clock } = this.#options;
     const startedAtMs = clock.monotonicMs();
     for (let failures = 1; ; failures += 1) {
-      const outcome = await attempt(AbortSignal.timeout(this.#options.callMs ?? CALL_MS)).catch(failureOfCredentials);
+      const outcome = await this.#attempt(attempt);
       this.#hasAnswered ||= outcome.ok || outcome.reason.isAnswer === true;
       if (outcome.ok) return outcome.value;
       // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
@@ -82,6 +82,17 @@ export class BucketCalls {
         throw new Error(`${method} in ${this.#location} failed: ${outcome.reason.text}`);
       await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
     }
+  }
+
+  async #attempt<Value>(attempt: Attempt<Value>): Promise<Result<Value, Failure>> {
+    const { callMs = CALL_MS } = this.#options;
+    const deadline = AbortSignal.timeout(callMs);
+    const outcome = await attempt(deadline).catch(failureOfCredentials);
+    if (outcome.ok || !deadline.aborted) return outcome;
+    return refuse({
+      text: `no complete answer within ${callMs / 1000} s; check the network, the endpoint and any proxy`,
+      mayPass: true,
+    });
   }
 }
 

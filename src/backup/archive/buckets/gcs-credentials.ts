@@ -3,12 +3,14 @@
  * configured explicitly is asked, because outside GKE's workload identity, the metadata server has the account of the machine.
  */
 import { readFileSync } from 'node:fs';
+import { request } from 'undici';
 import * as z from 'zod';
 import type { Environment } from '../../../api/settings.ts';
-import { Compute, ExternalAccountClient, JWT, UserRefreshClient } from './gcs-library.ts';
-import { Tokens } from './tokens.ts';
+import { ExternalAccountClient, JWT, OAuth2Client, UserRefreshClient } from './gcs-library.ts';
+import { TOKEN_CALL_MS, Tokens } from './tokens.ts';
 
 const SCOPES = ['https://www.googleapis.com/auth/devstorage.read_write'];
+const transporterOptions = { timeout: TOKEN_CALL_MS };
 const KEY_ENTRY = 'credentials.json';
 const NO_SOURCE =
   'no credentials for Google Cloud Storage; set credentialsSecret, gkeIdentity or workloadIdentity in storage.gcs ' +
@@ -33,6 +35,8 @@ const user = z.object({
 });
 const anyFile = z.discriminatedUnion('type', [serviceAccount, externalAccount, user]);
 type CredentialsFile = z.output<typeof anyFile>;
+
+const metadataToken = z.object({ access_token: z.string(), expires_in: z.number() });
 
 interface Client {
   getAccessToken(): Promise<{ readonly token?: string | null }>;
@@ -72,8 +76,8 @@ export function gcsCredentials(env: Environment, secret?: (name: string) => stri
     return () => {
       throw new Error(NO_SOURCE);
     };
-  const advice = 'check that the node pool has workload identity, and that no NetworkPolicy or proxy is in the way';
-  const tokens = tokensOf(() => new Compute(), `the metadata server ${metadataHost}`, advice);
+  const advice = 'check that the node pool has workload identity, and that no NetworkPolicy blocks the server';
+  const tokens = tokensOf(() => metadataClient(metadataHost), `the metadata server ${metadataHost}`, advice);
   return () => tokens;
 }
 
@@ -100,15 +104,37 @@ function jsonOf(text: string): unknown {
 }
 
 function clientOf(file: CredentialsFile): Client {
-  if (file.type === 'authorized_user') return UserRefreshClient.fromJSON(file);
+  if (file.type === 'authorized_user')
+    return new UserRefreshClient({
+      clientId: file.client_id,
+      clientSecret: file.client_secret,
+      refreshToken: file.refresh_token,
+      transporterOptions,
+    });
   if (file.type === 'external_account') {
-    const client = ExternalAccountClient.fromJSON(file);
+    const client = ExternalAccountClient.fromJSON({ ...file, transporterOptions });
     if (client === null) throw new Error('the credentials are not those of an external account');
     return client;
   }
-  const client = new JWT({ email: file.client_email, key: file.private_key, scopes: SCOPES });
+  const client = new JWT({ email: file.client_email, key: file.private_key, scopes: SCOPES, transporterOptions });
   // Unlike Google's libraries for other languages, this one ignores the address in the key.
   client.transporter.interceptors.request.add({ resolved: (call) => Promise.resolve({ ...call, url: new URL(file.token_uri) }) });
+  return client;
+}
+
+/** The library's own client would ask through HTTPS_PROXY, and could get the token of the proxy's machine. */
+function metadataClient(host: string): Client {
+  const client = new OAuth2Client();
+  client.refreshHandler = async () => {
+    const url = `${host.includes('://') ? '' : 'http://'}${host}/computeMetadata/v1/instance/service-accounts/default/token`;
+    const { statusCode: status, body } = await request(url, {
+      headers: { 'metadata-flavor': 'Google' },
+      signal: AbortSignal.timeout(TOKEN_CALL_MS),
+    });
+    const { data } = metadataToken.safeParse(jsonOf(await body.text()));
+    if (data === undefined) throw Object.assign(new Error(`HTTP ${status} without a token`), { status });
+    return { access_token: data.access_token, expiry_date: Date.now() + 1000 * data.expires_in };
+  };
   return client;
 }
 

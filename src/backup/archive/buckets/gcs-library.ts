@@ -1,3 +1,3 @@
 /** What Quorate uses of Google's libraries. The build makes it a part of its own, which only a user of Google Cloud loads. */
 export { storage } from '@googleapis/storage';
-export { Compute, ExternalAccountClient, JWT, UserRefreshClient } from 'google-auth-library';
+export { ExternalAccountClient, JWT, OAuth2Client, UserRefreshClient } from 'google-auth-library';

@@ -83,7 +83,10 @@ export class GcsStore implements ObjectStore {
 
   async remove(name: string): Promise<void> {
     const object = { bucket: this.#options.bucket, object: this.#prefix + name };
-    await this.#unlessMissing('DELETE', name, (options) => this.#objects.delete(object, options));
+    await this.#unlessMissing('DELETE', name, async (options) => {
+      const { data } = await this.#objects.delete(object, { ...options, responseType: 'text' });
+      if (String(data).trimStart().startsWith('<')) throw new Error('the answer is a web page');
+    });
   }
 
   async list(folder = '', after?: string): Promise<readonly string[]> {

@@ -2,7 +2,8 @@
 import { errorMessage } from '../../../base/error-message.ts';
 import { CredentialsUnavailableError, isTransient } from './calls.ts';
 
-const CALL_MS = 20_000;
+/** Clients get it too, so that they close their sockets. */
+export const TOKEN_CALL_MS = 20_000;
 
 export interface TokenSource {
   /** For errors: what has failed, and what to check. */
@@ -26,9 +27,9 @@ export class Tokens {
   async get(): Promise<string> {
     const source = this.#source;
     let timer: NodeJS.Timeout | undefined;
-    // The libraries wait for ever, and so would all later calls of the same client.
+    // A client can still wait for ever, and so would all later calls of the same client.
     const deadline = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(new Error(`no answer within ${CALL_MS / 1000} s`)), CALL_MS);
+      timer = setTimeout(() => reject(new Error(`no answer within ${TOKEN_CALL_MS / 1000} s`)), TOKEN_CALL_MS);
     });
     try {
       const token = await Promise.race([(this.#client ??= source.connect())(), deadline]);
@@ -40,8 +41,12 @@ export class Tokens {
       const [reason] = errorMessage(cause)
         .replace(/ - Timestamp: .*? - /, ' - ')
         .split(/\r?\n| Trace ID:| - Correlation ID:/);
-      const isBusy = isTransient(source.statusOf(cause) ?? 0);
-      throw new CredentialsUnavailableError(`${source.failure}: ${reason ?? ''}; ${source.advice}`, isBusy, { cause });
+      const status = source.statusOf(cause) ?? 0;
+      throw new CredentialsUnavailableError(
+        `${source.failure}: ${reason || `HTTP ${status}`}; ${source.advice}`,
+        isTransient(status),
+        { cause },
+      );
     } finally {
       clearTimeout(timer);
     }

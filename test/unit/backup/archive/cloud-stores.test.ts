@@ -76,7 +76,7 @@ const azure = {
     }),
   list: (names: readonly string[], next = '') => {
     const blobs = names.map((name) => {
-      const properties = `<Properties><Content-Length>${name.endsWith('/') ? 0 : 9}</Content-Length></Properties>`;
+      const properties = `<Properties></Properties>${name.endsWith('/') ? '<Metadata><hdi_isfolder>true</hdi_isfolder></Metadata>' : ''}`;
       return `<Blob><Name>shop/${name.replace(/\/$/, '')}</Name>${properties}</Blob>`;
     });
     return xml(
@@ -150,10 +150,20 @@ describe.each([azure, gcs])('$name', ({ store, headers, error, list, stored }) =
     expect(String(await store({ callMs: 2000 }).get('log/1'))).toBe('content');
   });
 
-  test.each([200, 404, 502])('a web page with status %d is no empty archive, no missing object and no upload', async (status) => {
+  test('a server that stays silent is named as such', async () => {
+    answers = [() => undefined];
+    await expect(store({ callMs: 100 }).list()).rejects.toThrow('no complete answer within 0.1 s');
+  });
+
+  test.each([200, 404, 502])('a web page with status %d is no empty archive, no missing object and no change', async (status) => {
     answers = [page(status)];
     const wrong = store();
-    for (const call of [() => wrong.list(), () => wrong.get('log/1'), () => wrong.put('log/1', Buffer.from('content'))]) {
+    for (const call of [
+      () => wrong.list(),
+      () => wrong.get('log/1'),
+      () => wrong.remove('log/1'),
+      () => wrong.put('log/1', Buffer.from('content')),
+    ]) {
       calls = [];
       const message = await call().then(() => 'no error', String);
       expect(message).toMatch(/check storage\.\w+\.endpoint/);
