@@ -17,8 +17,7 @@ import { rejectionGates } from './plan/rejections.ts';
 import { numberOf } from './plan/sharding.ts';
 import type { PlannedShard } from './plan/sharding.ts';
 import { withShared } from './plan/shared.ts';
-import type { PlannedShared } from './plan/shared.ts';
-import { NOTHING } from './plan/proposal.ts';
+import type { SharedObservation } from './plan/shared-observation.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS, requeueAfterMs } from './requeue.ts';
 import { firstShard } from './shard.ts';
 import type { Shard } from './shard.ts';
@@ -46,14 +45,14 @@ export async function report(
   const nowMs = world.clock.wallMs();
   const failed = executed.sequences.flatMap((each) => each.failed);
   const failure = failed.find((each) => !each.failure.isPassing)?.failure.message ?? null;
-  const shards = plan.shards.map((shard) => {
-    const result = executed.shards.get(numberOf(shard)) ?? nothingDone(shard.facts.shard);
+  const shards = plan.shards.map((planned) => {
+    const [number, own] = [numberOf(planned), executed.shards.get(numberOf(planned)) ?? nothingDone(planned.facts.shard)];
     // The status of shard 0 is the base of the cluster's, so it also gets what concerns no shard.
-    const shared = (numberOf(shard) === 0 && plan.shared) || undefined;
-    const outcome = shared
-      ? outcomeOf(result, [...executed.shared.failed, ...failed], companions.rejections)
-      : outcomeOf(result, [], []);
-    return { ...shard, number: numberOf(shard), result, status: statusOfShard(world, shard, shared, outcome, nowMs) };
+    const shared = number === 0 ? plan.shared : null;
+    const shard = shared ? { ...planned, plan: withShared(planned.plan, shared.plan) } : planned;
+    const result = shared ? withStepsOf(executed.shared, own) : own;
+    const outcome = shared ? outcomeOf(result, failed, companions.rejections) : outcomeOf(result, [], []);
+    return { ...shard, number, result, status: statusOfShard(world, shard, shared?.observation, outcome, nowMs) };
   });
   const [first, ...others] = shards;
   if (first === undefined) return reportWithoutShards(world, firstShard(cluster), plan, failure, signal);
@@ -65,12 +64,7 @@ export async function report(
   const whole = plan.sharding && shardedStatus({ cluster, shards, removing, plan: plan.sharding, failure }, nowMs);
   await writeStatus(world, first.facts.shard, first.result, whole ?? first.status, signal);
   const isResharding = (plan.sharding?.activity ?? null) !== null && failure === null;
-  const done = [...executed.shared.done, ...first.result.done];
-  const both = { ...first.result, done, failed: [...executed.shared.failed, ...first.result.failed] };
-  const delays = [
-    requeueAfterMs({ ...first, plan: withShared(first.plan, plan.shared?.plan ?? NOTHING) }, both, first.status),
-    ...others.map((shard) => requeueAfterMs(shard, shard.result, shard.status)),
-  ];
+  const delays = shards.map((shard) => requeueAfterMs(shard, shard.result, shard.status));
   return Math.min(isResharding || changed.length > STATUS_WRITES_MAX ? BUSY_REQUEUE_MS : IDLE_REQUEUE_MS, ...delays);
 }
 
@@ -92,6 +86,10 @@ async function reportWithoutShards(
   return BUSY_REQUEUE_MS;
 }
 
+function withStepsOf({ done, failed }: Executed, own: Executed): Executed {
+  return { ...own, done: [...done, ...own.done], failed: [...failed, ...own.failed] };
+}
+
 function nothingDone({ holder: { resourceVersion } }: Shard): Executed {
   return { done: [], failed: [], recorded: null, written: {}, resourceVersion };
 }
@@ -99,7 +97,7 @@ function nothingDone({ holder: { resourceVersion } }: Shard): Executed {
 function statusOfShard(
   world: ReconcileContext,
   { facts, plan }: PlannedShard,
-  shared: PlannedShared | undefined,
+  shared: SharedObservation | undefined,
   outcome: Omit<Outcome, 'operator'>,
   nowMs: number,
 ): StorageClusterStatus {

@@ -17,6 +17,7 @@ import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } fro
 import { addressOfPod } from '../observe/node-client.ts';
 import { claimTemplateOf, inheritsOtherMetadata, resourceOfChild } from '../observe/children.ts';
 import { updateRevisionOf } from '../observe/objects.ts';
+import { isDisruptive, writesStatefulSet } from '../plan/step.ts';
 import type { Step } from '../plan/step.ts';
 import { keepsSentinelPort } from '../observe/shared.ts';
 import { DISRUPTION_BUDGET_TYPE, disruptionBudget } from '../render/disruption-budget.ts';
@@ -76,11 +77,13 @@ export interface FailedStep {
 export const SECRET_HEX_DIGITS = 32;
 const GENERATION_ID_DIGITS = 16;
 
+/** @param mayChangePods a step that starts or disrupts pods waits for it, and ends the plan if it is false */
 export async function execute(
   world: ExecuteWorld,
   target: ExecuteTarget,
   steps: readonly Step[],
   signal: AbortSignal,
+  mayChangePods: Promise<boolean> | true = true,
 ): Promise<Executed> {
   const settings = settingsOfCluster(world.settings, target.shard.cluster, target.statefulSet, target.pods);
   const execution = new Execution({ ...world, settings }, target, signal);
@@ -90,6 +93,7 @@ export async function execute(
   for (const step of steps) {
     const claim = claimOf(step);
     if (claim !== null && unfinished.has(claim)) continue;
+    if ((isDisruptive(step) || writesStatefulSet(step)) && !(await mayChangePods)) break;
     try {
       await execution.carryOut(step);
       done.push(step);
@@ -117,7 +121,7 @@ function claimOf(step: Step): string | null {
  * Whether no later step may be tried: the API server does not answer, a record or object is missing on which they depend, or the observed
  * objects have changed. A rejected step may stay rejected for a long time, so the others do not wait for it.
  */
-function endsPlan({ step, failure }: FailedStep): boolean {
+export function endsPlan({ step, failure }: FailedStep): boolean {
   const { error, isPassing } = failure;
   if (error instanceof VolumeLostError || error instanceof NodeCallError || error instanceof OutdatedStepError) return false;
   if (isKubernetesApiError(error, 'timeout') || isKubernetesApiError(error, 'unreachable')) return true;

@@ -11,7 +11,7 @@ import { isExclusive } from '../plan/step.ts';
 import type { Step } from '../plan/step.ts';
 import { firstShard } from '../shard.ts';
 import type { ReconcileContext } from '../world.ts';
-import { eventSubject, execute } from './execute.ts';
+import { endsPlan, eventSubject, execute } from './execute.ts';
 import type { Executed, ExecuteTarget } from './execute.ts';
 import { eventOfDone, eventOfFailed } from './step-events.ts';
 import { NOTHING } from '../plan/proposal.ts';
@@ -36,11 +36,20 @@ export async function executeCluster(
     const shard = observed.shards.get(number);
     return shard ? targetOf(shard) : { shard: firstShard(cluster), statefulSet: null, pods: [], token: null, ca: null };
   };
-  const shared = await executePlan(world, targetFor(0), plan.shared?.plan ?? NOTHING, signal);
-  const shards = await mapShards(
-    plan.shards.filter((shard) => acting.has(numberOf(shard)) || shard.plan.steps.length === 0),
-    async (shard) => [numberOf(shard), await executePlan(world, targetFor(numberOf(shard)), shard.plan, signal)] as const,
+  const sharing = executePlan(world, targetFor(0), plan.shared?.plan ?? NOTHING, signal);
+  // Pods need the cluster's own objects. Other steps don't wait for them: a volume may have to be kept at once (S9).
+  const mayChangePods = sharing.then(
+    ({ failed }) => !failed.some(endsPlan),
+    () => false,
   );
+  const [shared, shards] = await Promise.all([
+    sharing,
+    mapShards(
+      plan.shards.filter((shard) => acting.has(numberOf(shard)) || shard.plan.steps.length === 0),
+      async (shard) =>
+        [numberOf(shard), await executePlan(world, targetFor(numberOf(shard)), shard.plan, signal, mayChangePods)] as const,
+    ),
+  ]);
   if (plan.spreadsLeaders) {
     const hasFailed = shards.some(([, { failed }]) => failed.some(({ step }) => step.type === 'transfer-leadership'));
     world.leaderSpread.pause(cluster.metadata.uid, hasFailed ? 'failed' : 'done');
@@ -66,11 +75,12 @@ export async function executePlan(
   target: ExecuteTarget,
   { steps, events }: Pick<Plan, 'steps' | 'events'>,
   signal: AbortSignal,
+  mayChangePods?: Promise<boolean>,
 ): Promise<Executed> {
   const { cluster, number } = target.shard;
   const { namespace, name } = cluster.metadata;
   const fieldsOf = (step: Step): object => ({ namespace, name, step: step.type, shard: 'shard' in step ? step.shard : number });
-  const executed = await execute(world, target, steps, signal);
+  const executed = await execute(world, target, steps, signal, mayChangePods);
   for (const step of executed.done) {
     world.log.info({ event: 'step-done', ...fieldsOf(step), because: step.because }, 'step done');
     world.metrics.step(step.type, 'done');
@@ -81,7 +91,8 @@ export async function executePlan(
     world.metrics.step(failed.step.type, 'failed');
     announce(world, cluster, eventOfFailed(failed));
   }
-  if (!executed.failed.some(({ step }) => hasPlannedEvent(step))) for (const event of events) announce(world, cluster, event);
+  if (steps.filter(hasPlannedEvent).every((step) => executed.done.includes(step)))
+    for (const event of events) announce(world, cluster, event);
   return executed;
 }
 

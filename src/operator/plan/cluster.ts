@@ -25,7 +25,7 @@ import { planTeardown, teardownOfRestore } from './teardown.ts';
 import type { Remains, Teardown } from './teardown.ts';
 
 export interface ClusterPlan {
-  /** Its steps come first, because pods need these objects. Null if `shards` is empty. */
+  /** Pods are only started or disrupted after its steps. Null if `shards` is empty. */
   readonly shared: PlannedShared | null;
   /** In order, starting with shard 0. Empty if there are no members, or if a decision has to be recorded before anything else. */
   readonly shards: readonly PlannedShard[];
@@ -64,16 +64,17 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
     const decisions = { ...cluster.status?.autoscale, ...autoscale.decisions };
     return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because: autoscale.because }]] };
   }
+  const shared = planShared(cluster, seen.shared, seen.shards, nowMs);
   const members =
     sharding === null
       ? { ...NO_PLAN, shards: seen.shards.map((observation) => planShard(observation, nowMs)) }
-      : planSeveral(seen, sharding, nowMs);
+      : planSeveral(seen, { ...sharding, maySpreadLeaders: sharding.maySpreadLeaders && shared.plan.activity === null }, nowMs);
   const companions = planCompanions(seen.companions);
   const limited: readonly PlannedEvent[] =
     autoscale === null ? [] : [{ type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note: autoscale.because }];
   return {
     ...members,
-    shared: planShared(cluster, seen.shared, seen.shards, nowMs),
+    shared,
     sequences: [...members.sequences, ...companions.sequences],
     events: [...limited, ...companions.events],
   };

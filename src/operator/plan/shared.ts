@@ -59,7 +59,8 @@ function planSecret({ cluster }: SharedObservation, { purpose, name, state }: Se
   });
 }
 
-/** The two plans as one, in the order in which they are executed. For the status and for `explain`. */
+/** The two plans as one, for the status and for `explain`. A deleted claim stays the first thing that users read. */
 export function withShared(shard: Plan, shared: Proposal): Plan {
-  return { ...shard, ...joined([shared, shard]) };
+  const urgent = proposal({ blockedBy: shard.blockedBy.filter(({ gate }) => gate === 'ClaimDeletion') });
+  return { ...shard, ...joined([urgent, shared, shard]) };
 }

@@ -17,8 +17,6 @@ import type { Plan } from '../plan/plan.ts';
 import { distinctGates } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';
 import type { SharedObservation } from '../plan/shared-observation.ts';
-import { withShared } from '../plan/shared.ts';
-import type { PlannedShared } from '../plan/shared.ts';
 import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
@@ -42,22 +40,18 @@ const TEMPLATE_CHARACTERS_MAX = 65_536;
 /** @param shared only for the shard whose status is the base of the cluster's */
 export function deriveStatus(
   observation: Observation,
-  own: Plan,
+  plan: Plan,
   outcome: Outcome,
   nowMs: number,
-  shared?: PlannedShared,
+  shared?: SharedObservation,
 ): StorageClusterStatus {
-  const plan = shared ? withShared(own, shared.plan) : own;
   const facts = factsOf(observation);
   const previous = observation.shard.status;
   const gates = distinctGates([...plan.blockedBy, ...outcome.blockedBy]);
-  const ofCluster = shared ? sharedStatusOf(shared.observation, nowMs) : {};
+  const ofCluster = shared ? sharedStatusOf(shared, nowMs) : {};
   const archive = archiveStatuses(facts, plan, nowMs);
   const site = sitesStatusOf(facts, nowMs);
-  const conditions = conditionsOf(
-    { facts, plan, outcome, gates, archive, ...site, shared: shared?.observation, users: ofCluster.users ?? [] },
-    nowMs,
-  );
+  const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, shared, users: ofCluster.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
   const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(facts.shard, site.sites, nowMs)];
   const storage = storageUsageOf(observation.members.flatMap((member) => answerOf(member) ?? []));

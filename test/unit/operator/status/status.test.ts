@@ -36,7 +36,7 @@ import { firstShard } from '../../../../src/operator/shard.ts';
 import type { Scene } from '../../../support/operator-observation.ts';
 
 function derive(observation: Scene, outcome: Outcome = NOTHING_DONE, nowMs = NOW_MS): StorageClusterStatus {
-  return deriveStatus(observation, planOf(observation), outcome, nowMs, sharedOf(observation));
+  return deriveStatus(observation, planOf(observation), outcome, nowMs, sharedOf(observation).observation);
 }
 
 function conditionsIn(status: StorageClusterStatus): Record<string, string> {
