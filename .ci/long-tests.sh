@@ -1,5 +1,5 @@
 #!/bin/bash
-# long-tests.sh [TURN]: prints the long test files of a CI run: all in .ci/long-tests, and a twelfth of the others. The turn is the number
+# long-tests.sh [TURN]: prints the long test files of a CI run: all in .ci/long-tests, and about a twelfth of the others. The turn is the number
 # of commits by default, so any twelve commits in a row run every file.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -9,6 +9,9 @@ always=$(grep '^test/' .ci/long-tests)
 # shellcheck disable=SC2086
 ls $always >/dev/null || { echo '.ci/long-tests names a file that does not exist' >&2; exit 1; }
 echo "$always"
-# Neighbours take about equally long, so each turn gets one of every twelve.
-find test -name '*.long.test.ts' -o -path 'test/scenarios/*.test.ts' -o -path 'test/pages/*.test.ts' |
-  LC_ALL=C sort | grep -vxF "$always" | awk -v turns="$turns" -v turn="$turn" 'NR % turns == turn % turns'
+# A file's turn depends only on its path, so adding one doesn't move the others.
+find test -name '*.long.test.ts' -o -path 'test/scenarios/*.test.ts' -o -path 'test/pages/*.test.ts' | grep -vxF "$always" | LC_ALL=C sort |
+  while read -r file; do
+    sum=$(cksum <<<"$file")
+    if (((${sum% *} - turn) % turns == 0)); then echo "$file"; fi
+  done

@@ -12,7 +12,9 @@ test('in twelve commits, CI runs each long file once or every time', () => {
 });
 
 test('the crash tests of the engine run every time', () => {
-  const engine = files.filter((file) => /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability/.test(file));
+  const engine = files.filter((file) =>
+    /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability|making-room|large-data/.test(file),
+  );
   expect(engine).toContain('test/unit/pages/model.long.test.ts');
   expect(engine.filter((file) => runsOf(file) < turns.length)).toEqual([]);
 });
