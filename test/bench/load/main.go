@@ -28,6 +28,7 @@ func main() {
 	flags.BoolVar(&options.WaitsForReplica, "wait-for-replica", false, "for resp: send WAITAOF 1 1 0 after the writes of each pipeline")
 	flags.IntVar(&options.ValueBytes, "value-bytes", 256, "size of a value")
 	flags.IntVar(&options.Keys, "keys", 10_000, "keys, chosen at random")
+	flags.Int64Var(&options.Seed, "seed", 0, "selects the sequence of keys")
 	flags.Float64Var(&options.Rate, "rate", 0, "operations per second; 0 is as many as possible")
 	flags.DurationVar(&options.WarmUp, "warm-up", 500*time.Millisecond, "time before the measurement")
 	flags.DurationVar(&options.Duration, "duration", time.Second, "time of the measurement")

@@ -1,10 +1,11 @@
 /** Limits the memory of processes as a container does, including the files that the kernel caches for them. Needs root on Linux. */
 import { existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
+import { memoryMibOf } from '../../support/process-usage.ts';
 import { UsageError } from '../../support/runner.ts';
 
-const [ROOT, LIMIT] = existsSync('/sys/fs/cgroup/cgroup.controllers')
-  ? ['/sys/fs/cgroup', 'memory.max']
-  : ['/sys/fs/cgroup/memory', 'memory.limit_in_bytes'];
+const [ROOT, LIMIT, SWAP] = existsSync('/sys/fs/cgroup/cgroup.controllers')
+  ? ['/sys/fs/cgroup', 'memory.max', 'memory.swap.max']
+  : ['/sys/fs/cgroup/memory', 'memory.limit_in_bytes', 'memory.swappiness'];
 
 export class MemoryGroups {
   readonly #bytes: number;
@@ -21,7 +22,10 @@ export class MemoryGroups {
     const folder = `${ROOT}/quorate-bench-${processId}`;
     mkdirSync(folder);
     this.#folders.push(folder);
-    writeFileSync(`${folder}/${LIMIT}`, String(this.#bytes));
+    // What it already has stays in its old group.
+    const ownBytes = (memoryMibOf(processId, 'VmRSS') - memoryMibOf(processId, 'RssFile')) * 1024 * 1024;
+    writeFileSync(`${folder}/${LIMIT}`, String(this.#bytes - ownBytes));
+    if (existsSync(`${folder}/${SWAP}`)) writeFileSync(`${folder}/${SWAP}`, '0');
     writeFileSync(`${folder}/cgroup.procs`, String(processId));
   }
 

@@ -37,7 +37,8 @@ export interface Plan {
 /** The order of the systems in a round. It rotates and changes direction, so that none always follows the same one. */
 export function turns(round: number, systems: number): readonly number[] {
   const order = Array.from({ length: systems }, (_, turn) => (round + turn) % systems);
-  return round % 2 === 0 ? order : order.toReversed();
+  // With two systems, the reversal would undo the rotation.
+  return round % 2 === 0 || systems === 2 ? order : order.toReversed();
 }
 
 /** Starts the systems once for each kind of link between members, and stops them again. */
@@ -56,7 +57,7 @@ export async function measureAll(plan: Plan): Promise<readonly CaseResult[]> {
       for (const result of group) {
         const startedMs = performance.now();
         for (const index of turns(round, plan.systems.length)) {
-          const measurement = await measure(plan, present(plan.systems[index], 'in range'), result.case);
+          const measurement = await measure(plan, present(plan.systems[index], 'in range'), result.case, done + 1);
           if (measurement) result.outcomes[index]?.rounds.push(measurement);
         }
         done += 1;
@@ -122,8 +123,8 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
   }
 }
 
-/** Null if the load failed. The error is printed. */
-async function measure(plan: Plan, system: System, each: Case): Promise<Measurement | null> {
+/** Null if the load failed. The error is printed. @param seed another one for each case and round, or the keys would all be cached */
+async function measure(plan: Plan, system: System, each: Case, seed: number): Promise<Measurement | null> {
   if (each.command !== undefined && system.protocol !== 'resp') return null;
   const members = await system.members();
   const stopped = each.event === 'catch-up' ? members.at(-1) : undefined;
@@ -139,7 +140,7 @@ async function measure(plan: Plan, system: System, each: Case): Promise<Measurem
     const syncsBefore = await system.syncs(members);
     const before = await system.allocations?.();
     if (stopped) process.kill(stopped.processId, 'SIGSTOP');
-    const [output] = await Promise.all([load(plan, system, each, asked, members), event()]);
+    const [output] = await Promise.all([load(plan, system, { ...each, seed }, asked, members), event()]);
     await caughtUp(system, members);
     const after = await system.allocations?.();
     const allocatedBytes = before && after && (after.heapBytes - before.heapBytes) / (after.commands - before.commands);
@@ -198,7 +199,7 @@ type Members = Awaited<ReturnType<System['members']>>;
 async function load(
   plan: Plan,
   system: System,
-  each: Omit<Case, 'operation'> & { readonly operation: string },
+  each: Omit<Case, 'operation'> & { readonly operation: string; readonly seed?: number },
   asked: Members,
   measured: Members = [],
 ): Promise<string> {
@@ -215,6 +216,7 @@ async function load(
     depth: each.depth ?? 1,
     'value-bytes': valueBytes,
     keys: each.keys ?? keysOf(valueBytes),
+    seed: each.seed ?? 0,
     rate: each.rate ?? 0,
     'warm-up': `${each.warmUpSeconds ?? WARM_UP_SECONDS}s`,
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,

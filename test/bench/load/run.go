@@ -19,6 +19,7 @@ type Options struct {
 	Protocol, Password, Operation, Command string
 	Addresses, Processes                   []string
 	Connections, Depth, ValueBytes, Keys   int
+	Seed                                   int64
 	Rate                                   float64
 	WarmUp, Duration                       time.Duration
 	WaitsForReplica                        bool
@@ -111,7 +112,7 @@ func connect(options Options) ([]*worker, error) {
 	rand.New(rand.NewSource(0)).Read(value)
 	var workers []*worker
 	add := func(client Client, depth int) {
-		random := rand.New(rand.NewSource(int64(len(workers))))
+		random := rand.New(rand.NewSource(options.Seed<<20 + int64(len(workers))))
 		workers = append(workers, &worker{client: client, random: random, commands: make([]Command, depth)})
 	}
 	for index := range options.Connections {

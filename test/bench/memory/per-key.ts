@@ -4,10 +4,11 @@ import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { startValkey } from '../../support/newer-servers.ts';
 import { table, whole } from '../../support/report.ts';
 import type { Row } from '../../support/report.ts';
-import { countOf, PROGRAM } from '../../support/runner.ts';
+import { PROGRAM } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 
 const BATCH = 1000;
+const KEYS = 250_000;
 const SHORT = 'v'.repeat(16);
 
 const SHAPES: Readonly<Record<string, (key: string) => string[]>> = {
@@ -27,11 +28,11 @@ function keyOf(at: number): string {
 }
 
 async function bytesPerKey(client: Redis, commandOf: (key: string) => string[], used: () => Promise<number>): Promise<string> {
-  const [keys, before] = [countOf('KEYS', 1_000_000, 4 * BATCH) / 4, await used()];
-  for (let first = 0; first < keys; first += BATCH)
+  const before = await used();
+  for (let first = 0; first < KEYS; first += BATCH)
     await client.pipeline(Array.from({ length: BATCH }, (_, at) => commandOf(keyOf(first + at)))).exec();
   const stored = await client.dbsize();
-  if (stored < keys) throw new Error(`only ${stored} of ${keys} keys were stored`);
+  if (stored < KEYS) throw new Error(`only ${stored} of ${KEYS} keys were stored`);
   const bytes = ((await used()) - before) / stored;
   client.disconnect();
   return whole(bytes);
@@ -54,8 +55,14 @@ export async function measurePerKey(run: Run): Promise<void> {
       name,
       await bytesPerKey(ours, commandOf, () => cluster.metric(member, 'quorate_cache_bytes')),
       await bytesPerKey(theirs, commandOf, async () => Number(/^used_memory:(\d+)/m.exec(await theirs.info('memory'))?.[1])),
+      whole((await cluster.metric(member, 'quorate_data_bytes')) / KEYS),
     ]);
     await Promise.all([cluster.stop(), valkey.stop()]);
   }
-  run.report(table(['Bytes for a key of 16 bytes', "Quorate's cache", "Valkey's `used_memory`"], rows));
+  run.report(
+    table(
+      ['Bytes for a key of 16 bytes', "Quorate's cache", "Valkey's `used_memory`", 'Counted towards `limits.dataBytesMax`'],
+      rows,
+    ),
+  );
 }

@@ -101,6 +101,10 @@ test('the table shows rounds that failed, and tells them from commands that etcd
   ]);
 });
 
+test('two systems take turns in going first', () => {
+  expect([0, 1, 2].map((round) => turns(round, 2)[0])).toEqual([0, 1, 0]);
+});
+
 test.each([0, 1, 2, 3])('system %d does not follow the same one in every round', (system) => {
   const orders = [0, 1, 2].map((round) => turns(round, 4));
   // The first system of a case follows the last one of the case before.
