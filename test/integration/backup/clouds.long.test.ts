@@ -21,7 +21,7 @@ import { newTlsFiles } from '../../support/tls.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
-const [program, tls] = [buildProgram(), newTlsFiles()];
+const [program, tls] = [buildProgram(), newTlsFiles({}, ['127.0.0.1', 'localhost'])];
 let cluster: LocalCluster;
 let client: Redis;
 let tokens: TokenServer;
