@@ -222,8 +222,8 @@ spec:
                       description: >-
                         How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one,
                         which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's,
-                        or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica, or with
-                        versions up to 0.2.0; status.reads shows what the leader uses.
+                        or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica;
+                        status.reads shows what the leader uses.
                       type: string
                       enum:
                         - Quorum
@@ -1807,10 +1807,9 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
-                        OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third
-                        of the volume, whatever the memory; before, at most 40% of the memory limit. The default is 40% of the
-                        volume. With spec.eviction, or below feature level 4, it is what fits into memory: 40% of 512Mi, and up to
-                        70% of a higher limit.
+                        OOM, unless spec.eviction makes room; deletes still work. It can be up to a third of the volume, whatever
+                        the memory. The default is 40% of the volume. With spec.eviction, it is what fits into memory: 40% of
+                        512Mi, and up to 70% of a higher limit.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -1863,8 +1862,7 @@ spec:
                 eviction:
                   description: >-
                     Makes the cluster a cache: when the data reaches limits.dataBytesMax, keys are deleted to make room. Without
-                    it, nothing is evicted, and such writes fail with OOM. It has no effect with versions up to 0.2.0, or until
-                    the feature level is 2.
+                    it, nothing is evicted, and such writes fail with OOM.
                   type: object
                   properties:
                     policy:
@@ -4290,8 +4288,8 @@ spec:
                         - memoryBytes
                 storage:
                   description: >-
-                    Usage of the volumes and caches in all shards at observedAt; absent unless a member of version 0.5.0 or later
-                    answers. Changes appear within about a minute.
+                    Usage of the volumes and caches in all shards at observedAt; absent if no member reports it. Changes appear
+                    within about a minute.
                   type: object
                   properties:
                     volumeUsedPercent:

@@ -46,6 +46,7 @@ interface SchemaNode {
 export function fieldTables(definition: JsonObject): string {
   const { versions } = definition['spec'] as { versions: readonly { schema: { openAPIV3Schema: SchemaNode } }[] };
   const root = versions[0]?.schema.openAPIV3Schema;
+  const repeats = repeatsIn(root ?? {}, '', new Map());
   const table = (part: 'spec' | 'status') => {
     const node = root?.properties?.[part];
     return node === undefined
@@ -55,14 +56,38 @@ export function fieldTables(definition: JsonObject): string {
           '',
           '| Field | Type | Default | Description |',
           '| --- | --- | --- | --- |',
-          ...rowsOf(node, part),
+          ...rowsOf(node, part, repeats),
           '',
         ].join('\n');
   };
-  return [table('spec'), table('status'), '### Validation errors', '', ...rulesOf(root ?? {}, 'StorageCluster'), ''].join('\n');
+  return [
+    table('spec'),
+    table('status'),
+    '### Validation errors',
+    '',
+    ...rulesOf(root ?? {}, 'StorageCluster', repeats),
+    '',
+  ].join('\n');
 }
 
-function rowsOf(node: SchemaNode, path: string): string[] {
+/** A shorter list is easier to read again than to look up. */
+const REPEATED_FIELDS_MIN = 4;
+
+/** For each object whose fields were already described, the path of the first one. */
+type Repeats = ReadonlyMap<SchemaNode, string>;
+
+function repeatsIn(node: SchemaNode, path: string, seen: Map<string, string>): Repeats {
+  const fields = node.properties ?? node.items?.properties ?? {};
+  const key = JSON.stringify([fields, node['x-kubernetes-validations']]);
+  const [first, own] = [seen.get(key), `${path}${node.items === undefined ? '' : '[]'}`];
+  if (first !== undefined && Object.keys(fields).length >= REPEATED_FIELDS_MIN) return new Map([[node, first]]);
+  seen.set(key, own);
+  return new Map(
+    Object.entries(fields).flatMap(([name, child]) => [...repeatsIn(child, own === '' ? name : `${own}.${name}`, seen)]),
+  );
+}
+
+function rowsOf(node: SchemaNode, path: string, repeats: Repeats): string[] {
   const children = Object.entries(node.properties ?? node.items?.properties ?? {});
   return children.flatMap(([name, child]) => {
     const childPath = `${path}${node.items === undefined ? '' : '[]'}.${name}`;
@@ -70,8 +95,10 @@ function rowsOf(node: SchemaNode, path: string): string[] {
       child.default === undefined || typeof child.default === 'object'
         ? ''
         : `\`${JSON.stringify(child.default).replaceAll('"', '')}\``;
-    const row = `| \`${childPath}\` | ${typeOf(child)} | ${initial} | ${(child.description ?? '').replaceAll('|', '\\|').replaceAll('<', '&lt;')} |`;
-    return [row, ...rowsOf(child, childPath)];
+    const first = repeats.get(child);
+    const description = `${child.description ?? ''}${first === undefined ? '' : ` It has the fields of \`${first}\`.`}`;
+    const row = `| \`${childPath}\` | ${typeOf(child)} | ${initial} | ${description.replaceAll('|', '\\|').replaceAll('<', '&lt;')} |`;
+    return first === undefined ? [row, ...rowsOf(child, childPath, repeats)] : [row];
   });
 }
 
@@ -82,10 +109,11 @@ function typeOf(node: SchemaNode): string {
   return node.additionalProperties === undefined ? (node.type ?? '') : `map of ${node.additionalProperties.type ?? ''}`;
 }
 
-function rulesOf(node: SchemaNode, path: string): string[] {
+function rulesOf(node: SchemaNode, path: string, repeats: Repeats): string[] {
+  if (repeats.has(node)) return [];
   const own = (node['x-kubernetes-validations'] ?? []).map((rule) => `- \`${path}\`: ${rule.message.replaceAll('<', '&lt;')}`);
   const children = Object.entries(node.properties ?? {}).flatMap(([name, child]) =>
-    rulesOf(child, path === 'StorageCluster' ? name : `${path}.${name}`),
+    rulesOf(child, path === 'StorageCluster' ? name : `${path}.${name}`, repeats),
   );
   return [...own, ...children];
 }

@@ -47,7 +47,7 @@ export const evictionField = field(
       ),
     })
     .optional(),
-  'Makes the cluster a cache: when the data reaches limits.dataBytesMax, keys are deleted to make room. Without it, nothing is evicted, and such writes fail with OOM. It has no effect with versions up to 0.2.0, or until the feature level is 2.',
+  'Makes the cluster a cache: when the data reaches limits.dataBytesMax, keys are deleted to make room. Without it, nothing is evicted, and such writes fail with OOM.',
 );
 
 /** An environment variable has the list as JSON. */

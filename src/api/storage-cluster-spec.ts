@@ -208,7 +208,7 @@ export const storageClusterSpecSchema = field(
             ),
             reads: field(
               z.enum(READ_MODES).optional(),
-              "How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one, which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's, or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica, or with versions up to 0.2.0; status.reads shows what the leader uses.",
+              "How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one, which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's, or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica; status.reads shows what the leader uses.",
             ),
           })
           .prefault({}),
@@ -300,7 +300,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. From version 0.5.0 on, it can be up to a third of the volume, whatever the memory; before, at most 40% of the memory limit. The default is 40% of the volume. With spec.eviction, or below feature level 4, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It can be up to a third of the volume, whatever the memory. The default is 40% of the volume. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

@@ -16,7 +16,7 @@ export type StorageUsage = Readonly<z.output<typeof storageUsage>>;
 
 export const storageUsageField = field(
   storageUsage.optional(),
-  'Usage of the volumes and caches in all shards at observedAt; absent unless a member of version 0.5.0 or later answers. Changes appear within about a minute.',
+  'Usage of the volumes and caches in all shards at observedAt; absent if no member reports it. Changes appear within about a minute.',
 );
 
 /** The worst of each number. Undefined if no member reports them. */

@@ -199,7 +199,14 @@ describe('documentation of the resource', () => {
     const fields = nodes
       .map(([path]) => path.slice(1))
       .filter((path) => /^(spec|status)\./.test(path) && !/(\[\]|\{\})$/.test(path));
-    expect(fields.filter((field) => !page.includes(`\`${field}\``))).toEqual([]);
+    const repeats = [...page.matchAll(/^\| `([^`]+)` .* It has the fields of `([^`]+)`/gm)];
+    const isDescribed = (field: string): boolean =>
+      page.includes(`| \`${field}\` |`) ||
+      repeats.some(
+        ([, path = '', first = '']) =>
+          field.startsWith(path) && isDescribed(first + field.slice(path.length).replace(/^\[\]/, '')),
+      );
+    expect(fields.filter((field) => !isDescribed(field))).toEqual([]);
   });
 });
 
