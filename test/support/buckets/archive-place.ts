@@ -58,8 +58,8 @@ function mirrorOf(files: Map<string, Buffer>): ObjectStore {
   const [bucket, stored] = [archiveStore(randomUUID()), new Map<string, Buffer>()];
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <Value>(call: () => Promise<Value>): Promise<Value> => (last = last.then(call, call)) as Promise<Value>;
-  const upload = async (name: string): Promise<void> => {
-    const [wanted, before] = [files.get(name), stored.get(name)];
+  const upload = async (name: string, wanted: Buffer | undefined): Promise<void> => {
+    const before = stored.get(name);
     if (wanted === undefined) {
       if (stored.delete(name)) await bucket.remove(name);
     } else if (before?.equals(wanted) !== true) await bucket.put(name, stored.set(name, Buffer.from(wanted)).get(name)!);
@@ -68,12 +68,13 @@ function mirrorOf(files: Map<string, Buffer>): ObjectStore {
     location: 'memory',
     put: (name, bytes) => {
       files.set(name, Buffer.from(bytes));
-      return inTurn(() => upload(name));
+      return inTurn(() => upload(name, files.get(name)));
     },
-    get: (name) => inTurn(() => upload(name).then(() => bucket.get(name))),
+    get: (name) => inTurn(() => upload(name, files.get(name)).then(() => bucket.get(name))),
     list: (folder, after) =>
       inTurn(async () => {
-        for (const name of new Set([...files.keys(), ...stored.keys()])) await upload(name);
+        for (const name of [...stored.keys()].filter((each) => !files.has(each))) await upload(name, undefined);
+        for (const [name, bytes] of files) await upload(name, bytes);
         return bucket.list(folder, after);
       }),
     remove: (name) => {
