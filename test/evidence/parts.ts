@@ -22,7 +22,7 @@ export const PARTS: readonly Part[] = [
   { name: 'protocols', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=protocols ROUNDS=3' },
   { name: 'hit-ratio', kind: 'benchmark', command: 'bench NAME=hit-ratio ONLY=allkeys-lru,allkeys-lfu ROUNDS=3' },
   { name: 'scale', kind: 'benchmark', command: 'bench NAME=scale' },
-  { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory LOAD_SECONDS=5' },
+  { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory KEYS=1000000 LOAD_SECONDS=5' },
   { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
   { name: 'restore', kind: 'benchmark', command: 'bench NAME=restore MIB=50 VALUE_BYTES=1000' },
   { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=512' },
