@@ -35,9 +35,10 @@ const READERS: Readonly<Record<string, string>> = {
 };
 
 const HELP = `
-SOURCE is the address of any member, a snapshot file, an archive (a folder, s3://, gs:// or azure://),
-or else the name of a StorageCluster. A running cluster stays available, and the file has every
-write that it acknowledged before the command started. The password can also be in REDISCLI_AUTH.
+SOURCE is the address of any member, a snapshot file, an archive (a folder, s3://, gs:// or
+azure://), or else the name of a StorageCluster. A running cluster stays available, and the file
+has every write that it acknowledged before the command started. The password can also be in
+REDISCLI_AUTH.
 
 Redis and Valkey both load the file, unless hash fields have TTLs. Then --format decides: redis
 (7.4 and newer), valkey (9 and newer), or common, which leaves these TTLs out.

@@ -3,7 +3,9 @@
  * is configured explicitly is asked. The managed identity of the machine is never used, because all pods on it would share that.
  */
 import { readFile } from 'node:fs/promises';
+import type { TokenCredentialOptions } from '@azure/identity';
 import type { Environment } from '../../../api/settings.ts';
+import { errorMessage } from '../../../base/error-message.ts';
 import { ClientAssertionCredential } from './azure-library.ts';
 import { TOKEN_CALL_MS, Tokens } from './tokens.ts';
 
@@ -11,6 +13,8 @@ const SCOPE = 'https://storage.azure.com/.default';
 const NO_SOURCE =
   'no credentials for Azure; set storage.azure.credentialsSecret or storage.azure.workloadIdentity (without Kubernetes: --credentials, ' +
   'AZURE_STORAGE_KEY, AZURE_STORAGE_SAS_TOKEN, or AZURE_TENANT_ID with AZURE_CLIENT_ID and AZURE_FEDERATED_TOKEN_FILE)';
+
+type Policy = NonNullable<TokenCredentialOptions['additionalPolicies']>[number]['policy'];
 
 export type AzureLogin =
   | { readonly type: 'key'; readonly key: string }
@@ -38,10 +42,24 @@ export function azureCredentials(env: Environment, secret?: (name: string) => st
     failure: `failed to get a token for the client ${clientId} from ${authorityHost}`,
     advice: "check the identity's federated credential, storage.serviceAccountName, and storage.azure.workloadIdentity",
     connect() {
-      const client = new ClientAssertionCredential(tenantId, clientId, assertion, options);
-      return async () => (await client.getToken(SCOPE, { abortSignal: AbortSignal.timeout(TOKEN_CALL_MS) })).token;
+      // The library's errors lack it.
+      let status: number | undefined;
+      const policy: Policy = {
+        name: 'status',
+        async sendRequest(call, next) {
+          const answer = await next(call);
+          ({ status } = answer);
+          return answer;
+        },
+      };
+      const additionalPolicies = [{ policy, position: 'perRetry' as const }];
+      const client = new ClientAssertionCredential(tenantId, clientId, assertion, { ...options, additionalPolicies });
+      return () =>
+        client.getToken(SCOPE, { abortSignal: AbortSignal.timeout(TOKEN_CALL_MS) }).then(
+          ({ token }) => token,
+          (cause: unknown) => Promise.reject(Object.assign(new Error(errorMessage(cause), { cause }), { status })),
+        );
     },
-    statusOf: (error) => (error as { readonly cause?: { readonly status?: number } }).cause?.status,
   });
   return () => ({ type: 'identity', tokens });
 }

@@ -146,6 +146,5 @@ function tokensOf(create: () => Client, source: string, advice: string): Tokens 
       const client = create();
       return async () => (await client.getAccessToken()).token;
     },
-    statusOf: (error) => (error as { readonly status?: number }).status,
   });
 }

@@ -9,10 +9,8 @@ export interface TokenSource {
   /** For errors: what has failed, and what to check. */
   readonly failure: string;
   readonly advice: string;
-  /** Returns the call of a new client, which has no token yet. */
+  /** Returns the call of a new client, which has no token yet. If an answer has caused its error, that has the `status`. */
   connect(): () => Promise<string | null | undefined>;
-  /** Of the answer that caused the error, if there was one. */
-  statusOf(error: unknown): number | undefined;
 }
 
 export class Tokens {
@@ -41,7 +39,7 @@ export class Tokens {
       const [reason] = errorMessage(cause)
         .replace(/ - Timestamp: .*? - /, ' - ')
         .split(/\r?\n| Trace ID:| - Correlation ID:/);
-      const status = source.statusOf(cause) ?? 0;
+      const { status = 0 } = cause as { readonly status?: number };
       throw new CredentialsUnavailableError(
         `${source.failure}: ${reason || `HTTP ${status}`}; ${source.advice}`,
         isTransient(status),

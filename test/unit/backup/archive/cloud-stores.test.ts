@@ -94,7 +94,7 @@ const gcs = {
       const token = `token-${(tokensIssued += 1)}`;
       return async () => token;
     };
-    const tokens = new Tokens({ failure: '', advice: '', connect, statusOf: () => undefined });
+    const tokens = new Tokens({ failure: '', advice: '', connect });
     return new GcsStore({ ...optionsWith(more), bucket: 'backups', credentials: () => tokens });
   },
   headers: { 'x-goog-generation': '1' },
