@@ -122,7 +122,6 @@ describe('creating a StorageCluster', () => {
   });
 
   const template = (podSpec: unknown) => ({ version: '0.1.0', podTemplate: { spec: podSpec } });
-  const archivedIn = (storage: object) => ({ version: '0.1.0', backup: { storage } });
   const bad: readonly (readonly [string, unknown])[] = [
     ['replicas must be 1, 3, 5 or 7', { version: '0.1.0', replicas: 4 }],
     ['replicas must be 1, 3, 5 or 7', { version: '0.1.0', replicas: 9 }],
@@ -137,13 +136,6 @@ describe('creating a StorageCluster', () => {
     ['set either spec.version', {}],
     ['set either spec.version', { version: '0.1.0', image: 'quorate:0.1.0' }],
     ['version must be a release such as 0.2.0', { version: 'latest' }],
-    ['set exactly one of storage.s3, storage.azure', archivedIn({})],
-    [
-      'set exactly one of storage.s3, storage.azure',
-      archivedIn({ s3: { bucket: 'old' }, gcs: { bucket: 'new', gkeIdentity: true } }),
-    ],
-    ['set either azure.credentialsSecret or', archivedIn({ azure: { account: 'shop', container: 'backups' } })],
-    ['set exactly one of gcs.credentialsSecret', archivedIn({ gcs: { bucket: 'backups', gkeIdentity: false } })],
     ['storage.size must be at least 1Gi', { version: '0.1.0', storage: { size: '512Mi' } }],
     ['10GB is not a valid quantity', { version: '0.1.0', storage: { size: '10GB' } }],
     ['-1Gi is not a valid quantity', { version: '0.1.0', storage: { size: '-1Gi' } }],

@@ -13,7 +13,7 @@ test('in twelve commits, CI runs each long file once or every time', () => {
 
 test('the crash tests of the engine run every time', () => {
   const engine = files.filter((file) =>
-    /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability|making-room|large-data/.test(file),
+    /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability|making-room|cli\/kills/.test(file),
   );
   expect(engine).toContain('test/unit/pages/model.long.test.ts');
   expect(engine.filter((file) => runsOf(file) < turns.length)).toEqual([]);

@@ -215,6 +215,15 @@ describe("errors of the schema, in the API's own words", () => {
     expect(causes(spec).filter((cause) => cause.startsWith(beginning))).toHaveLength(1);
   });
 
+  test.each([
+    [{}, 'set exactly one of storage.s3, storage.azure'],
+    [{ s3: { bucket: 'old' }, gcs: { bucket: 'new', gkeIdentity: true } }, 'set exactly one of storage.s3, storage.azure'],
+    [{ azure: { account: 'shop', container: 'backups' } }, 'set either azure.credentialsSecret or'],
+    [{ gcs: { bucket: 'backups', gkeIdentity: false } }, 'set exactly one of gcs.credentialsSecret'],
+  ])('an archive has one place and one source of credentials: %j', (storage, message) => {
+    expect(causes({ backup: { storage } })).toEqual([expect.stringContaining(message)]);
+  });
+
   test('a cluster with the S3 API can have backups', () => {
     const spec = { backup: { storage: { volume: { claimName: 'archive' } } }, interfaces: { s3: { enabled: true } } };
     expect(model.call('POST', clusters, cluster(spec))).toMatchObject({ spec });
