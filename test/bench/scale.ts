@@ -15,7 +15,7 @@ import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
-import { RespClient } from '../support/resp-client.ts';
+import { describeReply, RespClient } from '../support/resp-client.ts';
 import { eventually } from '../support/system.ts';
 import { newTlsFiles } from '../support/tls.ts';
 import { memoryMibOf } from '../support/process-usage.ts';
@@ -170,5 +170,9 @@ export async function main(run: Run): Promise<void> {
   run.report(table(HEAD, rows));
   const client = await connect(first);
   const size = await client.call('DBSIZE').finally(() => client.close());
-  assert(size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys, 'the restart keeps every key');
+  const found = size.type === 'replied' ? describeReply(size.reply) : size.type;
+  assert(
+    size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys,
+    `the restart keeps every key (DBSIZE: ${found})`,
+  );
 }

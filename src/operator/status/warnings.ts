@@ -34,10 +34,9 @@ export function placementWarningOf({
 export function sentinelWarningOf({ cluster, keepsSentinel }: SharedObservation): Pick<StorageClusterStatus, 'sentinelWarning'> {
   if (!isSentinelUndecided(cluster)) return {};
   const { name } = cluster.metadata;
-  const state =
-    keepsSentinel === true
-      ? `The Service ${name} publishes port ${PORTS.sentinel} of Sentinel outside Kubernetes, and that port needs no password.`
-      : `The Service ${name} lacks port ${PORTS.sentinel} of Sentinel, because it would publish it without a password.`;
+  const state = keepsSentinel
+    ? `The Service ${name} publishes port ${PORTS.sentinel} of Sentinel outside Kubernetes, and that port needs no password.`
+    : `The Service ${name} lacks port ${PORTS.sentinel} of Sentinel, because it would publish it without a password.`;
   const address = `${memberName(shardNamed(name, 0), 0)}.${membersServiceName(name)}:${PORTS.sentinel}`;
   return {
     sentinelWarning: `${state} Give applications the addresses of the members, such as ${address}, and set spec.service.publishSentinel to false. To publish the port, set it to true.`,

@@ -57,7 +57,7 @@ export function storeOfMap(files: Map<string, Buffer>): ObjectStore {
 function mirrorOf(files: Map<string, Buffer>): ObjectStore {
   const [bucket, stored] = [archiveStore(randomUUID()), new Map<string, Buffer>()];
   let last: Promise<unknown> = Promise.resolve();
-  const inTurn = <Value>(call: () => Promise<Value>): Promise<Value> => (last = last.then(call, call)) as Promise<Value>;
+  const inTurn = <Value>(call: () => Promise<Value>): Promise<Value> => (last = last.then(call, call));
   const upload = async (name: string, wanted: Buffer | undefined): Promise<void> => {
     const before = stored.get(name);
     if (wanted === undefined) {

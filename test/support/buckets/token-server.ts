@@ -54,13 +54,11 @@ export class TokenServer {
     return JSON.stringify(key, null, 2);
   }
 
-  async #answer(call: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #answer(call: IncomingMessage, response: ServerResponse): Promise<ServerResponse> {
     const [path = ''] = (call.url ?? '').split('?');
     const form = new URLSearchParams(await text(call));
-    const send = (status: number, body: object): void =>
-      void response
-        .writeHead(status, { 'content-type': 'application/json', 'metadata-flavor': 'Google' })
-        .end(JSON.stringify(body));
+    const send = (status: number, body: object): ServerResponse =>
+      response.writeHead(status, { 'content-type': 'application/json', 'metadata-flavor': 'Google' }).end(JSON.stringify(body));
     const base = `${this.url}/${TENANT}`;
     if (path === `/${TENANT}/v2.0/.well-known/openid-configuration`)
       return send(200, {
@@ -83,7 +81,7 @@ export class TokenServer {
     };
     const token = `${encoded({ alg: 'RS256', typ: 'JWT' })}.${encoded({ ...claims, jti: this.issued.length })}.c2lnbmF0dXJl`;
     this.issued.push(token);
-    send(200, { access_token: token, token_type: 'Bearer', expires_in: this.lifetimeSeconds });
+    return send(200, { access_token: token, token_type: 'Bearer', expires_in: this.lifetimeSeconds });
   }
 
   #accepts(path: string, form: URLSearchParams, call: IncomingMessage): boolean {
