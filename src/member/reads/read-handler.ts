@@ -183,7 +183,14 @@ export class ReadHandler implements ReplicaComponent {
     this.#queue = this.#queue.filter((group) => !isLate(group));
     this.#tickedAtMs = null;
     this.#missed = late[0]?.confirmation ?? this.#missed;
-    for (const group of late) refuse(group.reads, 'no leader confirmed the read in time');
+    for (const group of late) refuse(group.reads, this.#causeOfDelay(group));
+  }
+
+  #causeOfDelay({ confirmation }: ReadGroup): string {
+    const { appliedIndex } = this.#replica;
+    return confirmation && confirmation.index > appliedIndex
+      ? `this member is catching up: it has applied entry ${appliedIndex} of ${confirmation.index}`
+      : 'no leader confirmed the read in time';
   }
 
   propose(status: CoreStatus): void {
