@@ -125,6 +125,20 @@ async function downloadBackup(): Promise<void> {
   await promisify(execFile)('curl', ['-fsS', '-o', '/dev/null', '-H', `authorization: Bearer ${TOKEN}`, url]);
 }
 
+async function isReady({ httpPort }: LocalMember): Promise<boolean> {
+  return (await fetch(`http://127.0.0.1:${httpPort}/readyz`, { method: 'HEAD' })).ok;
+}
+
+async function checkKeys(member: LocalMember): Promise<void> {
+  const client = await connect(member);
+  const size = await client.call('DBSIZE').finally(() => client.close());
+  const found = size.type === 'replied' ? describeReply(size.reply) : size.type;
+  assert(
+    size.type === 'replied' && size.reply.type === 'integer' && size.reply.value === keys,
+    `the restart keeps every key of ${member.name} (DBSIZE: ${found})`,
+  );
+}
+
 export async function main(run: Run): Promise<void> {
   run.defer(() => cluster.stop());
   run.defer(() => idle.kill());
@@ -166,13 +180,9 @@ export async function main(run: Run): Promise<void> {
       (await cluster.status(first, true))?.confirmed === true || (await cluster.status(second, true))?.confirmed === true,
     WAIT_MS,
   );
+  // A member leads, or follows, before it has replayed its log.
+  for (const member of [first, second]) await eventually(`${member.name} is ready`, () => isReady(member), WAIT_MS);
   addRow('both members restart', ((performance.now() - killedAtMs) / 1000).toFixed(1));
   run.report(table(HEAD, rows));
-  const client = await connect(first);
-  const size = await client.call('DBSIZE').finally(() => client.close());
-  const found = size.type === 'replied' ? describeReply(size.reply) : size.type;
-  assert(
-    size.type === 'replied' && size.reply.type === 'integer' && size.reply.value >= keys,
-    `the restart keeps every key (DBSIZE: ${found})`,
-  );
+  for (const member of [first, second]) await checkKeys(member);
 }
