@@ -105,9 +105,12 @@ export async function measureMemory(suite: Suite): Promise<void> {
   for (const valueBytes of [100, 2000]) await fillUp(suite, valueBytes);
 }
 
+/** As much as the member's memory, so the cache can't hold it. */
+const FULL_BYTES = 512 * 1024 ** 2;
+
 /** The process must stay within its memory limit when the data reaches its own (rule S17). */
 async function fillUp(suite: Suite, valueBytes: number): Promise<void> {
-  const cluster = await suite.quorate({ members: 1, memoryLimit: '512Mi' });
+  const cluster = await suite.quorate({ members: 1, memoryLimit: '512Mi', limits: { dataBytesMax: FULL_BYTES } });
   const member = cluster.members[0]!;
   const client = new EtcdClient(member.etcdPort);
   const value = Buffer.alloc(valueBytes, 'v');
