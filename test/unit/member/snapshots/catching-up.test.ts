@@ -97,7 +97,10 @@ test('S21: a member is not ready once it was too far behind for a read, even if 
   group.passes = ({ frame }) => frame.type !== 'snapshot-offer';
   await group.start(laggard);
   await group.until('it has a leader', () => Boolean(laggard.node?.serving?.replica.status.leader));
-  expect(await group.run(laggard, 'GET', 'k1')).toMatch(/LOADING.*catching up: it has applied entry \d+ of \d+/);
+  expect(await group.outcome(laggard, 'GET', 'k1')).toMatchObject({
+    code: 'LOADING',
+    message: expect.stringMatching(/catching up: it has applied entry \d+ of \d+/),
+  });
   expect(laggard.node?.readiness()).toEqual({ ready: false, reason: expect.stringContaining('behind') });
   group.passes = () => true;
   await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
