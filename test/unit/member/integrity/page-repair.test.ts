@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
 import { SCRUB_FIRST_MS } from '../../../../src/member/integrity/scrubber.ts';
-import { PAGE_BYTES } from '../../../../src/pages/layout.ts';
+import { PAGE_BYTES, seal } from '../../../../src/pages/layout.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 
@@ -43,6 +43,13 @@ const DAMAGES: Record<string, (member: GroupMember) => unknown> = {
   'a misdirected write': (member) => {
     const other = pageOf(member, 7) === pageOf(member, 8) ? pageOf(member, 9) : pageOf(member, 8);
     member.disk.overwrite(PAGES_FILE, pageOf(member, 7), member.disk.contents(PAGES_FILE).subarray(other, other + PAGE_BYTES));
+  },
+  'a lost write': (member) => {
+    const at = pageOf(member, 7);
+    const earlier = Buffer.from(member.disk.contents(PAGES_FILE).subarray(at, at + PAGE_BYTES));
+    earlier.write('stale', earlier.indexOf('value of 7.'));
+    seal(earlier, at / PAGE_BYTES, 1);
+    member.disk.overwrite(PAGES_FILE, at, earlier);
   },
 };
 const flipBit = present(DAMAGES['a flipped bit'], 'listed');
