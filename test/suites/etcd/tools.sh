@@ -16,8 +16,7 @@ mkdir -p "$bin"
 kubernetes=$(test/support/conda-programs.sh kubernetes)
 kubectl=$(test/support/conda-programs.sh kubectl)
 ln -sf "$kubernetes/kube-apiserver" "$kubectl/kubectl" "$bin"
-# With the flags of kind's build, so that both share Go's cache.
-compile() { CGO_ENABLED=0 go build -C test/e2e/kind/cmd/etcd -trimpath -ldflags '-s -w' -o "$bin/$1" "$2" >&2; } # PROGRAM PACKAGE
+compile() { go build -C test/e2e/kind/cmd/etcd -ldflags '-s -w' -o "$bin/$1" "$2" >&2; } # PROGRAM PACKAGE
 compile etcd .
 compile etcdctl go.etcd.io/etcd/etcdctl/v3
 compile benchmark go.etcd.io/etcd/v3/tools/benchmark
