@@ -49,7 +49,8 @@ spec:
       containers:
         - name: writer
           image: busybox:1.37
-          command: [sh, -ec, 'while date >> "/shared/files/$HOSTNAME.log"; do sleep 1; done']
+          # A write can fail while a member is down, so the loop continues after an error.
+          command: [sh, -c, 'while sleep 1; do date >> "/shared/files/$HOSTNAME.log"; done']
           volumeMounts:
             - { name: shared, mountPath: /shared, mountPropagation: HostToContainer }
       volumes:
