@@ -31,7 +31,8 @@ async function runPart(part: Part, heading: string, results: Results, around: Su
   const ended = obstacle === null ? await around.make(part) : ({ outcome: 'not run', report: obstacle } as const);
   if (ended === null) return false;
   const date = new Date().toISOString().slice(0, 10);
-  const seconds = Math.round((Date.now() - startMs) / 1000);
+  const earlierSeconds = around.env['ONLY_FAILED'] === 'yes' ? (results.of(part)?.seconds ?? 0) : 0;
+  const seconds = earlierSeconds + Math.round((Date.now() - startMs) / 1000);
   results.store(part, { command: part.command, ...circumstances, date, seconds, ...ended });
   if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
   return true;

@@ -139,6 +139,11 @@ function clients(report: Report): string {
   return `${report.table('Event')}\n${report.table('While slots move')}\nThe libraries were ${libraries.join(', ')}.`;
 }
 
+function clouds(report: Report): string {
+  const rows = report.rows('archive in').map((cells) => ['archive in', 'tests passed', 'failed'].map(cells));
+  return table(['Emulator', 'Tests passed', 'Failed'], rows);
+}
+
 function applications(report: Report): string {
   const rows = report
     .rows('application')
@@ -160,6 +165,7 @@ export function evidenceFigures(published: Published): Readonly<Record<string, s
     features: published.section('features', features),
     sites: published.section('sites', sites),
     'large data': published.section('large-data', stepsOnKind),
+    clouds: published.section('clouds', clouds),
     soak: published.section('soak', soak),
     clients: published.section('clients', clients),
     applications: published.section('applications', applications),

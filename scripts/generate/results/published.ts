@@ -37,7 +37,11 @@ export class Published {
 
   /** The same with the name of the part, which reruns it. */
   section(name: string, describe: (report: Report) => string): string {
-    return `${this.text(name, (report) => `${describe(report).trimEnd()}\n\nRerun: \`make evidence PART=${name}\``)}\n`;
+    const paragraphsOf = (report: Report): string =>
+      [describe(report).trimEnd(), report.remark('Repeated after a failure'), `Rerun: \`make evidence PART=${name}\``]
+        .filter((paragraph) => paragraph !== null)
+        .join('\n\n');
+    return `${this.text(name, paragraphsOf)}\n`;
   }
 
   /** The benchmarks run alone, and then the simulations beside the suites (test/evidence/run-parts.ts). */

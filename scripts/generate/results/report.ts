@@ -59,6 +59,11 @@ export class Report {
     return table(head, rows);
   }
 
+  /** The line that begins with this text, which a report may lack. */
+  remark(start: string): string | null {
+    return this.#text.split('\n').find((line) => line.startsWith(start)) ?? null;
+  }
+
   /** The groups of the first match. */
   match(pattern: RegExp): readonly string[] {
     const found = pattern.exec(this.#text);
