@@ -1,5 +1,6 @@
 /** Recovers a StorageCluster: its members report their data through the API server, and the best one recovers itself. */
 import { generationPatch } from '../api/generation-file.ts';
+import type { NodeStatus } from '../api/node-status.ts';
 import { LABELS, parseStatus } from '../api/storage-cluster.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { generationNumberIn } from '../base/ids.ts';
@@ -8,6 +9,7 @@ import { CLAIMS, SECRETS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
 import { claimName, ordinalOfClaim, shardNamed, statefulSetName } from '../operator/render/names.ts';
 import { tlsSecretName } from '../operator/render/tls.ts';
 import type { NodeAnswers } from '../operator/observe/nodes.ts';
+import { emptyFolder } from '../backup/recovery/folder-report.ts';
 import type { FolderReport } from '../backup/recovery/folder-report.ts';
 import { chooseFolder } from '../backup/recovery/judge.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../system/command.ts';
@@ -50,7 +52,7 @@ export async function remainingMembers(
     return nodes;
   };
   const nodes = await query();
-  const running = [...nodes].filter(([, node]) => node.kind === 'answered').map(([member]) => member);
+  const running = answering(nodes);
   if (running.length === 0)
     throw new CommandError(
       EXIT_FAILED,
@@ -61,7 +63,11 @@ export async function remainingMembers(
     next: `The operator replaces the other members; see \`kubectl quorate status ${name} --watch\`.`,
     inspect: async (options) => {
       const reports: FolderReport[] = [];
-      for (const member of running) {
+      for (const [member, status] of running) {
+        if (isEmpty(status)) {
+          reports.push(emptyFolder(member, status.memberId));
+          continue;
+        }
         const report = await access.proxy.folder(member, token);
         if (!report.ok) throw new CommandError(EXIT_FAILED, `failed to inspect the data of ${member}: ${report.reason.message}`);
         reports.push(report.value);
@@ -72,8 +78,8 @@ export async function remainingMembers(
       // The other members may have come back while the user was deciding.
       const answers = await query();
       const { path, clusterId } = best.folder;
-      const survivors = [...answers].flatMap(([member, node]) =>
-        node.kind === 'answered' && member !== path ? [{ id: node.status.memberId, name: member }] : [],
+      const survivors = answering(answers).flatMap(([member, status]) =>
+        member === path || isEmpty(status) ? [] : [{ id: status.memberId, name: member }],
       );
       const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
       const answer = await access.proxy.recover(path, request, token);
@@ -92,6 +98,15 @@ export async function remainingMembers(
       throw new CommandError(EXIT_FAILED, `failed to recover ${path}: ${message}; ${outcome}`);
     },
   };
+}
+
+function answering(nodes: NodeAnswers['nodes']): readonly (readonly [string, NodeStatus])[] {
+  return [...nodes].flatMap(([member, node]) => (node.kind === 'answered' ? [[member, node.status] as const] : []));
+}
+
+/** The operator may delete such a pod at any moment, to give it back its old volume. So a recovery must not depend on it. */
+function isEmpty({ clusterId, halt }: NodeStatus): boolean {
+  return clusterId === null && halt === null;
 }
 
 /** The operator does this too, so a user may lack the permission. */

@@ -63,3 +63,7 @@ export type FolderReport =
   | MemberFolder
   /** Not a member's folder, its identity is damaged, or it never belonged to a cluster. */
   | { readonly type: 'unusable'; readonly path: string; readonly message: string };
+
+export function emptyFolder(path: string, memberId: string): FolderReport {
+  return { type: 'unusable', path, message: `member ${memberId} never joined a cluster, so it has no data` };
+}

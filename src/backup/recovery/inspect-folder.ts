@@ -15,6 +15,7 @@ import { salvageLog } from '../../disk/salvage.ts';
 import type { SnapshotFiles } from '../../disk/snapshot-files.ts';
 import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Identity, LogDamage, Membership } from '../../disk/types.ts';
+import { emptyFolder } from './folder-report.ts';
 import type { FolderReport, LogFacts, LogReading } from './folder-report.ts';
 import { SavedStates } from '../../disk/saved-states.ts';
 
@@ -43,7 +44,7 @@ export async function inspectFolder(disk: Disk, path: string): Promise<Inspectio
   const read = await readIdentity(disk);
   if (!read.ok) return unusable(`${read.reason.file}: ${read.reason.message}`);
   const identity = read.value;
-  if (identity.membership === null) return unusable(`member ${identity.memberId} never joined a cluster, so it has no data`);
+  if (identity.membership === null) return { report: emptyFolder(path, identity.memberId), content: null };
   return inspectMember(disk, path, identity, identity.membership);
 }
 

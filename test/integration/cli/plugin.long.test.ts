@@ -1,6 +1,6 @@
 /** `kubectl quorate` against three real members, reached as in a real cluster: through the API server, with a user's permissions. */
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
@@ -64,6 +64,12 @@ function putObjects(): void {
 
 function deny(matches: (request: FakeRequest) => boolean): void {
   server.fail({ type: 'answer', status: 403, reason: 'Forbidden' }, matches, Number.MAX_SAFE_INTEGER);
+}
+
+function deleteAfterFirstCall({ name }: LocalMember): void {
+  let calls = 0;
+  const isLate = ({ place }: FakeRequest) => place.subresource === 'proxy' && place.name!.includes(name) && (calls += 1) > 1;
+  server.fail({ type: 'answer', status: 404, reason: 'NotFound' }, isLate, Number.MAX_SAFE_INTEGER);
 }
 
 beforeAll(async () => {
@@ -415,10 +421,11 @@ test('recover is rejected while there is a quorum; without one, the last member 
     );
     return ends.every((end) => end !== undefined && end === ends[0]);
   });
-  for (const member of cluster.members.filter((each) => each !== left)) {
-    server.objects.remove('v1/pods', NAMESPACE, member.name);
-    await cluster.kill(member);
-  }
+  const [gone, emptied] = cluster.members.filter((each) => each !== left) as [LocalMember, LocalMember];
+  server.objects.remove('v1/pods', NAMESPACE, gone.name);
+  for (const member of [gone, emptied]) await cluster.kill(member);
+  rmSync(emptied.folder, { recursive: true });
+  await cluster.start(emptied);
   await eventually('there is no leader', async () => (await cluster.status(left))?.replication?.leader === null);
 
   const clusters = 'quorate.io/v1alpha1/storageclusters';
@@ -428,6 +435,10 @@ test('recover is rejected while there is a quorum; without one, the last member 
   expect(await recover()).toMatchObject({ code: 1, refusal: { code: 'already-recovered' } });
   server.objects.put(clusters, stored);
 
+  deleteAfterFirstCall(left);
+  expect(await recover([])).toMatchObject({ code: 1, err: expect.stringContaining(`inspect the data of ${left.name}`) });
+  server.forgive();
+  deleteAfterFirstCall(emptied);
   expect(await recover([])).toMatchObject({ code: 0, err: '', verdict: { best: left.name }, recovered: null });
   expect((await cluster.status(left))?.memberId).toBe(before.memberId);
   expect((await run(['recover', 'orders', '--confirm', 'another'])).code).toBe(1);
