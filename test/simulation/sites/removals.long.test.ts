@@ -1,7 +1,6 @@
 /** A standby shrinks from three members to one while its link brings the content of objects (rule S26). */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { CHUNKS_PER_CALL_MAX } from '../../../src/api/site-calls.ts';
-import type { SiteRequest } from '../../../src/api/site-calls.ts';
 import { ContentTransfer } from '../../../src/backup/sites/content-transfer.ts';
 import { OwnShard } from '../../../src/backup/sites/own-shard.ts';
 import type { Blob } from '../../../src/s3/objects/records.ts';
@@ -49,14 +48,11 @@ async function shrink(world: TwoSites, hasContent = false): Promise<void> {
 
 /** Runs `act` once, when the link is about to send entries to its leader. */
 function beforeEntries(act: (sendFirst: () => Promise<unknown>) => Promise<void>): void {
-  const send = Reflect.get(OwnShard.prototype, 'change');
-  const spy = jest.spyOn(OwnShard.prototype, 'change');
-  spy.mockImplementation(async function (this: OwnShard, request: SiteRequest) {
-    if (request.type === 'follow') {
-      spy.mockRestore();
-      await act(() => this.change({ ...request, payloads: request.payloads.slice(0, 1) }));
-    }
-    return send.call(this, request);
+  const spy = jest.spyOn(OwnShard.prototype, 'follow');
+  spy.mockImplementation(async function (this: OwnShard, request, onWritten) {
+    spy.mockRestore();
+    await act(() => this.follow({ ...request, payloads: request.payloads.slice(0, 1) }));
+    return this.follow(request, onWritten);
   });
 }
 
