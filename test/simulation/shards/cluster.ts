@@ -24,7 +24,8 @@ const LIMITS = {
   ...defaultLimits(null),
   segmentBytes: 128 * KIB,
   snapshotLogBytes: 256 * KIB,
-  keptLogBytesMax: 16 * 1024,
+  logMemoryBytesMax: 64 * KIB,
+  keptLogBytesMax: 16 * KIB,
   trailingEntries: 20,
   trailingBytesMax: 64 * KIB,
 };
