@@ -41,8 +41,8 @@ export async function remainingMembers(
     .filter((claim) => ordinalOfClaim(shardNamed(name, shard), claim.metadata.name) !== null)
     .map(({ metadata: { labels } }) => generationNumberIn(labels?.[LABELS.generation]));
   const newestGeneration = Math.max(recorded.value.generation?.number ?? 0, ...generations);
-  const pods = await access.pods(name, shard);
   const query = async (): Promise<NodeAnswers['nodes']> => {
+    const pods = await access.pods(name, shard);
     const { leader, nodes } = await queryMembers(access.proxy, pods, new AbortController().signal);
     if (leader !== null)
       throw new CommandError(
@@ -76,11 +76,15 @@ export async function remainingMembers(
     },
     recover: async ({ best, dropped }, { acceptsDamage }) => {
       // The other members may have come back while the user was deciding.
-      const answers = await query();
+      const holders = answering(await query()).filter(([, status]) => !isEmpty(status));
+      const [returned] = holders.find(([, { memberId }]) => running.every(([, seen]) => seen.memberId !== memberId)) ?? [];
+      if (returned !== undefined)
+        throw new CommandError(
+          EXIT_FAILED,
+          `${returned} has come back, and may have newer data; nothing was changed, so run the command again`,
+        );
       const { path, clusterId } = best.folder;
-      const survivors = answering(answers).flatMap(([member, status]) =>
-        member === path || isEmpty(status) ? [] : [{ id: status.memberId, name: member }],
-      );
+      const survivors = holders.flatMap(([member, { memberId }]) => (member === path ? [] : [{ id: memberId, name: member }]));
       const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
       const answer = await access.proxy.recover(path, request, token);
       if (answer.ok) {

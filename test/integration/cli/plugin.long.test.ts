@@ -1,6 +1,9 @@
 /** `kubectl quorate` against three real members, reached as in a real cluster: through the API server, with a user's permissions. */
 import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
@@ -422,11 +425,21 @@ test('recover is rejected while there is a quorum; without one, the last member 
     return ends.every((end) => end !== undefined && end === ends[0]);
   });
   const [gone, emptied] = cluster.members.filter((each) => each !== left) as [LocalMember, LocalMember];
-  server.objects.remove('v1/pods', NAMESPACE, gone.name);
+  const replaying = { ...(await cluster.status(gone)), state: 'joining', replication: null };
   for (const member of [gone, emptied]) await cluster.kill(member);
   rmSync(emptied.folder, { recursive: true });
   await cluster.start(emptied);
   await eventually('there is no leader', async () => (await cluster.status(left))?.replication?.leader === null);
+
+  const returning = createServer((_, response) =>
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(replaying)),
+  );
+  await once(returning.listen(0, '127.0.0.1'), 'listening');
+  server.podOrigins.set(gone.name, `http://127.0.0.1:${(returning.address() as AddressInfo).port}`);
+  server.fail({ type: 'answer', status: 404, reason: 'NotFound' }, ({ place }) => place.name?.includes(gone.name) === true, 1);
+  const overtaken = await recover().finally(() => returning.close());
+  expect(overtaken).toMatchObject({ code: 1, err: expect.stringContaining(`${gone.name} has come back`) });
+  server.objects.remove('v1/pods', NAMESPACE, gone.name);
 
   const clusters = 'quorate.io/v1alpha1/storageclusters';
   const stored = present(server.objects.get(clusters, NAMESPACE, 'orders'), 'the object was stored');
@@ -446,8 +459,10 @@ test('recover is rejected while there is a quorum; without one, the last member 
   const claims = 'v1/persistentvolumeclaims';
   server.objects.put(claims, { metadata: { namespace: NAMESPACE, name: `data-${left.name}` } });
   server.objects.put('v1/secrets', { metadata: { namespace: NAMESPACE, name: 'orders-members-tls' } });
+  server.forgive();
   const done = await recover();
   expect(done).toMatchObject({ code: 0, err: '' });
+  expect(server.requests.findLast(({ method }) => method === 'POST')?.body).toMatchObject({ survivors: [] });
   const claim = server.objects.get(claims, NAMESPACE, `data-${left.name}`);
   expect(claim?.metadata.labels).toEqual({ 'quorate.io/generation': '2' });
   expect(server.objects.get('v1/secrets', NAMESPACE, 'orders-members-tls')).toMatchObject({
