@@ -22,6 +22,14 @@ function circumstancesOf(part: Part, around: Surroundings): Circumstances {
   return { commit, product, tests: around.digestOfTests(part), machine };
 }
 
+/** If only some files were repeated, the others haven't seen the new code. So the result keeps the circumstances of the whole run. */
+function afterEarlier(result: Result, earlier: Result | null): Result {
+  const remark = /^Repeated after a failure: .*/m;
+  if (earlier === null || !remark.test(result.report)) return result;
+  const report = result.report.replace(remark, `$&, at commit ${result.commit}. The others ran at ${earlier.commit}.`);
+  return { ...earlier, seconds: earlier.seconds + result.seconds, outcome: result.outcome, report };
+}
+
 /** Returns false if it was interrupted. */
 async function runPart(part: Part, heading: string, results: Results, around: Surroundings): Promise<boolean> {
   const circumstances = circumstancesOf(part, around);
@@ -31,9 +39,8 @@ async function runPart(part: Part, heading: string, results: Results, around: Su
   const ended = obstacle === null ? await around.make(part) : ({ outcome: 'not run', report: obstacle } as const);
   if (ended === null) return false;
   const date = new Date().toISOString().slice(0, 10);
-  const earlierSeconds = around.env['ONLY_FAILED'] === 'yes' ? (results.of(part)?.seconds ?? 0) : 0;
-  const seconds = earlierSeconds + Math.round((Date.now() - startMs) / 1000);
-  results.store(part, { command: part.command, ...circumstances, date, seconds, ...ended });
+  const seconds = Math.round((Date.now() - startMs) / 1000);
+  results.store(part, afterEarlier({ command: part.command, ...circumstances, date, seconds, ...ended }, results.of(part)));
   if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
   return true;
 }
@@ -55,6 +62,8 @@ export async function runParts(
       started += 1;
       const heading = `[${started}/${parts.length}] ${part.name}`;
       if (!repeats && results.hasPassed(part, circumstancesOf(part, around))) around.say(`${heading}: has passed with this code`);
+      else if (around.env['ONLY_FAILED'] === 'yes' && results.of(part)?.outcome !== 'failed')
+        around.say(`${heading}: hasn't failed`);
       else if (!(await runPart(part, heading, results, around))) return false;
     }
     return true;

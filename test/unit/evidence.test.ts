@@ -58,6 +58,19 @@ test('a result counts only for its product, its tests, its machine and its comma
   expect(await run({}, { product: 'two', machine: 'there', digestOfTests: changed })).toBe('b');
 });
 
+test('repeating the failed files of a part does not count as a run with the new code', async () => {
+  await run({ b: 'failed' });
+  const make: Surroundings['make'] = async () => ({ outcome: 'passed', report: 'Repeated after a failure: x.ts\n' });
+  const fixed = { commit: 'c2', product: 'two' };
+  await run({}, { ...fixed, env: { ONLY_FAILED: 'yes' }, make });
+  expect(parts.map((part) => results.of(part))).toMatchObject([
+    { report: 'report of a' },
+    { outcome: 'passed', commit: 'c1', report: 'Repeated after a failure: x.ts, at commit c2. The others ran at c1.\n' },
+    { report: 'report of c' },
+  ]);
+  expect(await run({}, fixed)).toBe('abc');
+});
+
 test('jobs with different code have different digests', () => {
   const digests = ['bench', 'suite', 'sim', 'mutants'].map((command) => digestOfTests({ name: 'a', kind: 'suite', command }));
   expect(new Set(digests).size).toBe(4);
