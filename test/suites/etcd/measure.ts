@@ -116,7 +116,8 @@ async function fillUp(suite: Suite, valueBytes: number): Promise<void> {
   const value = Buffer.alloc(valueBytes, 'v');
   let [keys, error] = [0, ''];
   for (; error === ''; keys += 100) {
-    const keyOf = (at: number): Buffer => Buffer.from(`/registry/pods/${((keys + at) * 7919) % 999_983}`.padEnd(KEY_BYTES, '-'));
+    const keyOf = (at: number): Buffer =>
+      Buffer.from(`/registry/pods/${((keys + at) * 7919) % 9_999_991}`.padEnd(KEY_BYTES, '-'));
     const success = Array.from({ length: 100 }, (_, at) => ({ requestPut: { key: keyOf(at), value } }));
     error = await txn(client, { success }).then(() => '', errorMessage);
   }
