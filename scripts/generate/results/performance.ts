@@ -45,7 +45,7 @@ function hitRatio(report: Report): string {
 
 function largeData(report: Report): string {
   const inMs = (cell: string): string => cell && `${cell} ms`;
-  const rows = ['loading 8', 'loading the other', 'backup', 'a second member', 'both members'].map((name) => {
+  const rows = ['loading 8', 'loading the other', 'writes only', 'backup', 'a second member', 'both members'].map((name) => {
     const cells = report.row('phase', name);
     return [
       capitalized(cells('phase')),
