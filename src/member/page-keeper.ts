@@ -89,6 +89,8 @@ export class PageKeeper {
 
   onTick(): void {
     const { store, memory, limits, replica } = this.#parts;
+    // It may have shrunk since the last tick, and must not grow back into that memory.
+    memory.cacheBytes = Math.min(memory.cacheBytes, store.cache.bytes);
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
     replica.state.readAhead.runsWrites = replica.status.role === 'leader';

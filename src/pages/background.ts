@@ -145,7 +145,8 @@ export class Background {
     const outcome: { error: Error | null } = { error: null };
     const own = new Set<Promise<void>>();
     for (const number of numbers) {
-      while (this.#writes.size >= WRITES_AT_ONCE) await Promise.race(this.#writes);
+      // A frame that is being written can't be freed. If writes overlapped, one could always be in the way (rule S17).
+      while (this.#writes.size >= (cache.isOversized ? 1 : WRITES_AT_ONCE)) await Promise.race(this.#writes);
       if (outcome.error || cache.isClosed) break;
       const frame = frames.find(number);
       if (!isDue(frame) || cache.writing.has(number)) continue;
@@ -154,6 +155,7 @@ export class Background {
         outcome.error ??= error;
         this.#writes.delete(write);
         own.delete(write);
+        if (!error && cache.isOversized && !cache.isClosed) cache.resize(cache.bytesMax);
       });
       this.#writes.add(write);
       own.add(write);

@@ -109,6 +109,11 @@ export class Cache {
     return this.frames.count + this.frames.arenaFrames > this.#framesMax && this.frames.used + SAMPLE_FRAMES > this.frames.count;
   }
 
+  /** Whether it still has to shrink. */
+  get isOversized(): boolean {
+    return this.frames.count > this.#framesMax;
+  }
+
   /** Whether changes pile up because the disk doesn't take them. */
   get isStuck(): boolean {
     return this.writeError !== null && 2 * this.dirtyFrames > this.#framesMax;
@@ -119,7 +124,7 @@ export class Cache {
     const { frames } = this;
     this.#framesMax = Math.max(framesOf(bytesMax), frames.arenaFrames);
     this.step += 1;
-    while (frames.count > this.#framesMax) {
+    while (this.isOversized) {
       for (let frame = frames.count - frames.arenaFrames; frame < frames.count; frame += 1)
         if (frames.numberOf(frame) !== NO_PAGE && !this.#evict(frame)) return;
       frames.removeArena();
