@@ -101,11 +101,12 @@ export class PeerConnection {
     return this.#isRefused;
   }
 
-  send(frame: OutgoingFrame): boolean {
+  /** @param share the part of the lane's queue that may be in use */
+  send(frame: OutgoingFrame, share: number): boolean {
     const link = this.#link;
     if (this.#state !== 'open' || !link || link.isDestroyed) return false;
     const restBytes = frame.rest ? partsLength(frame.rest) : 0;
-    if (!this.#admit(link, frame, restBytes)) return false;
+    if (!this.#admit(link, frame, restBytes, share * QUEUE_BYTES_MAX[this.#lane])) return false;
     const { featureLevel } = this.#events.identity();
     const sentAtMs = this.#options.clock.wallMs();
     const mayBeLong = frame.type === 'protocol' || frame.type === 'forward-request' || frame.type === 'forward-answer';
@@ -119,18 +120,18 @@ export class PeerConnection {
   }
 
   /** Whether the queue has room for the frame. */
-  #admit(link: PeerLink, frame: OutgoingFrame, restBytes: number): boolean {
+  #admit(link: PeerLink, frame: OutgoingFrame, restBytes: number, bytesMax: number): boolean {
     // The first frame of an answer was admitted for all of them.
     if (frame.type === 'forward-answer' && frame.offset > 0) return true;
     const bytes = frame.type === 'forward-answer' ? frame.totalBytes : 'bytes' in frame ? frame.bytes.length + restBytes : 0;
     const isLong = bytes > FRAME_BYTES_MAX;
     const { waitingBytes } = link;
-    if (!isLong && waitingBytes <= QUEUE_BYTES_MAX[this.#lane]) return true;
+    if (!isLong && waitingBytes <= bytesMax) return true;
     const { sentBytes } = link;
     const longBytes = Math.max(0, this.#long.end - Math.max(this.#long.start, sentBytes));
     // A second long message of the protocol may well be a repetition, with a copy of the same entry.
     const countedBytes = isLong && frame.type === 'protocol' ? waitingBytes : waitingBytes - longBytes;
-    if (countedBytes > QUEUE_BYTES_MAX[this.#lane]) return false;
+    if (countedBytes > bytesMax) return false;
     const start = sentBytes + waitingBytes;
     if (isLong && bytes > longBytes) this.#long = { start, end: start + bytes };
     return true;

@@ -62,7 +62,9 @@ export class MemberNetwork implements PeerNetwork {
   }
 
   send(to: PeerAddress, lane: Lane, frame: OutgoingFrame): boolean {
-    return !this.#closed && this.#connection(to, lane).send(frame);
+    if (this.#closed) return false;
+    const connection = this.#connection(to, lane);
+    return connection.send(frame, frame.isUnawaited === true ? 1 / this.#outbound[lane].size : 1);
   }
 
   flush(): void {

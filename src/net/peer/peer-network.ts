@@ -11,13 +11,17 @@ export interface PeerAddress {
   readonly name: string;
 }
 
+export type OutgoingFrame = PeerFrame & {
+  /** In frames of the protocol and forwarded requests, this continues `bytes`. The receiver gets it all as `bytes`. */
+  readonly rest?: readonly BytePart[];
+  /** Nothing slows its sender, so the members share the size of one queue for such frames (rule S17). */
+  readonly isUnawaited?: boolean;
+};
+
 /**
  * A best-effort network: frames may be lost, and each lane delivers the others in order. Two members exchange frames only after
  * each has sent the other its record of the other's acknowledgements (rule S12).
  */
-/** In frames of the protocol and forwarded requests, `rest` continues `bytes`. The receiver gets it all as `bytes`. */
-export type OutgoingFrame = PeerFrame & { readonly rest?: readonly BytePart[] };
-
 export interface PeerNetwork {
   /**
    * False if the frame was dropped immediately: not connected yet, or the lane's queue is full. The bytes of a `protocol` frame

@@ -16,7 +16,7 @@ import { PlainWriter } from '../../system/plain-writer.ts';
 interface TcpNetworkOptions extends TcpTransportOptions, Omit<MemberNetworkOptions, 'transport'> {}
 
 const KEEP_ALIVE_DELAY_MS = 5000;
-/** Longer bytes are passed to the socket in pieces. It reports progress only for whole writes, and TLS copies each write. */
+/** More is passed to the socket in pieces. It joins all that waits into one write, reports progress only for whole ones, and TLS copies each twice. */
 const PIECE_BYTES_MAX = 2 * 1024 * 1024;
 
 export interface TcpTransportOptions {
@@ -47,7 +47,7 @@ class TcpLink implements PeerLink {
   /** What was written in this turn of the event loop. */
   #turn: BytePart[] | null = null;
   #turnBytes = 0;
-  /** What has not been passed to the socket yet: long bytes, and everything after them. */
+  /** What has not been passed to the socket yet. */
   readonly #queue: BytePart[] = [];
   #queuedBytes = 0;
   /** How much of the first part has been passed. */
@@ -120,7 +120,7 @@ class TcpLink implements PeerLink {
   }
 
   #stream(bytes: Uint8Array, isShared: boolean): void {
-    if (this.#queue.length > 0 || bytes.length > PIECE_BYTES_MAX) {
+    if (this.#queue.length > 0 || this.#socket.writableLength + bytes.length > PIECE_BYTES_MAX) {
       this.#queuedBytes += bytes.length;
       if (this.#queue.push({ bytes, isShared }) === 1) this.#passQueued();
     } else this.#pass(bytes, isShared);
@@ -134,7 +134,7 @@ class TcpLink implements PeerLink {
 
   /** Passes one piece to the socket, and continues when that is written. Until then, its part stays in the queue. */
   #passQueued(): void {
-    let roomBytes = PIECE_BYTES_MAX;
+    let roomBytes = PIECE_BYTES_MAX - this.#socket.writableLength;
     let passed = 0;
     for (const { bytes, isShared } of this.#queue) {
       if (bytes.length > roomBytes) break;
@@ -156,7 +156,9 @@ class TcpLink implements PeerLink {
         this.#passedBytes = 0;
         if (!part.isShared && part.bytes.length >= OWN_MEMORY_BYTES_MIN) freeMemory(part.bytes);
       }
+      this.#socket.cork();
       this.#passQueued();
+      this.#socket.uncork();
     });
   }
 

@@ -4,6 +4,7 @@
  */
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { TLSSocket } from 'node:tls';
 import type { Holders } from '../../base/memory/holders.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -11,6 +12,7 @@ import { freeMemory } from '../../base/free-memory.ts';
 import type { LazyOutput, OutputSink } from '../resp/encoder.ts';
 import { STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
 import { LAZY_PIECE_BYTES } from '../../base/reply-size.ts';
+import { shortenWrites } from '../../net/tls/short-writes.ts';
 import { PlainWriter } from '../../system/plain-writer.ts';
 import { isPageError } from '../../pages/page-file.ts';
 
@@ -52,6 +54,7 @@ export class SocketOutput implements OutputSink {
     this.#socket = socket;
     this.#plain = new PlainWriter(socket);
     this.#onSent = onSent;
+    if (socket instanceof TLSSocket) shortenWrites(socket);
   }
 
   get unreadBytes(): number {

@@ -3,7 +3,7 @@
  * SOAK_SEED, SOAK_MINUTES, SOAK_MEMORY (such as 5Gi) and SOAK_ONLY (a pattern for workloads) change the run,
  * and SOAK_TRACE=yes prints the memory and the waits of each episode, and the 99th percentiles at the end.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
 import { expect, test } from '@jest/globals';
 import { quantityToInteger } from '../../../src/api/quantity.ts';
@@ -34,7 +34,7 @@ async function repeat({ isOver }: Episode, clients: number, call: (client: numbe
   await Promise.all(Array.from({ length: clients }, loop));
 }
 
-const tls = newTlsFiles({ clients: 'AcceptBoth', members: 'Disabled', http: 'Disabled' });
+const tls = newTlsFiles({ clients: 'AcceptBoth', members: 'Require', http: 'Disabled' });
 
 const reconnect: Workload = async ({ connect, isOver }) => {
   const context = createSecureContext({ ca: tls['ca.crt'] });
@@ -44,6 +44,21 @@ const reconnect: Workload = async ({ connect, isOver }) => {
     if (client % 100 === 0) await nextTurn();
   }
 };
+
+/** The pause is long enough that publishers stop waiting for these members, and too short to end their connections. */
+function messagesDuringPause(cluster: LocalCluster): Workload {
+  return async (episode) => {
+    const clients = Array.from({ length: 12 }, () => episode.connect());
+    const message = Buffer.alloc(50_000, 'm');
+    const publish = async (client: number): Promise<unknown> =>
+      (await clients[client]!.run(Array.from({ length: 20 }, () => ['PUBLISH', 'nobody', message]))) || sleep(200);
+    const signal = (name: string): void => {
+      for (const member of cluster.members.slice(1)) if (cluster.isRunning(member)) process.kill(cluster.processId(member), name);
+    };
+    signal('SIGSTOP');
+    await Promise.all([repeat(episode, clients.length, publish), sleep(2900).then(() => signal('SIGCONT'))]);
+  };
+}
 
 function otherInterfaces(cluster: LocalCluster): Record<string, Workload> {
   const memberFor = ({ random }: Episode): LocalMember => present(cluster.members[random.below(3)], 'a member');
@@ -112,7 +127,12 @@ test(
         durationMs: DURATION_MS,
         scale: Math.ceil(LIMIT_BYTES / (1024 * MIB)),
         only: SOAK_ONLY === undefined ? undefined : new RegExp(SOAK_ONLY),
-        more: { ...otherInterfaces(cluster), '5,000 clients that reconnect with TLS': reconnect, 'a restart': restart },
+        more: {
+          ...otherInterfaces(cluster),
+          '5,000 clients that reconnect with TLS': reconnect,
+          'a restart': restart,
+          'messages while members pause': messagesDuringPause(cluster),
+        },
         wasRestarted: (position) => restarted.has(cluster.members[position]),
         ...(SOAK_TRACE === undefined ? {} : { onEpisode: trace }),
       });

@@ -1,5 +1,4 @@
-import { connect, createServer } from 'node:net';
-import type { Socket } from 'node:net';
+import { connect, createServer, Socket } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import {
   AnswerAssembler,
@@ -360,6 +359,38 @@ describe('the network between members', () => {
     const outcome = frames.flatMap((frame) => (frame.type === 'forward-answer' ? assembler.push(frame) : []))[0]?.outcome;
     expect(outcome?.type === 'replied' && outcome.reply.type === 'bulk' && value.equals(outcome.reply.bytes)).toBe(true);
     expect(value.length).toBe(101 * 1024 * 1024);
+  });
+
+  test('S17: a backlog of short frames reaches the socket in parts, because TLS copies each write twice', async () => {
+    const [a, b] = [new TestPeer('a'), new TestPeer('b')];
+    const network = await listen(a);
+    await listen(b);
+    await sendUntilTaken(a, b, protocol('first'), 'bulk');
+    let mostBytes = 0;
+    const writev = Reflect.get(Socket.prototype, '_writev')!;
+    const spy = jest.spyOn(Socket.prototype as Required<Socket>, '_writev').mockImplementation(function (this: Socket, ...call) {
+      mostBytes = Math.max(mostBytes, this.writableLength);
+      writev.apply(this, call);
+    });
+    const texts = Array.from({ length: 300 }, (_, at) => String(at).padEnd(100_000));
+    for (const text of texts) network.send(b.self, 'bulk', protocol(text));
+    await eventually('all frames have arrived', () => b.frames.length > texts.length).finally(() => spy.mockRestore());
+    expect(mostBytes / 2 ** 20).toBeCloseTo(2, 0);
+    expect(b.frames.slice(1).every(({ frame }, at) => 'bytes' in frame && String(frame.bytes) === texts[at])).toBe(true);
+  });
+
+  test('S17: frames that nobody waits for take one queue for all members, and leave room for others', async () => {
+    const [a, others] = [new TestPeer('a'), ['b', 'c', 'd', 'e'].map((name) => new TestPeer(name))];
+    const network = await listen(a);
+    for (const peer of others) {
+      await listen(peer);
+      await sendUntilTaken(a, peer, protocol('first'), 'bulk');
+    }
+    const frame = { type: 'channel-calls', request: 1, afterIndex: 0, bytes: Buffer.alloc(2 ** 20) } as const;
+    let mib = 0;
+    for (const peer of others) while (network.send(peer.self, 'bulk', { ...frame, isUnawaited: true })) mib += 1;
+    expect(mib).toBe(96);
+    expect(others.map((peer) => network.send(peer.self, 'bulk', frame))).not.toContain(false);
   });
 
   test('a peer whose process has ended is gone as soon as its machine refuses a connection', async () => {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
+import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, expect, test } from '@jest/globals';
 import { SocketOutput } from '../../../../src/redis/sessions/socket-output.ts';
 import { decodeForwardAnswers, encodeForwardAnswers } from '../../../../src/member/writes/forwarding.ts';
@@ -8,6 +9,7 @@ import { arrayReply, bulkReply, integerReply, materialize, OK } from '../../../.
 import type { LazyReply, Reply } from '../../../../src/base/reply.ts';
 import { encodeReply, ReplyEncoder } from '../../../../src/redis/resp/encoder.ts';
 import { eventually } from '../../../support/system.ts';
+import { newTlsFiles } from '../../../support/tls.ts';
 
 const sockets: Socket[] = [];
 afterEach(() => {
@@ -79,4 +81,26 @@ test('a lazy reply is created only as the client reads, and ends when the client
   client.destroy();
   await eventually('the iteration has ended', () => hasEnded);
   expect(created).toBeLessThan(length / 10);
+});
+
+test('S17: TLS encrypts a backlog of short messages in parts', async () => {
+  const files = newTlsFiles();
+  const server = createTlsServer({ cert: files['tls.crt'], key: files['tls.key'] }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connectTls({ port: (server.address() as AddressInfo).port, host: '127.0.0.1', ca: files['ca.crt'] });
+  const [socket] = (await once(server, 'secureConnection')) as [Required<Socket>];
+  server.close();
+  sockets.push(client, socket);
+  const counts: number[] = [];
+  const writev = socket._writev.bind(socket);
+  socket._writev = (chunks, done) => {
+    counts.push(chunks.length);
+    writev(chunks, done);
+  };
+  const output = new SocketOutput(socket, { bytesSent: 0 }, () => undefined);
+  const messages = Array.from({ length: 10_000 }, (_, at) => Buffer.from(String(at).padEnd(1024)));
+  for (const message of messages) output.send(message);
+  output.finish(() => socket.end());
+  expect(Buffer.concat(await client.toArray()).equals(Buffer.concat(messages))).toBe(true);
+  expect(Math.max(...counts)).toBe(1024);
 });
