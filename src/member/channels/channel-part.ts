@@ -78,7 +78,7 @@ export class ChannelPart implements ReplicaComponent {
   /** As the leader, this member has applied an entry in this turn that published something. */
   #hasPublished = false;
   readonly #rounds = new Map<number, Round>();
-  /** Members whose last answer is overdue, and when they last missed a deadline. They get calls while their queue has room. */
+  /** Members whose last answer is overdue, and when they last missed a deadline. They get messages while their queue has room. */
   readonly #silent = new Map<MemberId, number>();
 
   constructor(
@@ -186,8 +186,13 @@ export class ChannelPart implements ReplicaComponent {
   /** Returns the members that the calls were sent to. */
   #send({ id, configuration }: CoreStatus, request: number, calls: readonly ChannelCall[]): readonly Member[] {
     const frame = { type: 'channel-calls', request, afterIndex: this.#held.publishedIndex, bytes: encodeCalls(calls) } as const;
+    const hasMessages = calls.some(({ type }) => type === 'publish' || type === 'event');
     const send = (member: Member): boolean =>
-      this.#replica.network.send(member, 'bulk', this.#silent.has(member.id) ? { ...frame, isUnawaited: true } : frame);
+      this.#replica.network.send(
+        member,
+        'bulk',
+        hasMessages && this.#silent.has(member.id) ? { ...frame, isUnawaited: true } : frame,
+      );
     return configuration.members.filter((member) => member.id !== id && send(member));
   }
 

@@ -13,8 +13,17 @@ export const SHARED_MESSAGE_BYTES_MIN = 2048;
 /** What a subscriber needs to refer to a message. */
 const REFERENCE_BYTES = 64;
 
+/** TLS encrypts a copy for each subscriber. All of them together get this much at a time, but each at least one record. */
+const ENCRYPTED_BYTES_MAX = 8 * 1024 * 1024;
+const TLS_RECORD_BYTES = 16 * 1024;
+
+export interface OutputPart extends BytePart {
+  /** The most that one write over TLS may take. */
+  readonly tlsWriteBytesMax?: number;
+}
+
 export interface SharedMessage {
-  readonly part: BytePart;
+  readonly part: OutputPart;
   readonly shareBytes: number;
   readers: number;
   /** The shares of those that have read it. */
@@ -30,7 +39,8 @@ export function sharedMessage(items: readonly Reply[], protocol: RespVersion, su
   if (known[protocol]) return known[protocol];
   const bytes = encodeReply({ type: 'push', items }, protocol);
   const shareBytes = Math.min(bytes.length, REFERENCE_BYTES + Math.ceil(bytes.length / subscribers));
-  return (known[protocol] = { part: { bytes, isShared: true }, shareBytes, readers: 0, leftBytes: 0 });
+  const tlsWriteBytesMax = Math.max(TLS_RECORD_BYTES, Math.floor(ENCRYPTED_BYTES_MAX / subscribers));
+  return (known[protocol] = { part: { bytes, isShared: true, tlsWriteBytesMax }, shareBytes, readers: 0, leftBytes: 0 });
 }
 
 /** The shared messages that one client hasn't read. */

@@ -15,6 +15,7 @@ import { LAZY_PIECE_BYTES } from '../../base/reply-size.ts';
 import { shortenWrites } from '../../net/tls/short-writes.ts';
 import { PlainWriter } from '../../system/plain-writer.ts';
 import { isPageError } from '../../pages/page-file.ts';
+import type { OutputPart } from './shared-messages.ts';
 
 const PART_BYTES = STALLED_CLIENT_BYTES;
 /** The lowest high-water mark of a socket in any release of Node.js. */
@@ -155,9 +156,10 @@ export class SocketOutput implements OutputSink {
     for (const output of this.#long) if (!('bytes' in output)) output.hold?.release();
   }
 
-  async #writeInParts({ bytes, isShared }: BytePart): Promise<boolean> {
-    for (let at = 0; at < bytes.length; at += PART_BYTES) {
-      const part = bytes.subarray(at, at + PART_BYTES);
+  async #writeInParts({ bytes, isShared, tlsWriteBytesMax = PART_BYTES }: OutputPart): Promise<boolean> {
+    const partBytes = this.#socket instanceof TLSSocket ? Math.min(PART_BYTES, tlsWriteBytesMax) : PART_BYTES;
+    for (let at = 0; at < bytes.length; at += partBytes) {
+      const part = bytes.subarray(at, at + partBytes);
       this.#waitingBytes -= part.length;
       if (!(await this.#write(part))) return false;
     }
