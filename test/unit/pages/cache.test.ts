@@ -13,6 +13,12 @@ test('S17: a cache shrinks as soon as the writes that were in its way have ended
     file.write(first, pages);
     return new Promise((resolve) => running.push(resolve));
   };
+  const endWrites = async () => {
+    for (const end of running.splice(0)) {
+      end();
+      await nextTurn();
+    }
+  };
   const cache = new Cache(file, { bytesMax: 128 * PAGE_BYTES, poisonsFrames: true });
   const page = new Page();
   // The last frames get the first pages of the file, so they are written first.
@@ -26,10 +32,10 @@ test('S17: a cache shrinks as soon as the writes that were in its way have ended
   cache.resize(32 * PAGE_BYTES);
   expect(cache.bytes).toBe(128 * PAGE_BYTES);
 
-  for (const end of running.splice(0)) await nextTurn(end());
+  await endWrites();
   expect(cache.bytes).toBe(32 * PAGE_BYTES);
 
-  for (const end of running) await nextTurn(end());
+  while (running.length > 0) await endWrites();
   expect(await flushed).toBeNull();
   expect(numbers.map((number) => file.pages.get(number)?.[PAGE_BYTES / 2])).toEqual(numbers);
 });
