@@ -161,7 +161,8 @@ export class LocalStore {
     if (first === undefined || (failed.length > 0 && (established === 0 || established + remote <= failed.length)))
       throw new Error(textOf(failed));
     // Not before: the cluster ID must be known, so that the members of another cluster are told apart.
-    await this.#discovery.listen();
+    const isFounding = this.#settings.join === null && this.#isAlone && this.#discovery.clusterId === null;
+    if (!isFounding) await this.#discovery.listen();
     const unreachable = await this.#exchangeAddresses();
     // Until it has met the others, this store must not serve in place of the one that the user asked for.
     if (this.#isAlone && unreachable !== null) return unreachable;

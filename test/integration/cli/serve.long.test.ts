@@ -3,7 +3,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { derivedPort } from '../../../src/standalone/ports.ts';
 import { LEASE_ASSUMPTION } from '../../../src/base/lease-assumption.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
@@ -216,6 +218,16 @@ test('a machine that lost its folder does not replace the cluster for the member
   await replaced.stop();
   const joiner = serve(`--port ${port} --dir 1 --join localhost:${port + 1}`, env);
   expect([await joiner.closed, joiner.output]).toEqual([1, expect.stringContaining('has a store of its own')]);
+});
+
+test('a new store rejects another cluster from its first answer on', async () => {
+  const store = serve(`--port ${port}`, { QUORATE_SERVE_SECRET: 'shared' });
+  const headers = { authorization: 'Bearer shared', 'content-type': 'application/json' };
+  const call = { method: 'POST', headers, body: JSON.stringify({ clusterId: 'another', flags: [], own: [], others: [] }) };
+  let answer: Response | null = null;
+  while (answer === null && store.child.exitCode === null)
+    answer = await fetch(`http://127.0.0.1:${derivedPort(port, 'discovery')}/members`, call).catch(() => sleep(5, null));
+  expect(await answer?.text()).toContain('it belongs to another cluster');
 });
 
 test('a local cluster serves objects from every member', async () => {
