@@ -192,7 +192,7 @@ describe('volumes grow', () => {
     world.setClass({ allowVolumeExpansion: false });
     world.change({ storage: { size: '20Gi' } });
     await world.until('said', () => world.status.blockedBy?.some(({ gate }) => gate === 'VolumeExpansion') === true);
-    const template = () => world.objects.find(STATEFUL_SETS, 'orders-shard-0')?.spec?.volumeClaimTemplates?.[0];
+    const template = () => world.objects.find(STATEFUL_SETS, 'orders-shard-0')?.spec.volumeClaimTemplates?.[0];
     await world.until('new claims would be larger', () => template()?.spec?.resources?.requests?.['storage'] === '20Gi');
     await world.until('all else is done', () => world.condition('Updated').startsWith('True'));
     expect(world.condition('Ready')).toBe('False Updating');

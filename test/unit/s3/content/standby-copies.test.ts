@@ -31,7 +31,14 @@ function startMember(files: Map<string, 'intact' | 'damaged' | 'missing'>) {
     rows(table).flatMap(([key, value]) =>
       key < String(from) ? [] : { key: Buffer.from(key), value: Buffer.from(JSON.stringify(value)) },
     );
-  const view = { bytes: 1, table: (name: string) => ({ size: 0, range: (from: Buffer) => range(name, from) }) };
+  const view = {
+    bytes: 1,
+    table: (name: string) => ({
+      size: 0,
+      range: (from: Buffer) => range(name, from),
+      get: (key: Buffer) => range(name, key).find((row) => row.key.equals(key))?.value,
+    }),
+  };
   const status = { configuration: { members: [{ id: 'own', role: 'voter' }] }, committedConfiguration: { index: 1 } };
   const clock = { wallMs: () => 0, monotonicMs: () => 0, schedule: (_: number, act: () => void) => systemClock.schedule(1, act) };
   const node = {
@@ -55,15 +62,19 @@ function startMember(files: Map<string, 'intact' | 'damaged' | 'missing'>) {
   return { status, copies, missing: () => describeObjects(copies.node, activity)?.missingChunks };
 }
 
-test('S26: after a change of the members, only a new pass says what a member lacks', async () => {
-  const files = new Map<string, 'intact' | 'missing'>([[FIRST, 'intact']]);
-  const { status, missing } = startMember(files);
-  await eventually('it lacks nothing', async () => missing() === 0);
-  files.set(SECOND, 'missing');
-  status.committedConfiguration = { index: 2 };
-  expect(missing()).toBe(2);
-  await eventually('it has made a new pass', async () => missing() === 1);
-});
+test.each([false, true])(
+  'S26: after a change of the members, only a new pass says what a member lacks; scrubbed: %s',
+  async (isScrubbed) => {
+    const files = new Map<string, 'intact' | 'missing'>([[FIRST, 'intact']]);
+    const { status, copies, missing } = startMember(files);
+    await eventually('it lacks nothing', async () => missing() === 0);
+    files.set(SECOND, 'missing');
+    if (isScrubbed) copies.markDamaged(SECOND, 'unreadable');
+    status.committedConfiguration = { index: 2 };
+    expect(missing()).toBe(2);
+    await eventually('it has made a new pass', async () => missing() === 1);
+  },
+);
 
 test('a member that lacks one blob still finds damage in the others', async () => {
   const { copies } = startMember(
