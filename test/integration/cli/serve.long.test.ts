@@ -67,11 +67,10 @@ test('one member keeps its data through Ctrl-C, a kill and another port', async 
 
 test('the environment replaces flags, and the member gets the memory settings of a pod', async () => {
   const env = { QUORATE_SERVE_PORT: String(port), QUORATE_SERVE_REQUIREPASS: 'open sesame', QUORATE_SERVE_MEMORY: '2Gi' };
-  const store = await serve('--memory 512Mi --dir here', env).ready();
+  const store = await serve('--memory 512Mi --maxmemory-policy allkeys-lru --dir here', env).ready();
   expect(await askStore({ port }, 'GET', 'key')).toContain('NOAUTH');
   expect(await askStore({ port, password: 'open sesame' }, 'SET', 'key', 'value')).toBe('OK');
-  // The limit for data depends on the disk.
-  expect(store.output).toMatch(/room for [1-9]\d* MiB/);
+  expect(store.output).toContain('room for 204 MiB');
   const environment = readFileSync(`/proc/${memberPid(store, 'member-1')}/environ`, 'utf8');
   expect(environment).toContain('--max-old-space-size=358');
   expect(environment).toContain('MALLOC_ARENA_MAX=1');
