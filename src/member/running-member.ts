@@ -17,7 +17,7 @@ import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-handler.ts';
 import { CommitTimes } from './writes/commit-times.ts';
 import { DiskWatch } from './integrity/disk-watch.ts';
-import { HOLD_MS, TICK_MS } from './limits.ts';
+import { FIRST_ENTRY_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
@@ -176,6 +176,7 @@ export class RunningMember implements PeerHandler {
   /** The last index of the log when it was complete again. */
   #repairedIndex: number | null = null;
   #replayed = false;
+  #firstEntryDueAtMs = Infinity;
   #stopped = false;
 
   constructor(parts: RunningMemberParts, opened: OpenedParts) {
@@ -344,7 +345,21 @@ export class RunningMember implements PeerHandler {
 
   /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
   get isLoading(): boolean {
-    return this.replica.status.leader ? this.replay !== null : !this.#replayed && this.leaderlessMs < HOLD_MS;
+    if (this.replica.status.leader) return this.replay !== null || this.awaitsFirstEntry;
+    return !this.#replayed && this.leaderlessMs < HOLD_MS;
+  }
+
+  /** An empty state has feature level 1, which the first entry of a new cluster raises (rule S16). */
+  get awaitsFirstEntry(): boolean {
+    const { state, status, appliedIndex } = this.replica;
+    if (state.featureLevel > 1 || state.timeMs > 0) return false;
+    const isExpected = appliedIndex < Math.max(1, status.lastIndex) || this.#parts.firstFeatureLevel > 1;
+    return isExpected && this.#parts.ports.clock.monotonicMs() < this.#firstEntryDueAtMs;
+  }
+
+  /** False while level 1 may only mean that the entry that raises it isn't applied yet. */
+  get knowsFeatureLevel(): boolean {
+    return this.replica.state.featureLevel > 1 || !(this.isLoading || this.awaitsFirstEntry);
   }
 
   /** Disk space that the log must leave free for the next snapshot (rule S17). */
@@ -557,6 +572,7 @@ export class RunningMember implements PeerHandler {
     if (replay) this.#parts.log.info({ event: 'log-replaying', ...replay }, 'applying the log');
     if (replay || this.#replayed || this.replica.status.leader === null) return;
     this.#replayed = true;
+    this.#firstEntryDueAtMs = this.#parts.ports.clock.monotonicMs() + FIRST_ENTRY_WAIT_MS;
     // Users restart the members to clear this count.
     this.replica.state.resetCrossSlotCalls();
   }

@@ -100,13 +100,15 @@ export class LocalCluster {
     return join(this.folder, 'client-ca.crt');
   }
 
-  /** Starts a cluster and waits until it has a leader. */
+  /** Starts a cluster and waits until the members of shard 0 are ready. */
   static async create(options: LocalClusterOptions): Promise<LocalCluster> {
     const cluster = await LocalCluster.prepare(options);
     try {
       await cluster.startAll();
       await cluster.createCluster();
       await cluster.leader();
+      for (const member of cluster.members.filter(({ shard }) => shard === 0))
+        await eventually(`${member.name} is ready`, async () => (await cluster.status(member))?.ready === true);
     } catch (error) {
       await cluster.stop();
       throw error;

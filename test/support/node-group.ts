@@ -34,7 +34,7 @@ import { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
 import { wholeFrame } from './encoded-message.ts';
 import { SMALL_CACHE_BYTES } from './memory-pages.ts';
 
-const CLUSTER = present(parseClusterId('group'), 'a cluster id');
+export const CLUSTER = present(parseClusterId('group'), 'a cluster id');
 const LATENCY_MS = 1;
 
 /** Options for each member's disk, by its position from 0. */

@@ -192,7 +192,7 @@ export interface ShardService {
   close(): void;
   /** Null while the member has no open data (no cluster yet, halted, starting). */
   facts(): NodeFacts | null;
-  /** Much cheaper than `facts`, because every command needs it. */
+  /** Much cheaper than `facts`, because every command needs it. Also null until the feature level is known. */
   commandFacts(): CommandFacts | null;
   /** Why this member is halted; null if it is not. */
   halt(): Halt | null;

@@ -107,7 +107,8 @@ export class NodeService implements RequestTarget, LocalNode {
   }
 
   commandFacts(): CommandFacts | null {
-    return this.#node.serving?.replica.state ?? null;
+    const { serving } = this.#node;
+    return serving?.knowsFeatureLevel ? serving.replica.state : null;
   }
 
   facts(): NodeFacts | null {
