@@ -81,7 +81,7 @@ export const FULL_DISK_TRANSFER_INTERVAL_MS_MIN = 300_000;
 /** How long a member without a leader stays ready (rule S21). */
 export const LEADERLESS_READY_MS = 10_000;
 /** A leader that has restarted since the cluster was created doesn't raise the feature level, so the wait for that must end. */
-export const FIRST_ENTRY_WAIT_MS = 5000;
+export const FEATURE_LEVEL_WAIT_MS = 5000;
 /**
  * A member is recovered alone only after this long without a leader. If there is a quorum, it elects one within a few seconds.
  */

@@ -37,7 +37,7 @@ export function readinessOf({ state, halt, serving, dataFolder, ownCatchUp: { pr
   }
   if (status.term === 0 || (!status.leader && appliedIndex === 0))
     return { ready: false, reason: 'no leader has been elected yet' };
-  if (serving.awaitsFirstEntry) return { ready: false, reason: 'waiting for the first entry of the log' };
+  if (!serving.knowsFeatureLevel) return { ready: false, reason: 'waiting for a leader to confirm its log' };
   const { problem } = serving.shards;
   if (problem !== null) return { ready: false, reason: problem };
   return { ready: true, reason: status.leader ? `${status.leader.name} is the leader` : 'election in progress' };

@@ -17,7 +17,7 @@ import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-handler.ts';
 import { CommitTimes } from './writes/commit-times.ts';
 import { DiskWatch } from './integrity/disk-watch.ts';
-import { FIRST_ENTRY_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
+import { FEATURE_LEVEL_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
@@ -175,8 +175,9 @@ export class RunningMember implements PeerHandler {
   #healed = false;
   /** The last index of the log when it was complete again. */
   #repairedIndex: number | null = null;
+  readonly #lastIndexAtStart: number;
   #replayed = false;
-  #firstEntryDueAtMs = Infinity;
+  #levelDueAtMs = Infinity;
   #stopped = false;
 
   constructor(parts: RunningMemberParts, opened: OpenedParts) {
@@ -208,6 +209,7 @@ export class RunningMember implements PeerHandler {
     const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
     this.leader = new Leader(leaderParts);
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
+    this.#lastIndexAtStart = this.replica.status.lastIndex;
     this.commitTimes = new CommitTimes(clock);
     this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
@@ -345,21 +347,18 @@ export class RunningMember implements PeerHandler {
 
   /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
   get isLoading(): boolean {
-    if (this.replica.status.leader) return this.replay !== null || this.awaitsFirstEntry;
+    if (this.replica.status.leader) return this.replay !== null || !this.knowsFeatureLevel;
     return !this.#replayed && this.leaderlessMs < HOLD_MS;
   }
 
-  /** An empty state has feature level 1, which the first entry of a new cluster raises (rule S16). */
-  get awaitsFirstEntry(): boolean {
-    const { state, status, appliedIndex } = this.replica;
-    if (state.featureLevel > 1 || state.timeMs > 0) return false;
-    const isExpected = appliedIndex < Math.max(1, status.lastIndex) || this.#parts.firstFeatureLevel > 1;
-    return isExpected && this.#parts.ports.clock.monotonicMs() < this.#firstEntryDueAtMs;
-  }
-
-  /** False while level 1 may only mean that the entry that raises it isn't applied yet. */
+  /** False after a start, while level 1 may only mean that the entry that raises it isn't applied yet (rule S16). */
   get knowsFeatureLevel(): boolean {
-    return this.replica.state.featureLevel > 1 || !(this.isLoading || this.awaitsFirstEntry);
+    const { state, status, appliedIndex } = this.replica;
+    if (state.featureLevel > 1) return true;
+    if ((!this.#replayed && !status.leader) || this.replay || this.needsSnapshot) return false;
+    const hasAppliedOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, status.lastIndex);
+    const awaitsFirstEntry = this.#parts.firstFeatureLevel > 1 && state.timeMs === 0;
+    return (hasAppliedOwnLog && !awaitsFirstEntry) || this.#parts.ports.clock.monotonicMs() >= this.#levelDueAtMs;
   }
 
   /** Disk space that the log must leave free for the next snapshot (rule S17). */
@@ -572,7 +571,7 @@ export class RunningMember implements PeerHandler {
     if (replay) this.#parts.log.info({ event: 'log-replaying', ...replay }, 'applying the log');
     if (replay || this.#replayed || this.replica.status.leader === null) return;
     this.#replayed = true;
-    this.#firstEntryDueAtMs = this.#parts.ports.clock.monotonicMs() + FIRST_ENTRY_WAIT_MS;
+    this.#levelDueAtMs = this.#parts.ports.clock.monotonicMs() + FEATURE_LEVEL_WAIT_MS;
     // Users restart the members to clear this count.
     this.replica.state.resetCrossSlotCalls();
   }

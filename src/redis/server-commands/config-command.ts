@@ -11,7 +11,7 @@ import type { Outcome, Write } from '../../member/calls/command-service.ts';
 import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
 import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
 import { isMemorySetting, memoryChange } from './memory-settings.ts';
-import { NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { COMMAND_LOGS, SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
 const NO_CONFIG_FILE = errorReply('ERR The server is running without a config file');
@@ -92,7 +92,6 @@ const set: Handler = ({ environment }, words): Reply => {
       if (value < min || value > max) return notSet(name, `argument must be between ${min} and ${max} inclusive`);
       logChanges.push(isLength ? () => log.resize(value) : () => (log.threshold = value));
     } else if (isMemorySetting(name)) {
-      if (!environment.service.commandFacts()) return NOT_OPEN;
       const change = memoryChange(name, given[at + 1] ?? '', environment.service.facts());
       if (!change.ok) return notSet(name, change.reason);
     } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1])

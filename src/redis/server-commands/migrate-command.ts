@@ -7,7 +7,7 @@ import { asBuffer } from '../../base/bytes.ts';
 import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
-import { NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { BUSY_NOTICE_MS } from '../../member/limits.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt } from '../../store/arguments.ts';
 import type { Command, CommandArguments, KeyFinder } from '../../store/command.ts';
@@ -194,8 +194,7 @@ class Source {
 
   #transaction(watches: readonly WatchedKey[], names: readonly string[], key: Buffer): Promise<readonly Reply[]> {
     const commands = names.map((name): Command => {
-      const level = this.#service.commandFacts()?.featureLevel;
-      if (level === undefined) throw new MigrationError(NOT_OPEN);
+      const level = this.#service.commandFacts()?.featureLevel ?? Infinity;
       if (level === 1) throw new MigrationError(errorReply('ERR MIGRATE needs feature level 2; raise the level first'));
       const prepared = prepareCommand([Buffer.from(name), key], level, this.#context.client.database);
       if (prepared.type !== 'command') throw new MigrationError(prepared.reply);

@@ -4,7 +4,6 @@ import type { Reply } from '../../base/reply.ts';
 import type { ChannelResult } from '../../member/channels/channel-call.ts';
 import { HOLD_CHECK_MS, ORPHAN_WAIT_MS } from '../../member/limits.ts';
 import { optionAt } from '../../store/arguments.ts';
-import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import type { ClientRegistry } from '../sessions/client-state.ts';
 import { ADMIN_FLAGS, parseInteger, SYNTAX_ERROR } from './local-command.ts';
 import type { AskOthers, Handler, LocalContext } from './local-command.ts';
@@ -60,9 +59,7 @@ export function askForPause({ environment: { registry, service } }: LocalContext
 const pause: Handler = ({ environment }, words) => {
   const parsed = parsePause(words);
   if ('type' in parsed) return parsed;
-  const facts = environment.service.commandFacts();
-  if (!facts) return NOT_OPEN;
-  return facts.featureLevel === 1 ? NEEDS_LEVEL : IN_TRANSACTION;
+  return environment.service.commandFacts()?.featureLevel === 1 ? NEEDS_LEVEL : IN_TRANSACTION;
 };
 
 // prettier-ignore

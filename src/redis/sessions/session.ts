@@ -3,7 +3,7 @@
  * order (rule S14). PipelineWindow decides which ones may start before earlier ones have finished.
  */
 import { commandBytes, fitsArity, mayWait } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
+import type { Command, CommandArguments } from '../../store/command.ts';
 import { commandNameOf } from '../command-name.ts';
 import { KILL_SCRIPTS } from '../commands/scripts.ts';
 import { assert, assertNever } from '../../base/assert.ts';
@@ -13,7 +13,7 @@ import type { OutputSink, RespVersion } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS, ARGUMENT_BYTE_MS } from '../../member/limits.ts';
 import { SessionAccess, TOO_MANY_UNAUTHENTICATED } from './access.ts';
-import type { Arrival, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { Arrival, Outcome, OutcomeCallback, CommandFacts } from '../../member/calls/command-service.ts';
 import { NOT_AUTHENTICATED } from './authentication.ts';
 import { resetClient } from './client-state.ts';
 import type { ClientState } from './client-state.ts';
@@ -23,7 +23,7 @@ import { wrongArity } from '../server-commands/local-command.ts';
 import type { AskOthers, LocalContext, SessionEnvironment } from '../server-commands/local-command.ts';
 import { catalogue, sessionCommand } from '../server-commands/local-commands.ts';
 import type { SessionCommand } from '../server-commands/local-commands.ts';
-import { outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { keepCommand, withoutOtherInput } from './packed-command.ts';
 import { HELD_BYTES_MAX, PipelineWindow, phaseOf, SHORT_HELD_BYTES_MAX } from './pipeline-window.ts';
 import type { Phase } from './pipeline-window.ts';
@@ -39,14 +39,20 @@ import { LONG_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { InputRoom } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { Control } from '../server-commands/control-commands.ts';
-import { LEVEL_NOT_LOADED, prepareFor } from './prepare.ts';
+import { textOf } from '../../store/arguments.ts';
+import { prepareCommand, restrictScript } from '../command-table.ts';
+import type { RefusedCommand } from '../command-table.ts';
+import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
 import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
 import { ColdInput } from './cold-input.ts';
+import { awaitLevel, dependsOnLevel } from './level-wait.ts';
 import { InputRuns } from './input-runs.ts';
 import { SHARED_MESSAGE_BYTES_MIN, sharedMessage, SharedMessages } from './shared-messages.ts';
 import { willAllocate } from '../../base/memory/allocations.ts';
+
+const READING = Buffer.from('evalsha_ro');
 
 export type DisconnectReason =
   | 'slow-reader'
@@ -437,7 +443,11 @@ export class ClientSession {
       client.authenticated &&
       pause.holds(name, words, name === 'exec' && this.#transactions.hasWrites)
     ) {
-      this.#suspend(words, bytes);
+      this.#suspend(words, bytes, (proceed) => pause.whenOver(proceed));
+      return;
+    }
+    if (!this.#environment.service.commandFacts() && client.authenticated && dependsOnLevel(name, words, client)) {
+      this.#awaitLevel(words, bytes);
       return;
     }
     this.#reporter.arrived(name, words, bytes);
@@ -453,12 +463,23 @@ export class ClientSession {
     else this.#executeData(words, bytes);
   }
 
-  #suspend(words: Words, bytes: number): void {
+  /** After a timeout, later commands must not run: behind SELECT, they would use the wrong database. */
+  #awaitLevel(words: Words, bytes: number): void {
+    this.#suspend(words, bytes, (proceed) =>
+      awaitLevel(this.#environment, (isKnown) => {
+        if (!isKnown) this.#endWith(NOT_OPEN);
+        proceed();
+      }),
+    );
+  }
+
+  /** @param wait returns a function that cancels it */
+  #suspend(words: Words, bytes: number, wait: (proceed: () => void) => () => void): void {
     const proceed = this.#pauseBefore(() => {
       this.#suspended = null;
-      this.#execute(words);
+      if (!this.#ending) this.#execute(words);
     });
-    this.#suspended = { bytes, cancel: this.#environment.registry.pause.whenOver(proceed) };
+    this.#suspended = { bytes, cancel: wait(proceed) };
   }
 
   #cutOff(reason: DisconnectReason): void {
@@ -516,7 +537,6 @@ export class ClientSession {
     else if (prepared.definition.flags.includes('pubsub')) this.#channels.publish(words);
     else if (prepared.action === KILL_SCRIPTS) this.#channels.killScripts();
     else this.#submitInOrder(prepared, bytes);
-    if (prepared === LEVEL_NOT_LOADED) this.#leaveUnlessReady();
   }
 
   #submitInOrder(prepared: Command, bytes: number): void {
@@ -658,13 +678,9 @@ export class ClientSession {
 
   #continueAfter(outcome: Outcome): void {
     if (this.#disconnected) return;
-    if (outcome.type === 'refused' && outcome.code === 'LOADING') this.#leaveUnlessReady();
+    // The client reconnects, and the Kubernetes Service sends it to a member that is ready.
+    if (outcome.type === 'refused' && outcome.code === 'LOADING' && !this.#environment.service.isReady()) this.drain();
     this.resume();
-  }
-
-  /** The client reconnects, and the Kubernetes Service sends it to a member that is ready. */
-  #leaveUnlessReady(): void {
-    if (!this.#environment.service.isReady()) this.drain();
   }
 
   #fill(slot: ReplySlot, report: ReplyReport, reply: Reply, bytes: number, isRefused: boolean): void {
@@ -741,4 +757,19 @@ export class ClientSession {
     this.#parser.authenticated = this.client.authenticated;
     this.#answerRun(RESET_DONE);
   }
+}
+
+/** Prepares a client's command according to what this member knows about the cluster. */
+function prepareFor(
+  facts: CommandFacts | null,
+  words: CommandArguments,
+  database: number,
+  user: User | null,
+): Command | RefusedCommand {
+  const name = words[0];
+  const sha = words[1];
+  const isReading = sha?.length === 40 && name && commandNameOf(name) === 'evalsha' && facts?.onlyReads(textOf(sha));
+  const featureLevel = facts?.featureLevel ?? 1;
+  const prepared = prepareCommand(isReading ? words.with(0, READING) : words, featureLevel, database);
+  return user && prepared.type === 'command' ? restrictScript(prepared, featureLevel, user.permissions) : prepared;
 }

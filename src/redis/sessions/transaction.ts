@@ -140,7 +140,9 @@ export class Transaction {
     const database = name === 'select' ? parseDatabase(words[1], facts) : null;
     if (typeof database === 'number') this.database = database;
     const kept = ownCopies(words);
-    return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
+    // The next commands stay in the old database, so this must not succeed at EXEC.
+    const failed = database !== null && typeof database !== 'number' ? (): Reply => database : null;
+    return this.#queue({ type: 'local', run: failed ?? run, words: kept }, commandBytes(words));
   }
 
   /**

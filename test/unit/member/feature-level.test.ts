@@ -74,3 +74,17 @@ test('S21: a new cluster becomes ready even if its first leader does not raise t
   await group.until('there is a leader', () => group.leader() !== null);
   expect(await levelsUntilReady(group)).toEqual([1]);
 });
+
+test('S16, S21: clients never see the level of a snapshot from before an upgrade', async () => {
+  const group = await NodeGroup.create(3, {}, undefined, undefined, 1);
+  await group.run(group.leader()!, 'SET', 'key', 'value');
+  await group.time.advance(1000);
+  for (const member of group.members) void group.servingOf(member).takeSnapshot();
+  await group.time.advance(1000);
+  void group.leader()!.node!.raiseFeatureLevel(2);
+  await group.time.advance(1000);
+  for (const member of group.members) await group.kill(member);
+  for (const member of group.members) await group.start(member);
+  expect(group.servingOf(group.members[0]!).replica.state).toMatchObject({ keys: 1, featureLevel: 1 });
+  expect(await levelsUntilReady(group)).toEqual([2]);
+});

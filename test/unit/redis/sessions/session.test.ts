@@ -189,19 +189,6 @@ describe('before the member has opened its data', () => {
     expect(client.say('INFO persistence').heard()).toContain('loading:0');
   });
 
-  test.each([
-    'HEXPIRE h 10 FIELDS 1 f',
-    'JSON.GET a',
-    'SET a 1 IFEQ 0',
-    'CLIENT PAUSE 10',
-    'CONFIG SET maxmemory-policy allkeys-lru',
-  ])('S16: until the feature level is known, %s gets LOADING', (command) => {
-    const client = new Conversation();
-    client.service.isOpen = false;
-    expect(client.say(command).heard()).toEqual([expect.stringMatching(/^-LOADING .*safe to retry/)]);
-    expect(client.service.submitted).toEqual([]);
-  });
-
   test('S21: a member that is not ready disconnects after LOADING, so that clients reconnect elsewhere', () => {
     const client = new Conversation().warmUp();
     const refusal = { type: 'refused', code: 'LOADING', message: 'no leader' } as const;
