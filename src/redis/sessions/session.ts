@@ -35,7 +35,7 @@ import { SessionTransactions, QUEUED } from './multi.ts';
 import type { OrderedCalls } from './multi.ts';
 import { SessionWaits } from './waits.ts';
 import { copiedBytesMax, readKeyCount } from './copied-bytes.ts';
-import { LONG_REPLY_BYTES } from '../../base/memory/reply-room.ts';
+import { LONG_REPLY_BYTES, SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { InputRoom } from './input-room.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { Control } from '../server-commands/control-commands.ts';
@@ -126,8 +126,8 @@ export class ClientSession {
   #advancing = false;
   /** The current command gets no reply (CLIENT REPLY). */
   #isSilent = false;
-  /** A command that waits for the end of CLIENT PAUSE. */
-  #suspended: { readonly bytes: number; readonly cancel: () => void } | null = null;
+  /** A command that waits for the end of CLIENT PAUSE, for the feature level, or for room for its reply. */
+  #suspended: { readonly bytes: number; readonly cancel?: () => void } | null = null;
 
   constructor(client: ClientState, environment: SessionEnvironment, carrier: SessionTransport) {
     this.client = client;
@@ -299,7 +299,7 @@ export class ClientSession {
     this.#disconnected = true;
     this.#ending = true;
     this.#held = null;
-    this.#suspended?.cancel();
+    this.#suspended?.cancel?.();
     this.#suspended = null;
     this.client.tracker?.stop();
     this.#parser.close();
@@ -496,7 +496,24 @@ export class ClientSession {
     else if (this.#transactions.isOpen) this.#transactions.queueLocal(() => command.run(this.#context, words), words);
     else if (ask) this.#runWithOthers(command, words, ask);
     else if (command.waits) this.#inOrder('alone', 0, 0, () => this.#runLocal(command, words));
-    else this.#runLocal(command, words);
+    else this.#runWithRoom(command, words);
+  }
+
+  /** The reply may repeat the arguments, as that of ECHO does. So long ones wait for room like reads (rule S17). */
+  #runWithRoom(command: SessionCommand & { readonly type: 'local' }, words: Words): void {
+    const { unread } = this.#environment.registry;
+    const bytes = commandBytes(words);
+    if (bytes <= SHORT_REPLY_BYTES || !unread.isCrowded || bytes <= unread.shortReplyBytesOf(this.client)) {
+      this.#runLocal(command, words);
+      return;
+    }
+    this.#suspended = { bytes };
+    unread.whenRoom(
+      this.#pauseBefore(() => {
+        this.#suspended = null;
+        this.#runLocal(command, words);
+      }),
+    );
   }
 
   #rejectArity(name: string): void {

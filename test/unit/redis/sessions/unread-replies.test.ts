@@ -66,6 +66,19 @@ test('many short replies in one turn are counted, and make further reads wait', 
   expect(clients.filter(({ disconnected }) => disconnected !== null)).toEqual([]);
 });
 
+test.each(['ECHO', 'PING'])('%s with a long argument waits for room, and its input stays counted', (name) => {
+  const { registry } = clientsWithRoomFor(8 * MIB);
+  const clients = Array.from({ length: 20 }, () => new Conversation({ registry }));
+  const text = 'x'.repeat(900_000);
+  for (const { session } of clients) session.receive(Buffer.from(`*2\r\n$4\r\n${name}\r\n$900000\r\n${text}\r\nPING\r\n`));
+  expect(clients.map(({ disconnected }) => disconnected)).not.toContain('slow-reader');
+  expect(clients.at(-1)!.session.heldBytes).toBeGreaterThan(text.length);
+  for (const client of clients) {
+    registry.unread.check();
+    expect(client.heard().map((line) => line === text || line.slice(0, 20))).toEqual(['$900000', true, '+PONG']);
+  }
+});
+
 test('a shared message counts once, and as a whole until its last subscriber has read it', () => {
   const server = { leftMessageBytes: 0 };
   const message = sharedMessage([bulkReply('x'.repeat(MIB))], 2, 50);
