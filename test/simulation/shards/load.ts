@@ -58,6 +58,7 @@ export class Load {
   }
 
   async writeStock(): Promise<void> {
+    await this.#cluster.until('a member is ready', () => this.#cluster.readyHosts().length > 0);
     await this.#ask(this.#stock.writes);
     // An asynchronous protocol has replicated it by then.
     await this.#cluster.scheduler.sleep(50);
