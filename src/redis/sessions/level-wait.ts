@@ -6,12 +6,13 @@ import { optionAt } from '../../store/arguments.ts';
 import type { CommandArguments } from '../../store/command.ts';
 import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
+import { isMemorySetting } from '../server-commands/memory-settings.ts';
 import type { ClientState } from './client-state.ts';
 
 export function dependsOnLevel(name: string, words: CommandArguments, { database, user }: ClientState): boolean {
   const second = words.length > 1 ? optionAt(words, 1) : '';
   if (name === 'select') return Number(second) >= DATABASES_MIN;
-  if (name === 'config') return second === 'SET';
+  if (name === 'config') return second === 'SET' && words.some((_, at) => isMemorySetting(optionAt(words, at).toLowerCase()));
   if (name === 'client') return second === 'PAUSE';
   if (name === 'migrate') return true;
   const [oldest, newest] = [prepareCommand(words, 1, database), prepareCommand(words, FEATURE_LEVEL_MAX, database)];

@@ -27,6 +27,7 @@ test.each([
   'MOVE a 20',
   'client pause 10',
   'config set maxmemory-policy allkeys-lru',
+  'CONFIG SET slowlog-max-len 5 MAXMEMORY 1000',
 ])('if the level stays unknown, %s gets LOADING, and later commands do not run', async (command) => {
   const { time, client } = loading();
   expect(client.say(command, 'SET b 1').heard()).toEqual([]);
@@ -34,6 +35,10 @@ test.each([
   expect(client.heard()).toEqual([expect.stringMatching(/^-LOADING .*safe to retry/)]);
   expect(client.service.submitted).toEqual([]);
   expect(client.session.isOver).toBe(true);
+});
+
+test("CONFIG SET of the member's own settings does not wait", () => {
+  expect(loading().client.say('CONFIG SET slowlog-max-len 5').heard()).toEqual(['+OK']);
 });
 
 test('a pipeline keeps its order', async () => {
