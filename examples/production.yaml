@@ -6,7 +6,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  version: 0.5.0
+  version: 0.6.0
   storage:
     size: 50Gi
     # storageClassName: ssd
