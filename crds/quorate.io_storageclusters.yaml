@@ -1400,7 +1400,7 @@ spec:
                                 - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                                   message: a size this large is not supported; the limit is 4Pi
                             ephemeral-storage:
-                              description: Reserved disk space on the node. The pod needs up to twice the data of a shard.
+                              description: Reserved disk space on the node. Without scratch, the pod needs up to twice the data of a shard.
                               type: string
                               maxLength: 32
                               x-kubernetes-validations:
@@ -1446,6 +1446,81 @@ spec:
                                   messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                                 - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                                   message: a size this large is not supported; the limit is 4Pi
+                    scratch:
+                      description: >-
+                        A volume for the pod's copy of the data, instead of the disk of its node. Its claim is created and deleted
+                        with the pod.
+                      type: object
+                      properties:
+                        size:
+                          description: 'Size of the volume: twice the data of a shard.'
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                              message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                              messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                            - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                              message: a size this large is not supported; the limit is 4Pi
+                        storageClassName:
+                          description: Its StorageClass; by default, the cluster's default class.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      required:
+                        - size
+                    placement:
+                      description: >-
+                        Where the pod runs. Without it, the pod has the node selector, tolerations and node affinity of the
+                        members.
+                      type: object
+                      properties:
+                        nodeSelector:
+                          description: Labels of the nodes that the pods may run on.
+                          type: object
+                          maxProperties: 64
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                          x-kubernetes-map-type: atomic
+                        tolerations:
+                          description: Taints that the pods tolerate.
+                          type: array
+                          maxItems: 64
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                description: Key of the taint. Without a key, and with operator Exists, all keys match.
+                                type: string
+                                maxLength: 317
+                              operator:
+                                description: How key and value are compared; Equal by default.
+                                type: string
+                                enum:
+                                  - Exists
+                                  - Equal
+                              value:
+                                description: Value of the taint, with operator Equal.
+                                type: string
+                                maxLength: 63
+                              effect:
+                                description: Effect of the taint; by default, all effects match.
+                                type: string
+                                enum:
+                                  - NoSchedule
+                                  - PreferNoSchedule
+                                  - NoExecute
+                              tolerationSeconds:
+                                description: 'With effect NoExecute: seconds for which the taint is tolerated; forever by default.'
+                                type: integer
+                                minimum: 0
+                                format: int64
+                          x-kubernetes-list-type: atomic
+                        affinity:
+                          description: Affinity of the pods, as in a pod's spec.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                     drill:
                       description: >-
                         When the archiver restores everything from the storage as a test, without changing the cluster. The first
@@ -2280,7 +2355,7 @@ spec:
                                 - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                                   message: a size this large is not supported; the limit is 4Pi
                             ephemeral-storage:
-                              description: Reserved disk space on the node. The pod needs up to twice the data of a shard.
+                              description: Reserved disk space on the node. Without scratch, the pod needs up to twice the data of a shard.
                               type: string
                               maxLength: 32
                               x-kubernetes-validations:
@@ -2326,6 +2401,81 @@ spec:
                                   messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                                 - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                                   message: a size this large is not supported; the limit is 4Pi
+                    scratch:
+                      description: >-
+                        A volume for the pod's copy of the data, instead of the disk of its node. Its claim is created and deleted
+                        with the pod.
+                      type: object
+                      properties:
+                        size:
+                          description: 'Size of the volume: twice the data of a shard.'
+                          type: string
+                          maxLength: 32
+                          x-kubernetes-validations:
+                            - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                              message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
+                              messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
+                            - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
+                              message: a size this large is not supported; the limit is 4Pi
+                        storageClassName:
+                          description: Its StorageClass; by default, the cluster's default class.
+                          type: string
+                          maxLength: 253
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                      required:
+                        - size
+                    placement:
+                      description: >-
+                        Where the pod runs. Without it, the pod has the node selector, tolerations and node affinity of the
+                        members.
+                      type: object
+                      properties:
+                        nodeSelector:
+                          description: Labels of the nodes that the pods may run on.
+                          type: object
+                          maxProperties: 64
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                          x-kubernetes-map-type: atomic
+                        tolerations:
+                          description: Taints that the pods tolerate.
+                          type: array
+                          maxItems: 64
+                          items:
+                            type: object
+                            properties:
+                              key:
+                                description: Key of the taint. Without a key, and with operator Exists, all keys match.
+                                type: string
+                                maxLength: 317
+                              operator:
+                                description: How key and value are compared; Equal by default.
+                                type: string
+                                enum:
+                                  - Exists
+                                  - Equal
+                              value:
+                                description: Value of the taint, with operator Equal.
+                                type: string
+                                maxLength: 63
+                              effect:
+                                description: Effect of the taint; by default, all effects match.
+                                type: string
+                                enum:
+                                  - NoSchedule
+                                  - PreferNoSchedule
+                                  - NoExecute
+                              tolerationSeconds:
+                                description: 'With effect NoExecute: seconds for which the taint is tolerated; forever by default.'
+                                type: integer
+                                minimum: 0
+                                format: int64
+                          x-kubernetes-list-type: atomic
+                        affinity:
+                          description: Affinity of the pods, as in a pod's spec.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
                     service:
                       description: 'With peer.address: the Service <name>-link, to which the other site connects.'
                       type: object

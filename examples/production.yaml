@@ -10,6 +10,8 @@ spec:
   storage:
     size: 50Gi
     # storageClassName: ssd
+  # limits:
+  #   dataBytesMax: 16Gi # only if volumes are folders of a shared disk, as with local-path
   podTemplate:
     spec:
       resources:
@@ -37,9 +39,9 @@ spec:
         region: eu-central-1
         credentialsSecret: s3-credentials
       encryptionSecret: archive-key
-    resources:
-      requests:
-        ephemeral-storage: 40Gi # twice the data
+    scratch:
+      size: 40Gi # twice the data
+      # storageClassName: ssd
     drill:
       schedule: '0 4 * * 0'
   inheritedMetadata:

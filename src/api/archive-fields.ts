@@ -4,7 +4,7 @@ import { azureField, gcsField, s3Field } from './bucket-fields.ts';
 import { clusterId, memberId } from './identity.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
-import { companionResources } from './companion-resources.ts';
+import { companionPodFields, companionResources } from './companion-resources.ts';
 
 export const GAPS_MAX = 8;
 export const DAMAGED_OBJECTS = ['Fail', 'Skip'] as const;
@@ -93,6 +93,7 @@ export const backupSettingsSchema = z.object({
     { format: 'int32' },
   ),
   resources: field(companionResources.optional(), 'Resources of each archiver, also while it restores.'),
+  ...companionPodFields,
   drill: field(
     z.object(scheduleFields).optional(),
     'When the archiver restores everything from the storage as a test, without changing the cluster. The first drill starts at once.',

@@ -71,6 +71,8 @@ const standingRequests = z.object({
 export type StandingRequests = DeepReadonly<z.output<typeof standingRequests>>;
 
 export const archiverRequest = standingRequests.extend({
+  /** The HTTP addresses of the shard's members. They replace those of `--address`, except in releases up to 0.5.0. */
+  members: z.array(z.string()).min(1).optional(),
   /** Backups to exempt from retention, or to release. */
   retention: z
     .array(z.object({ uid: z.string().max(64), keep: z.boolean() }))

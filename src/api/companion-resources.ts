@@ -1,7 +1,9 @@
-/** The resources of an archiver or a link. Their copy of the data is on the disk of their node, so their memory doesn't depend on it. */
+/** The pod of an archiver or a link. Its copy of the data is on a disk, so its memory doesn't depend on the data. */
 import * as z from 'zod';
+import { podSpecSchema } from './pod-template.ts';
 import { bytes, cpu } from './quantity-field.ts';
-import { field } from './schema.ts';
+import { field, objectName } from './schema.ts';
+import type { DeepReadonly } from './schema.ts';
 
 export const COMPANION_REQUESTS = { cpu: '50m', memory: '256Mi' } as const;
 
@@ -13,7 +15,7 @@ const requests = z.object({
   ),
   'ephemeral-storage': field(
     bytes().optional(),
-    'Reserved disk space on the node. The pod needs up to twice the data of a shard.',
+    'Reserved disk space on the node. Without scratch, the pod needs up to twice the data of a shard.',
   ),
 });
 
@@ -35,3 +37,32 @@ export const companionResources = z.object({
   limits: field(limits.optional(), 'Maximum resources.'),
 });
 export type CompanionResources = Readonly<z.output<typeof companionResources>>;
+
+const scratch = z.object({
+  size: field(bytes(), 'Size of the volume: twice the data of a shard.'),
+  storageClassName: field(objectName().optional(), "Its StorageClass; by default, the cluster's default class."),
+});
+
+const placement = podSpecSchema.pick({ nodeSelector: true, tolerations: true }).extend({
+  affinity: field(z.record(z.string(), z.unknown()).optional(), "Affinity of the pods, as in a pod's spec.", {
+    preserveUnknownFields: true,
+  }),
+});
+
+export const companionPodFields = {
+  scratch: field(
+    scratch.optional(),
+    "A volume for the pod's copy of the data, instead of the disk of its node. Its claim is created and deleted with the pod.",
+  ),
+  placement: field(
+    placement.optional(),
+    'Where the pod runs. Without it, the pod has the node selector, tolerations and node affinity of the members.',
+  ),
+};
+
+/** What the user has chosen. */
+export interface CompanionPod {
+  readonly resources?: CompanionResources | undefined;
+  readonly scratch?: DeepReadonly<z.output<typeof scratch>> | undefined;
+  readonly placement?: DeepReadonly<z.output<typeof placement>> | undefined;
+}

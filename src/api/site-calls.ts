@@ -199,7 +199,12 @@ const shardAddresses = byShard(z.object({ shard: shardNumber.min(1), addresses: 
 export type ShardAddresses = DeepReadonly<z.output<typeof shardAddresses>>;
 
 /** Null keeps the previous orders. */
-export const ordersRequest = z.object({ orders: linkOrders.nullable(), shards: shardAddresses.optional() });
+export const ordersRequest = z.object({
+  orders: linkOrders.nullable(),
+  shards: shardAddresses.optional(),
+  /** Those of shard 0. They replace the addresses of `--address`, except in releases up to 0.5.0. */
+  members: z.array(z.string()).min(1).optional(),
+});
 
 export const SITE_ROLES = ['Primary', 'Standby', 'Fenced'] as const;
 export const SITE_STATES = [

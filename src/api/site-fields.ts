@@ -6,7 +6,7 @@ import { exposureField } from './network.ts';
 import { field, objectName } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
 import { SITE_ROLES, SITE_STATES } from './site-calls.ts';
-import { companionResources } from './companion-resources.ts';
+import { companionPodFields, companionResources } from './companion-resources.ts';
 
 const siteName = () =>
   z
@@ -57,6 +57,7 @@ export const sitesField = field(
         'With peer.address: Secret whose entry "key", at least 32 random characters, is the same in both sites. It authenticates and encrypts their connections.',
       ),
       resources: field(companionResources.optional(), 'Resources of the link.'),
+      ...companionPodFields,
       service: exposureField('With peer.address: the Service <name>-link, to which the other site connects.'),
     })
     .optional(),

@@ -1,9 +1,9 @@
 /**
- * Pages for a state that no member runs, as in a verification, a restore or a recovery. What doesn't fit into their cache goes into a file
- * without a name, so nothing is left of it when the process ends.
+ * Pages for a state that no member runs, as in a verification, a restore or a recovery. What doesn't fit into their cache goes into a file.
+ * By default it has no name, so nothing is left of it when the process ends.
  */
 import { randomUUID } from 'node:crypto';
-import { constants, openSync, unlinkSync } from 'node:fs';
+import { constants, openSync, readdirSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Bitmap } from '../pages/bitmap.ts';
@@ -21,6 +21,38 @@ const MIB = 1024 * 1024;
 const CACHE_SHARE_OF_MEMORY = 1 / 8;
 const CACHE_BYTES_MAX = 32 * MIB;
 
+const FILE_PREFIX = 'quorate-scratch-';
+
+/** The paths of the open files; null if they have no names. */
+let shown: Set<string> | null = null;
+const forgotten = new FinalizationRegistry<string>(removeName);
+
+/**
+ * From now on, files keep their names, because the kubelet measures an `emptyDir` by listing it. This also removes what a killed process
+ * has left. A process that still runs loses nothing but the names.
+ */
+export function showScratchFiles(folder = tmpdir()): void {
+  if (shown === null) process.once('exit', () => shown?.forEach(removeName));
+  shown ??= new Set();
+  const names = unlessUnusable(() => readdirSync(folder)) ?? [];
+  for (const name of names) if (name.startsWith(FILE_PREFIX)) removeName(join(folder, name));
+}
+
+function removeName(path: string): void {
+  shown?.delete(path);
+  unlessUnusable(() => unlinkSync(path));
+}
+
+/** Null if the file or its folder is missing, or not ours to change. */
+function unlessUnusable<Value>(call: () => Value): Value | null {
+  try {
+    return call();
+  } catch (error) {
+    if (['EROFS', 'EACCES', 'EPERM', 'ENOENT'].includes(errnoOf(error) ?? '')) return null;
+    throw diskErrorOf('use the scratch space', error);
+  }
+}
+
 export function scratchCacheBytes(): number {
   const limitBytes = process.constrainedMemory();
   return limitBytes > 0 ? Math.min(CACHE_BYTES_MAX, limitBytes * CACHE_SHARE_OF_MEMORY) : CACHE_BYTES_MAX;
@@ -34,24 +66,21 @@ export function scratchPages(): Pages {
 /** The file is only created by the first write. The kernel caches it, and it is never synced. Without a writable folder, it is in memory. */
 export class ScratchFile implements OpenPageFile {
   readonly bytes = 0;
-  readonly #folder: string;
+  readonly #path: string;
   #file: OpenPageFile | null = null;
 
   constructor(folder: string) {
-    this.#folder = folder;
+    this.#path = join(folder, FILE_PREFIX + randomUUID());
   }
 
   #open(): OpenPageFile {
     if (this.#file) return this.#file;
-    const path = join(this.#folder, `quorate-scratch-${randomUUID()}`);
-    try {
-      this.#file = new NodePageFile(openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600), path);
-      unlinkSync(path);
-    } catch (error) {
-      if (!['EROFS', 'EACCES', 'ENOENT'].includes(errnoOf(error) ?? '')) throw diskErrorOf(`create ${path}`, error);
-      this.#file = new MemoryPageFile();
-    }
-    return this.#file;
+    const path = this.#path;
+    const descriptor = unlessUnusable(() => openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_EXCL, 0o600));
+    if (descriptor === null) return (this.#file = new MemoryPageFile());
+    if (shown?.add(path)) forgotten.register(this, path);
+    else removeName(path);
+    return (this.#file = new NodePageFile(descriptor, path));
   }
 
   read(first: number, target: Buffer): void {
@@ -79,6 +108,7 @@ export class ScratchFile implements OpenPageFile {
   async close(): Promise<void> {
     const file = this.#file;
     this.#file = null;
+    if (shown?.has(this.#path) === true) removeName(this.#path);
     await file?.close();
   }
 }

@@ -8,6 +8,7 @@ import { keepBackup } from './keep.ts';
 import { KeptScrubber } from './kept-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { Leader, ShipperParts } from './log-shipper.ts';
+import type { MemberClient } from './member-client.ts';
 import { covers } from './periods.ts';
 import { RestoreChecker } from './restore-check.ts';
 import { ReplacedClusters } from './replaced-clusters.ts';
@@ -32,6 +33,8 @@ type Chore = 'keep' | 'release' | 'prune';
 
 export interface ArchiverParts extends ShipperParts, VerifierParts {
   readonly recoveryWindowMs: number;
+  /** For the members that the operator names. */
+  readonly memberAt?: (address: string) => MemberClient;
 }
 
 const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
@@ -64,6 +67,7 @@ export class Archiver {
   #finalBackup: BackupRequest | undefined;
   #retention: NonNullable<ArchiverRequest['retention']> = [];
   #replacedIds: readonly string[] = [];
+  #addresses = '';
   #prunedAtMs = -Infinity;
 
   constructor(parts: ArchiverParts) {
@@ -91,6 +95,7 @@ export class Archiver {
   /** @param request absent for a probe */
   report(request?: Omit<ArchiverRequest, 'atMs'>): ArchiverReport {
     if (request) this.#accept(request);
+    if (request?.members) this.#setMembers(request.members);
     const { recoverable, ledger, audit } = this.#verifier;
     const { periods } = audit;
     const { archive } = this.#parts;
@@ -125,6 +130,13 @@ export class Archiver {
     // The archiver of shard 0 looks after all shards.
     if (this.#parts.shard || replacedClusters.join() === this.#replacedIds.join()) return;
     [this.#replacedIds, this.#prunedAtMs] = [replacedClusters, -Infinity];
+  }
+
+  #setMembers(addresses: readonly string[]): void {
+    const { memberAt } = this.#parts;
+    if (!memberAt || addresses.join() === this.#addresses) return;
+    this.#shipper.members = addresses.map((address) => memberAt(address));
+    this.#addresses = addresses.join();
   }
 
   #problem(verifiedTime: string | undefined): string | null {

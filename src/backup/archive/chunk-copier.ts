@@ -22,7 +22,6 @@ type Cluster = Omit<SnapshotName, 'id'>;
 
 export interface CopierParts {
   readonly archive: Archive;
-  readonly members: readonly MemberClient[];
   readonly clock: Clock;
   readonly log: ArchiveLog;
 }
@@ -56,7 +55,7 @@ export class ChunkCopier {
   readonly #parts: CopierParts;
   readonly #shipper: LogShipper;
   /** The member that sent the last chunk comes first, so that a member that is down delays only one call. */
-  #members: readonly MemberClient[];
+  #source: MemberClient | null = null;
   readonly #running = new Map<string, Promise<void>>();
   #neededSinceMs: number | null = null;
   #failingSinceMs: number | null = null;
@@ -65,7 +64,6 @@ export class ChunkCopier {
   constructor(parts: CopierParts, shipper: LogShipper) {
     this.#parts = parts;
     this.#shipper = shipper;
-    this.#members = parts.members;
   }
 
   /** @param keyId by default, chunks with any key count as archived @throws ChunkLostError, ChunkUnreachableError */
@@ -124,10 +122,11 @@ export class ChunkCopier {
 
   async #fetch({ clusterId }: Cluster, chunk: Chunk): Promise<Buffer> {
     const failures: string[] = [];
-    for (const member of this.#members) {
+    const rank = (member: MemberClient): number => Number(member !== this.#source);
+    for (const member of this.#shipper.members.toSorted((left, right) => rank(left) - rank(right))) {
       const bytes = await member.chunk(clusterId, chunk).catch((error: unknown) => void failures.push(errorMessage(error)));
       if (!bytes) continue;
-      this.#members = [member, ...this.#members.filter((other) => other !== member)];
+      this.#source = member;
       this.#failingSinceMs = null;
       return bytes;
     }

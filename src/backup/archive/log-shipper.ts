@@ -38,6 +38,7 @@ export class LogShipper {
   isOneOfSeveral = false;
   /** If set, the members stop as soon as the archive has caught up, so uploads don't wait for the interval. */
   isAwaited = false;
+  members: readonly MemberClient[];
   readonly #parts: ShipperParts;
   #leader: Leader | null = null;
   /** `#unsent` follows this index. */
@@ -54,6 +55,7 @@ export class LogShipper {
 
   constructor(parts: ShipperParts) {
     this.#parts = parts;
+    this.members = parts.members;
   }
 
   /** Null until a leader has answered and the archive was listed. */
@@ -147,7 +149,7 @@ export class LogShipper {
       return { ...page, confirmed, member, seenAtMs: this.#parts.clock.monotonicMs() };
     };
     const askAll = (): Promise<Leader> =>
-      Promise.any(this.#parts.members.map(ask)).catch((cause: unknown) => {
+      Promise.any(this.members.map(ask)).catch((cause: unknown) => {
         const reasons = cause instanceof AggregateError ? cause.errors.map(errorMessage) : [];
         throw new Error(`no leader found: ${reasons.join('; ')}`, { cause });
       });
@@ -156,7 +158,7 @@ export class LogShipper {
 
   /** A leader that has just restarted has fewer entries in memory than the others. */
   async #askOthers(leader: Leader): Promise<LogPage | undefined> {
-    const answers = await Promise.allSettled(this.#parts.members.map((member) => member.log(this.#index)));
+    const answers = await Promise.allSettled(this.members.map((member) => member.log(this.#index)));
     const pages = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     return pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
   }

@@ -122,8 +122,9 @@ export class Link {
   }
 
   /** Answers the operator. */
-  report(orders: LinkOrders | null, shards?: ShardAddresses): LinkReport {
+  report(orders: LinkOrders | null, shards?: ShardAddresses, members?: readonly string[]): LinkReport {
     this.#orders = orders ?? this.#orders;
+    if (members) this.#parts.own.setMembers(0, members);
     if (shards) this.#parts.own.setFurtherShards(shards);
     const states = this.#states;
     const state = states.get(0);

@@ -19,8 +19,9 @@ export class OwnSite {
   readonly #shards = new Map<number, OwnShard>();
   readonly #clock: Clock;
   readonly #memberAt: ((address: string) => SiteMember) | undefined;
-  /** Null until the operator has named the further shards. */
-  #addresses: ReadonlyMap<number, string> | null = null;
+  /** By shard, as the operator has named them. */
+  readonly #addresses = new Map<number, string>();
+  #knowsFurtherShards = false;
   readonly #updating = new Set<OwnShard>();
   /** Why the last update of a shard has failed. */
   readonly #failures = new WeakMap<OwnShard, string>();
@@ -58,18 +59,21 @@ export class OwnSite {
     return this.#failures.get(this.shard(number)) ?? null;
   }
 
-  /** A shard that stays keeps its entries. */
   setFurtherShards(shards: ShardAddresses): void {
-    const before = this.#addresses;
-    this.#addresses = new Map(shards.map(({ shard, addresses }) => [shard, addresses.join()]));
-    for (const number of this.numbers) if (number !== 0 && !this.#addresses.has(number)) this.#shards.delete(number);
-    for (const { shard, addresses } of shards) {
-      if (before?.get(shard) === addresses.join()) continue;
-      const members = addresses.map(present(this.#memberAt, 'a link with further shards can reach their members'));
-      const known = this.#shards.get(shard);
-      if (known) known.members = members;
-      else this.#shards.set(shard, new OwnShard(members, this.#clock));
-    }
+    this.#knowsFurtherShards = true;
+    const staying = new Set([0, ...shards.map(({ shard }) => shard)]);
+    for (const number of this.numbers) if (!staying.has(number)) this.#shards.delete(number);
+    for (const { shard, addresses } of shards) this.setMembers(shard, addresses);
+  }
+
+  /** A shard that is known keeps its entries. */
+  setMembers(shard: number, addresses: readonly string[]): void {
+    const known = this.#shards.get(shard);
+    if (known && this.#addresses.get(shard) === addresses.join()) return;
+    const members = addresses.map(present(this.#memberAt, 'a link can reach the members that the operator names'));
+    if (known) known.members = members;
+    else this.#shards.set(shard, new OwnShard(members, this.#clock));
+    this.#addresses.set(shard, addresses.join());
   }
 
   /** Begins to read the new entries of each shard, unless that is still running. So a shard without a leader delays no other. */
@@ -108,7 +112,7 @@ export class OwnSite {
   }
 
   #wasRemoved(number: number): boolean {
-    return this.#addresses !== null && !this.#shards.has(number) && !usedShards(this.states).includes(number);
+    return this.#knowsFurtherShards && !this.#shards.has(number) && !usedShards(this.states).includes(number);
   }
 
   snapshot(number = 0): Promise<AsyncIterable<Buffer>> {

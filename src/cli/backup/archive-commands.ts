@@ -16,6 +16,7 @@ import { foldersOf } from '../../backup/archive/shard-archives.ts';
 import { isKept, periodsOf, timeText } from '../../backup/archive/timeline.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { encodeOrigin } from '../../disk/saved-snapshot.ts';
+import { showScratchFiles } from '../../disk/scratch-pages.ts';
 import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';
@@ -185,6 +186,7 @@ function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): voi
         archive: shard ? whole.shardsOf(shard.clusterId) : whole,
         shard,
         members: options.address.map((address) => memberAt(address, options, context)),
+        memberAt: (address) => memberAt(address, options, context),
         logIntervalMs: options.logInterval * 1000,
         recoveryWindowMs: options.recoveryWindow,
         clock: systemClock,
@@ -298,6 +300,7 @@ async function serve(
   const host = env[variableOf('host')] ?? ALL_ADDRESSES;
   const server =
     port === undefined ? null : await serveReports(task, () => readToken(tokenFile), addressesFrom(env)({ host, port }));
+  showScratchFiles();
   const aborter = new AbortController();
   const done = task.run(aborter.signal);
   const { stopped } = stopOnSignal(async () => {

@@ -10,6 +10,7 @@ import { Link } from '../../backup/sites/link.ts';
 import type { SiteMember } from '../../backup/sites/own-shard.ts';
 import { OwnSite } from '../../backup/sites/own-site.ts';
 import { ALL_ADDRESSES } from '../../base/address-book.ts';
+import { showScratchFiles } from '../../disk/scratch-pages.ts';
 import { systemClock } from '../../system/clock.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
@@ -37,6 +38,7 @@ export function addLinkCommand(program: CommandUnknownOpts, context: CommandCont
         import('../../backup/sites/direct-peer.ts'),
         import('../../backup/archive/server.ts'),
       ]);
+      showScratchFiles();
       const [log, addresses] = [openLog('info').child({ role: 'link' }), addressesFrom(context.env)];
       const host = context.env[variableOf('host')] ?? ALL_ADDRESSES;
       const key = keyFile === undefined ? null : (): string => readKey(keyFile);
@@ -50,8 +52,8 @@ export function addLinkCommand(program: CommandUnknownOpts, context: CommandCont
         path: LINK_PATHS.report,
         isReady: () => true,
         answer: (body: unknown) => {
-          const { orders, shards } = ordersRequest.parse(body);
-          return link.report(orders, shards);
+          const { orders, shards, members } = ordersRequest.parse(body);
+          return link.report(orders, shards, members);
         },
       };
       const servers = [

@@ -17,6 +17,7 @@ import { GarbageCollector } from './controllers/garbage.ts';
 import { CLASSES, NAMESPACES, SERVICES } from './controllers/kind-places.ts';
 import { DefinitionController, EventExpiry, NamespaceController } from './controllers/namespace.ts';
 import { NodeLifecycleController } from './controllers/node-lifecycle.ts';
+import { EphemeralVolumeController } from './controllers/ephemeral-volumes.ts';
 import { ReplicaSetController } from './controllers/replica-set.ts';
 import { Scheduler } from './controllers/scheduler.ts';
 import { StatefulSetController } from './controllers/stateful-set.ts';
@@ -121,6 +122,7 @@ export class ModelCluster {
       new StatefulSetController(client),
       new DeploymentController(client),
       new ReplicaSetController(client),
+      new EphemeralVolumeController(client),
       new VolumeController(client, this.#options.volumes ?? localVolumes),
       new Scheduler(client),
       new EndpointsController(client),

@@ -21,6 +21,7 @@ import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { ARCHIVE_ANNOTATION, archiverName, archiveSettingsHash } from '../render/archiver.ts';
+import { memberAddresses } from '../render/companion.ts';
 import { furtherAddresses, LINK_ANNOTATION, linkName, linkSettingsHash } from '../render/link.ts';
 import type { Shard } from '../shard.ts';
 import { standingRequests } from '../status/restore-drill.ts';
@@ -57,14 +58,19 @@ export class ArchiverClient {
     token: string | null,
     wanted: readonly BackupRequest[] | null,
     retention?: ArchiverRequest['retention'],
-    shard = 0,
+    { number: shard, status }: Pick<Shard, 'number' | 'status'> = { number: 0, status: cluster.status ?? {} },
   ): Promise<Result<ArchiverReport, string>> {
     return this.#ask(cluster, pods, token, {
       noun: 'archiver',
       deployment: archiverName(cluster.metadata.name, shard),
       settings: [ARCHIVE_ANNOTATION, archiveSettingsHash(cluster, shard)],
       path: ARCHIVER_PATH,
-      body: { wanted, retention, ...standingRequests(cluster, this.#clock.wallMs()) },
+      body: {
+        wanted,
+        retention,
+        members: memberAddresses(cluster, shard, status),
+        ...standingRequests(cluster, this.#clock.wallMs()),
+      },
       parse: (answer) => archiverReport.parse(answer),
     });
   }
@@ -85,7 +91,7 @@ export class ArchiverClient {
       deployment: linkName(name),
       settings: [LINK_ANNOTATION, linkSettingsHash(cluster)],
       path: LINK_PATHS.report,
-      body: { orders, shards: furtherAddresses(shards) },
+      body: { orders, shards: furtherAddresses(shards), members: memberAddresses(cluster) },
       parse: (answer) => linkReport.parse(answer),
     });
   }

@@ -46,7 +46,7 @@ export async function observeShard(
   const companions = (): readonly Pod[] => world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
   // Before the members: a final backup only counts if their terms are unchanged after its report (S29).
   const [archiver, children, unlabelled] = await Promise.all([
-    hasArchiver(shard) ? world.archivers?.report(cluster, companions(), token, null, undefined, shard.number) : undefined,
+    hasArchiver(shard) ? world.archivers?.report(cluster, companions(), token, null, undefined, shard) : undefined,
     observeChildren(world, shard, signal),
     unlabelledClaims(world.api, listed, shard, signal),
   ]);

@@ -7,7 +7,7 @@ import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses } from './companion.ts';
+import { archiveLocation, besideArchiver, companionTemplate, initialAddresses, memberAddress } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
 import { archiverLabels, memberName, shardNamed } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
@@ -53,7 +53,7 @@ export function archiverDeployment(
   shard = 0,
   ofShard = cluster.status,
 ): RenderedObject | null {
-  const task = taskOf(cluster, shard, ofShard);
+  const task = taskOf(cluster, members, shard, ofShard);
   if (task === null) return null;
   const { name } = cluster.metadata;
   return renderedObject(
@@ -63,7 +63,7 @@ export function archiverDeployment(
       replicas: 1,
       strategy: strategyOf(task, current),
       selector: { matchLabels: archiverLabels(name, shard) },
-      template: companionTemplate(cluster, members, companionOf(cluster, shard, task)),
+      template: companionTemplate(cluster, members, companionOf(cluster, shard, task), current),
     },
   );
 }
@@ -95,7 +95,12 @@ export function archiverPolicy(cluster: StorageCluster, shard = 0): RenderedObje
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }
 
-function taskOf(cluster: StorageCluster, shard: number, ofShard: StorageCluster['status']): Task | null {
+function taskOf(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  shard: number,
+  ofShard: StorageCluster['status'],
+): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
@@ -121,7 +126,7 @@ function taskOf(cluster: StorageCluster, shard: number, ofShard: StorageCluster[
   }
   if (backup === undefined || status.configuration === undefined) return null;
   const flags = {
-    address: memberAddresses(cluster, shard, ofShard),
+    address: initialAddresses(cluster, members, shard, ofShard),
     ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
     'recovery-window': backup.recoveryWindow,
     'log-interval': backup.logIntervalSeconds,
@@ -165,7 +170,7 @@ function companionOf(cluster: StorageCluster, shard: number, { command, storage,
     annotations: { [ARCHIVE_ANNOTATION]: archiveSettingsHash(cluster, shard) },
     command: ['archive', command, archiveLocation(storage, source)],
     flags,
-    resources: cluster.spec.backup?.resources,
+    chosen: cluster.spec.backup ?? {},
     archive: { storage, isReadOnly: command === 'seed', podAffinity },
   };
 }

@@ -1,23 +1,24 @@
 /**
- * The pod of an archiver or a link. It calls the members' admin API and decodes their data, so it has the image and
- * placement of a member. Only such pods get the credentials and keys of an archive.
+ * The pod of an archiver or a link. It calls the members' admin API and decodes their data, so it has the image of
+ * a member. Only such pods get the credentials and keys of an archive.
  */
 import { bucketOf } from '../../api/archive-fields.ts';
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
 import { environmentOfMemory, LABELS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
+import { canonicalJson, objectAt, valueAt } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
 import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
-import { COMPANION_REQUESTS } from '../../api/companion-resources.ts';
-import type { CompanionResources } from '../../api/companion-resources.ts';
-import { compareQuantities } from '../../api/quantity.ts';
+import type { CompanionPod } from '../../api/companion-resources.ts';
+import { resourcesOf, SIZED_FOR_ANNOTATION, sizedFor } from './companion-resources.ts';
+import type { MemberResources } from './companion-resources.ts';
 
 export const SECRETS_PATH = '/etc/quorate';
 const VOLUME_PATH = '/archive';
@@ -27,9 +28,17 @@ const SCRATCH = { name: 'data', mountPath: '/data' } as const;
 const BUCKET_MOUNTS = { credentials: 's3', ca: 's3-ca' } as const;
 /** These releases keep their copy of the data in memory. */
 const WITHOUT_PAGES = /^v?0\.[1-4]\./;
+/** These only know the members in their arguments. Their pods stay as they are, so that an upgrade of the operator restarts none. */
+const WITH_FIXED_MEMBERS = /^v?0\.[1-5]\./;
+/** Seven, and one more while volumes change. */
+const MEMBERS_MAX = 8;
+/** Without it, the cluster-autoscaler never removes the node of a pod with an `emptyDir`. */
+const DISPOSABLE_VOLUMES = 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes';
 const PROXY_VARIABLES = ['HTTPS_PROXY', 'HTTP_PROXY', 'NO_PROXY'];
 
 export type Flags = Readonly<Record<string, string | number | readonly string[] | undefined>>;
+
+type Container = NonNullable<PodTemplateSpec['spec']>['containers'][number];
 
 export interface Companion {
   readonly container: string;
@@ -38,7 +47,7 @@ export interface Companion {
   /** The words before the flags. */
   readonly command: readonly string[];
   readonly flags: Flags;
-  readonly resources: CompanionResources | undefined;
+  readonly chosen: CompanionPod;
   readonly archive?:
     | { readonly storage: ArchiveStorage; readonly isReadOnly: boolean; readonly podAffinity?: JsonObject | undefined }
     | undefined;
@@ -65,13 +74,53 @@ export function memberAddresses(cluster: StorageCluster, shard = 0, status = clu
   return names.map((member) => memberAddress(cluster, member));
 }
 
-/** @param members a template with which the members work */
-export function companionTemplate(cluster: StorageCluster, members: PodTemplateSpec, companion: Companion): JsonObject {
+/**
+ * For `--address`. A change would replace the pod, so these are all that the shard can ever have, and the pod finds the leader even
+ * without the operator. Each call of the operator then names the actual members.
+ */
+export function initialAddresses(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  shard = 0,
+  status = cluster.status,
+): readonly string[] {
+  if (runsRelease(WITH_FIXED_MEMBERS, cluster, members)) return memberAddresses(cluster, shard, status);
+  const named = shardNamed(cluster.metadata.name, shard);
+  return Array.from({ length: MEMBERS_MAX }, (_, ordinal) => memberAddress(cluster, memberName(named, ordinal)));
+}
+
+function containerOf(members: PodTemplateSpec): Container {
+  return present(
+    members.spec?.containers.find(({ name }) => name === CONTAINER),
+    'a member has its container',
+  );
+}
+
+function runsRelease(releases: RegExp, { status }: StorageCluster, members: PodTemplateSpec): boolean {
+  const tag = containerOf(members).image?.split('@')[0]?.split(':').at(-1);
+  return [tag, status?.version].some((version) => releases.test(version ?? ''));
+}
+
+/** @param members a template with which the members work @param current the stored Deployment */
+export function companionTemplate(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  companion: Companion,
+  current: Deployment | null,
+): JsonObject {
   const { labels = {}, annotations } = members.metadata ?? {};
   const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
+  const size = sizedFor(containerOf(members), objectAt(current?.spec, 'template'));
+  const added = !runsRelease(WITH_FIXED_MEMBERS, cluster, members) && {
+    [SIZED_FOR_ANNOTATION]: canonicalJson(size),
+    [DISPOSABLE_VOLUMES]: [annotations?.[DISPOSABLE_VOLUMES] ?? [], SCRATCH.name].flat().join(),
+  };
   return {
-    metadata: { labels: { ...ownLabels, ...companion.labels }, annotations: { ...annotations, ...companion.annotations } },
-    spec: extendedLikeMembers(podOf(cluster, members, companion), members.spec),
+    metadata: {
+      labels: { ...ownLabels, ...companion.labels },
+      annotations: { ...annotations, ...added, ...companion.annotations },
+    },
+    spec: extendedLikeMembers(podOf(cluster, members, companion, size), members.spec),
   };
 }
 
@@ -92,17 +141,16 @@ function argumentsOf({ spec }: StorageCluster, { command, flags, archive }: Comp
   return [...command, ...options];
 }
 
-function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Companion): JsonObject {
+function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Companion, size: MemberResources): JsonObject {
   const pod = present(members.spec, 'a pod template has a spec');
-  const { securityContext, tolerations, nodeSelector, priorityClassName, imagePullSecrets } = pod;
-  const member = present(
-    pod.containers.find(({ name }) => name === CONTAINER),
-    'a member has its container',
-  );
-  const hasPages = ![member.image?.split('@')[0]?.split(':').at(-1), cluster.status?.version].some((version) =>
-    WITHOUT_PAGES.test(version ?? ''),
-  );
-  const resources = resourcesOf(member.resources ?? {}, companion.resources ?? {}, hasPages);
+  const { securityContext, priorityClassName, imagePullSecrets } = pod;
+  const { tolerations, nodeSelector, affinity } = companion.chosen.placement ?? {
+    ...pod,
+    affinity: { nodeAffinity: pod.affinity?.nodeAffinity },
+  };
+  const member = containerOf(members);
+  const hasPages = !runsRelease(WITHOUT_PAGES, cluster, members);
+  const resources = resourcesOf(size, companion.chosen.resources ?? {}, hasPages);
   const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion, hasPages), companion.archive];
   const environment = {
     ...environmentOfMemory(resources.limits['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
@@ -119,7 +167,7 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     nodeSelector,
     priorityClassName,
     imagePullSecrets,
-    affinity: { nodeAffinity: pod.affinity?.nodeAffinity, podAffinity },
+    affinity: { ...affinity, podAffinity: valueAt(affinity, 'podAffinity') ?? podAffinity },
     containers: [
       {
         name: companion.container,
@@ -139,31 +187,6 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
   };
 }
 
-type Quantities = Readonly<Record<string, string>>;
-type Resources = Readonly<Record<'requests' | 'limits', Quantities>>;
-
-/** A default gives way to what the user has chosen, so that no request exceeds its limit. */
-function resourcesOf(
-  member: Partial<Record<keyof Resources, Quantities | undefined>>,
-  chosen: CompanionResources,
-  hasPages: boolean,
-): Resources {
-  const [requests, limits]: [Record<string, string>, Record<string, string>] = [{}, {}];
-  const sorted = (...all: readonly (string | undefined)[]): string[] =>
-    all.flatMap((each) => each ?? []).sort((left, right) => compareQuantities(left, right) ?? 0);
-  const small: Quantities = hasPages ? COMPANION_REQUESTS : {};
-  for (const name of ['cpu', 'memory', 'ephemeral-storage'] as const) {
-    // What suits a member, which writes nothing there, would get this pod evicted.
-    const inherited = hasPages && name === 'ephemeral-storage' ? {} : member;
-    const usual = sorted(inherited.requests?.[name], small[name])[0];
-    const request = chosen.requests?.[name] ?? (usual && sorted(usual, chosen.limits?.[name])[0]);
-    const limit = chosen.limits?.[name] ?? (inherited.limits?.[name] && sorted(request, inherited.limits[name]).at(-1));
-    if (request !== undefined) requests[name] = request;
-    if (limit !== undefined) limits[name] = limit;
-  }
-  return { requests, limits };
-}
-
 /** Only these keys: with others, whoever can write the Secret could run code in the pod. */
 function proxyEnvironment(storage: ArchiveStorage): readonly JsonObject[] {
   const name = bucketOf(storage)?.proxySecret;
@@ -173,7 +196,7 @@ function proxyEnvironment(storage: ArchiveStorage): readonly JsonObject[] {
 
 function mountsOf(
   { metadata, spec }: StorageCluster,
-  { archive, secrets: further }: Companion,
+  { archive, secrets: further, chosen }: Companion,
   hasPages: boolean,
 ): readonly Mount[] {
   const { volume, encryptionSecret } = archive?.storage ?? {};
@@ -196,8 +219,16 @@ function mountsOf(
     }));
   const readOnly = archive?.isReadOnly === true ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  if (hasPages) mounts.push({ ...SCRATCH, readOnly: undefined, source: { emptyDir: {} } });
+  if (hasPages) mounts.push({ ...SCRATCH, readOnly: undefined, source: scratchSource(chosen, spec) });
   return [...mounts, ...identityMounts(archive?.storage ?? {})];
+}
+
+/** Each pod gets a new claim, so it can move to any zone, and run next to its successor. Our labels would make it a member's claim. */
+function scratchSource({ scratch }: CompanionPod, { inheritedMetadata }: StorageCluster['spec']): JsonObject {
+  if (scratch === undefined) return { emptyDir: {} };
+  const { size, storageClassName } = scratch;
+  const spec = { accessModes: ['ReadWriteOnce'], storageClassName, resources: { requests: { storage: size } } };
+  return { ephemeral: { volumeClaimTemplate: { metadata: inheritedMetadata, spec } } };
 }
 
 /** If the archiver of the source still runs, its volume may only be available on its node. */

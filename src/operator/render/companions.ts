@@ -45,7 +45,7 @@ export function renderedCompanions(
   const link = [
     { kind: 'NetworkPolicy', wanted: linkPolicy(cluster) },
     { kind: 'Service', wanted: linkService(cluster) },
-    { kind: 'Deployment', wanted: linkDeployment(cluster, members) },
+    { kind: 'Deployment', wanted: linkDeployment(cluster, members, deployments.get(linkName(name))) },
   ];
   return [
     { noun: 'link', name: linkName(name), objects: link },

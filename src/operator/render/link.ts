@@ -4,11 +4,18 @@ import type { Sites } from '../../api/site-fields.ts';
 import { LABEL_VALUES, LABELS, LINK_PORT, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
-import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import type { Shard } from '../shard.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
-import { archiveLocation, besideArchiver, companionTemplate, memberAddress, memberAddresses, SECRETS_PATH } from './companion.ts';
+import {
+  archiveLocation,
+  besideArchiver,
+  companionTemplate,
+  initialAddresses,
+  memberAddress,
+  SECRETS_PATH,
+} from './companion.ts';
 import type { Companion } from './companion.ts';
 import { archiverLabels } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor, wantsNetworkPolicy } from './network-policy.ts';
@@ -39,7 +46,11 @@ export function furtherAddresses(shards: readonly Shard[]): ShardAddresses {
 }
 
 /** Null if the cluster needs none now. @param members a template with which the members work */
-export function linkDeployment(cluster: StorageCluster, members: PodTemplateSpec): RenderedObject | null {
+export function linkDeployment(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  current: Deployment | null = null,
+): RenderedObject | null {
   const { metadata, spec, status } = cluster;
   if (spec.sites === undefined || status?.configuration === undefined || (spec.hibernate && status.replicas === 0)) return null;
   return renderedObject(
@@ -49,16 +60,17 @@ export function linkDeployment(cluster: StorageCluster, members: PodTemplateSpec
       replicas: 1,
       strategy: { type: 'Recreate' },
       selector: { matchLabels: linkLabels(metadata.name) },
-      template: companionTemplate(cluster, members, companionOf(cluster, spec.sites)),
+      template: companionTemplate(cluster, members, companionOf(cluster, members, spec.sites), current),
     },
   );
 }
 
-function companionOf(cluster: StorageCluster, { self, peer: { address, archive }, keySecret, resources }: Sites): Companion {
+function companionOf(cluster: StorageCluster, members: PodTemplateSpec, sites: Sites): Companion {
+  const [{ self, keySecret }, { address, archive }] = [sites, sites.peer];
   const { name, namespace } = cluster.metadata;
-  const flags = { site: self, address: memberAddresses(cluster) };
+  const flags = { site: self, address: initialAddresses(cluster, members) };
   const annotations = { [LINK_ANNOTATION]: linkSettingsHash(cluster) };
-  const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations, resources };
+  const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations, chosen: sites };
   if (archive === undefined)
     return {
       ...common,

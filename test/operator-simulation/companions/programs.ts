@@ -140,8 +140,8 @@ function linkOf(address: string, flags: Flags, around: Surroundings): Program {
     run: (signal) => link.run(signal),
     isReady: () => true,
     answer: (request) => {
-      const { orders, shards } = ordersRequest.parse(request);
-      return link.report(orders, shards);
+      const { orders, shards, members } = ordersRequest.parse(request);
+      return link.report(orders, shards, members);
     },
     site: { link, own },
   };

@@ -5,6 +5,11 @@ import { load, loadAll } from 'js-yaml';
 import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import { succeed } from '../../../src/base/result.ts';
+import type { PodTemplateSpec } from '../../../src/kubernetes/objects.ts';
+import { archiverDeployment } from '../../../src/operator/render/archiver.ts';
+import { podTemplate } from '../../../src/operator/render/pod-template.ts';
+import { firstShard } from '../../../src/operator/shard.ts';
+import { healthy } from '../../support/operator-observation.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 
@@ -46,6 +51,25 @@ function zonesOfMembers(): readonly string[] {
 
 test('the API server keeps every field of the manifest', () => {
   expect(model.get(ORDERS).spec).toMatchObject({ ...(field(cluster, 'spec') as object), version: '0.2.0' });
+});
+
+test('the limit that it suggests for a shared disk is accepted', () => {
+  const [, dataBytesMax] = /# +dataBytesMax: (\w+)/.exec(readFileSync('examples/production.yaml', 'utf8')) ?? [];
+  model.merge(ORDERS, { spec: { version: field(cluster, 'spec.version'), limits: { dataBytesMax } } });
+  expect(field(model.get(ORDERS), 'spec.limits.dataBytesMax')).toMatch(/Gi$/);
+});
+
+test("the archiver's claim comes and goes with its pod, and is hidden from Velero", async () => {
+  const { cluster: parsed } = healthy(3, { ...model.get(ORDERS).spec, version: '0.6.0' }).shard;
+  const members: PodTemplateSpec = podTemplate(firstShard(parsed), { imageRepository: 'quorate' });
+  const archiver = archiverDeployment({ ...parsed, status: { ...parsed.status, version: '0.6.0' } }, members, null);
+  const spec = field(archiver, 'spec.template.spec');
+  model.call('POST', `${CORE}/pods`, { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'archiver' }, spec });
+  const claim = `${CORE}/persistentvolumeclaims/archiver-data`;
+  await model.until('the claim is bound', () => model.exists(claim) && field(model.get(claim), 'status.phase') === 'Bound');
+  expect(model.get(claim).metadata.labels).toEqual({ 'velero.io/exclude-from-backup': 'true' });
+  model.call('DELETE', `${CORE}/pods/archiver`);
+  await model.until('the claim is gone', () => !model.exists(claim));
 });
 
 test('the cluster becomes Ready in three zones, and its pods and claims are hidden from Velero', async () => {

@@ -11,6 +11,7 @@ import { isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';
+import { claimOfVolume } from './ephemeral-volumes.ts';
 import { CLAIMS, CLASSES, collectionAt, NODES, PODS, VOLUMES } from './kind-places.ts';
 import { matchesNodeSelector } from './node-fit.ts';
 import { isTerminalPod } from './pod-template.ts';
@@ -244,10 +245,8 @@ export function finishResize(client: ModelClient, claim: Claim): void {
   client.event(claim, 'Normal', 'FileSystemResizeSuccessful', 'MountVolume.NodeExpandVolume succeeded for volume');
 }
 
-export function claimNamesOf({ spec }: Pod): readonly string[] {
-  return (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) =>
-    persistentVolumeClaim === undefined ? [] : [persistentVolumeClaim.claimName],
-  );
+export function claimNamesOf(pod: Pod): readonly string[] {
+  return (pod.spec.volumes ?? []).flatMap((volume) => claimOfVolume(pod, volume) ?? []);
 }
 
 function claimKeysOf(pod: Pod): readonly string[] {

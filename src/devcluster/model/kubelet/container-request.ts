@@ -5,6 +5,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { Container, Pod, Volume } from '../kinds.ts';
 import { isTerminating } from '../objects.ts';
 import type { ModelClient } from '../controllers/client.ts';
+import { claimOfVolume } from '../controllers/ephemeral-volumes.ts';
 import { CLAIMS, CONFIG_MAPS, SECRETS } from '../controllers/kind-places.ts';
 import type { Mount, MountSource } from './runtime.ts';
 
@@ -30,8 +31,8 @@ export function mountsOf(client: ModelClient, pod: Pod, container: Container, to
 /** @throws MissingDependencyError */
 export function sourceOf(client: ModelClient, pod: Pod, volume: Volume, tokenOf: TokenOf): MountSource {
   const namespace = pod.metadata.namespace ?? '';
-  if (volume.persistentVolumeClaim !== undefined) {
-    const { claimName } = volume.persistentVolumeClaim;
+  const claimName = claimOfVolume(pod, volume);
+  if (claimName !== undefined) {
     const claim = client.find(CLAIMS, { namespace, name: claimName });
     if (claim === null)
       throw new MissingDependencyError(`Unable to attach or mount volumes: persistentvolumeclaim "${claimName}" not found`);

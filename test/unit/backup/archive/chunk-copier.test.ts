@@ -13,8 +13,8 @@ const emptyArchive = { read: () => Promise.reject(new ArchiveDamagedError('a chu
 
 function copyFrom(members: readonly object[], chunks: object = emptyArchive): Promise<void> {
   const copier = new ChunkCopier(
-    { clock: systemClock, members, archive: { chunks } } as unknown as CopierParts,
-    {} as ConstructorParameters<typeof ChunkCopier>[1],
+    { clock: systemClock, archive: { chunks } } as unknown as CopierParts,
+    { members } as unknown as ConstructorParameters<typeof ChunkCopier>[1],
   );
   const cluster = { clusterId: 'c', generation: { number: 1, id: '0'.repeat(16) } };
   return copier.copy(cluster as Copy[0], { blob: 'a'.repeat(32), index: 0 } as unknown as Copy[1], 'key');

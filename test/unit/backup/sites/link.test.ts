@@ -224,6 +224,14 @@ test('S28: an old primary fences its other shards while shard 0 has no leader, a
   }
 });
 
+test('a link uses the members of shard 0 that the operator names', async () => {
+  const [gone, named] = [leaderWith(SOURCE, NO_LOG), leaderWith(SOURCE, NO_LOG)];
+  const own = new OwnSite([gone], clock, () => named);
+  gone.isDown = true;
+  eastLink(own, UNREACHABLE).report(null, [], ['named']);
+  expect((await own.shard(0).read()).state).toEqual(SOURCE);
+});
+
 /** Runs a new link of east, which has two shards, until `act` ends. */
 async function withLink(
   [first, second]: readonly [SiteMember, SiteMember],
