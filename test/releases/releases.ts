@@ -3,11 +3,17 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-export const RELEASES = { '0.1.0': 'db041267', '0.2.0': '108df549', '0.3.0': '0591e015', '0.4.0': 'dfbe147e' } as const;
+export const RELEASES = {
+  '0.1.0': 'db041267',
+  '0.2.0': '108df549',
+  '0.3.0': '0591e015',
+  '0.4.0': 'dfbe147e',
+  '0.5.0': '43c8fca8',
+} as const;
 export type Release = keyof typeof RELEASES;
 
 /** The level at which a release creates a cluster. */
-export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2, '0.4.0': 3 };
+export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2, '0.4.0': 3, '0.5.0': 4 };
 
 const CACHE = resolve('.cache/releases');
 
@@ -18,6 +24,9 @@ export function buildRelease(release: Release): string {
   return withSources(release, (cwd) => {
     execFileSync(process.execPath, ['scripts/build.mjs'], { cwd, env: { PATH: process.env['PATH'], VERSION: release } });
     mkdirSync(join(CACHE, release), { recursive: true });
+    // The image needs the notices. The program comes last, because it marks the build as complete.
+    const notices = join(cwd, 'dist/THIRD-PARTY-NOTICES');
+    if (existsSync(notices)) renameSync(notices, join(CACHE, release, 'THIRD-PARTY-NOTICES'));
     renameSync(join(cwd, 'dist/quorate.cjs'), program);
     return program;
   });

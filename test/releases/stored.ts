@@ -30,6 +30,14 @@ export const SAMPLES = {
   '0.4.0/three-phase-commit': { members: 1, protocol: 'ThreePhaseCommit' },
   '0.4.0/encrypted': { members: 1 },
   '0.4.0/standby': { members: 1, interfaces: ['s3', 'etcd'], clusterId: 'west' },
+  '0.5.0/unfinished': { members: 1, interfaces: ['s3', 'etcd'] },
+  '0.5.0/cluster': { members: 3, interfaces: ['s3', 'etcd'] },
+  '0.5.0/shards': { members: 1, shards: 3, interfaces: ['s3', 'etcd'] },
+  '0.5.0/multi-paxos': { members: 1, protocol: 'MultiPaxos' },
+  '0.5.0/primary-replica': { members: 1, protocol: 'PrimaryReplica' },
+  '0.5.0/three-phase-commit': { members: 1, protocol: 'ThreePhaseCommit' },
+  '0.5.0/encrypted': { members: 1 },
+  '0.5.0/standby': { members: 1, interfaces: ['s3', 'etcd'], clusterId: 'west' },
 } as const satisfies Record<string, Omit<LocalClusterOptions, 'program'>>;
 export type Sample = keyof typeof SAMPLES;
 
@@ -42,6 +50,8 @@ export interface Recorded {
   readonly primary?: Contents;
   /** What differed from `last` after the release had started from these files, and run the third round of `editCommands`. */
   readonly edited?: Contents;
+  /** What its checkpoint leaves to do, as the release has counted it. */
+  readonly unfinished?: Readonly<Record<string, number>>;
 }
 
 export function pathOf(sample: Sample, extension: 'tar.gz' | 'tar.br' | 'json'): string {

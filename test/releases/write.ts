@@ -16,7 +16,7 @@ import { useShards } from '../support/local-shards.ts';
 import { LocalSite } from '../support/local-site.ts';
 import { runProgram } from '../support/run-program.ts';
 import { eventually } from '../support/system.ts';
-import { connectTo, etcd, readRedis, UNCERTAIN, writeAllButS3, writeRedis } from './contents.ts';
+import { connectTo, etcd, readRedis, UNCERTAIN, writeAllButS3, writeEverything, writeRedis } from './contents.ts';
 import type { Contents } from './contents.ts';
 import { editCommands } from './detail-commands.ts';
 import { DETAILS_LEVEL, editEtcd, readContents, writeContents } from './details.ts';
@@ -25,8 +25,9 @@ import { buildRelease, FEATURE_LEVELS } from './releases.ts';
 import type { Release } from './releases.ts';
 import { pack, pathOf, SAMPLES } from './stored.ts';
 import type { Recorded, Sample } from './stored.ts';
+import { countUnfinishedWork, saveUnfinishedWork } from './unfinished-work.ts';
 
-type Writer = (cluster: LocalCluster, program: string, featureLevel: number) => Promise<Recorded>;
+type Writer = (cluster: LocalCluster, program: string, featureLevel: number, release: Release) => Promise<Recorded>;
 
 async function start(cluster: LocalCluster): Promise<LocalMember> {
   await cluster.startAll();
@@ -207,6 +208,18 @@ const writeStandby: Writer = async (cluster, program, level) => {
   }
 };
 
+const writeUnfinished: Writer = async (cluster, _, level, release) => {
+  const leader = await start(cluster);
+  await writeContents(leader, 'first', level);
+  await saveUnfinishedWork(leader);
+  await editFirst(leader);
+  await writeEverything(leader, 'second', level);
+  const last = await readContents(leader, level);
+  const { appliedIndex } = present((await cluster.status(leader))?.replication, 'the leader runs');
+  await cluster.kill(leader);
+  return { unfinished: countUnfinishedWork(release, leader.folder, appliedIndex), last };
+};
+
 const writeProtocol: Writer = async (cluster) => {
   const leader = await start(cluster);
   await writeRedis(leader, stringCommands('{first}:'));
@@ -244,6 +257,14 @@ const WRITERS: Readonly<Record<Sample, Writer>> = {
   '0.4.0/three-phase-commit': writeProtocol,
   '0.4.0/encrypted': writeEncrypted,
   '0.4.0/standby': writeStandby,
+  '0.5.0/unfinished': writeUnfinished,
+  '0.5.0/cluster': writeCluster,
+  '0.5.0/shards': writeShards,
+  '0.5.0/multi-paxos': writeProtocol,
+  '0.5.0/primary-replica': writeProtocol,
+  '0.5.0/three-phase-commit': writeProtocol,
+  '0.5.0/encrypted': writeEncrypted,
+  '0.5.0/standby': writeStandby,
 };
 
 async function restartAndEdit(cluster: LocalCluster, level: number, last: Contents): Promise<Contents> {
@@ -264,7 +285,7 @@ for (const sample of Object.keys(SAMPLES) as Sample[]) {
   const cluster = await LocalCluster.prepare({ ...SAMPLES[sample], program });
   try {
     const level = FEATURE_LEVELS[release];
-    let recorded = await WRITERS[sample](cluster, program, level);
+    let recorded = await WRITERS[sample](cluster, program, level, release);
     await Promise.all(cluster.members.map((member) => cluster.kill(member)));
     const names = readdirSync(cluster.folder).filter((name) => /^(data-\d|saved\.snapshot|archive|keys|primary)$/.test(name));
     mkdirSync(dirname(pathOf(sample, 'json')), { recursive: true });

@@ -61,7 +61,7 @@ const JOBS: Readonly<Record<string, Job>> = {
     load: () => import('./sites/run.ts'),
   },
   release: {
-    about: 'the files of `make release` on kind: installation, and the upgrade from 0.2.0: RELEASE=FOLDER CLUSTER=NAME',
+    about: 'the files of `make release` on kind: installation, and upgrades: ONLY=0.2.0,0.5.0 RELEASE=FOLDER CLUSTER=NAME',
     load: () => import('./release/run.ts'),
   },
   endurance: {

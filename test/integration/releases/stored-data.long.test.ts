@@ -3,7 +3,7 @@ import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isDeepStrictEqual } from 'node:util';
-import { readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
+import { connectTo, readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
 import { editCommands } from '../../releases/detail-commands.ts';
 import { readContents, without } from '../../releases/details.ts';
 import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
@@ -11,6 +11,7 @@ import { stringCommands } from '../../releases/redis-data.ts';
 import { FEATURE_LEVELS } from '../../releases/releases.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import type { Recorded, Sample } from '../../releases/stored.ts';
+import { TRIMMED_SETS } from '../../releases/unfinished-work.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { useShards } from '../../support/local-shards.ts';
@@ -89,7 +90,7 @@ describe('of release 0.1.0', () => {
   });
 });
 
-describe.each(['0.2.0', '0.3.0', '0.4.0'] as const)('of release %s', (release) => {
+describe.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const)('of release %s', (release) => {
   const level = FEATURE_LEVELS[release];
 
   test.each(['cluster', 'shards'] as const)('the data folders of the sample %s open with all interfaces', async (sample) => {
@@ -132,8 +133,27 @@ describe.each(['0.2.0', '0.3.0', '0.4.0'] as const)('of release %s', (release) =
   });
 });
 
-test('the data of release 0.4.0 can be changed at the highest feature level, with the results of that release', async () => {
-  const { last, edited } = await prepare('0.4.0/cluster');
+test('a checkpoint of release 0.5.0 with garbage and leftovers opens, and no removed member returns', async () => {
+  const { last } = await prepare('0.5.0/unfinished');
+  await start(first);
+  expect(await readContents(first, FEATURE_LEVELS['0.5.0'])).toEqual(last);
+  await raiseFeatureLevel(cluster);
+  const client = await connectTo(first);
+  for (const { key, members, removed } of TRIMMED_SETS) {
+    const names = Array.from({ length: removed }, (_, score) => `m${score}`);
+    expect(await client.ask('ZADD', key, 'NX', ...names.flatMap((name) => [-1, name]))).toMatchObject({ value: removed });
+    expect(await client.ask('ZCARD', key)).toMatchObject({ value: members });
+    expect(await client.ask('ZREM', key, ...names)).toMatchObject({ value: removed });
+  }
+  await client.ask('SAVE');
+  client.close();
+  await cluster.kill(first);
+  await start(first);
+  expect(await readContents(first, FEATURE_LEVELS['0.5.0'])).toEqual(last);
+});
+
+test.each(['0.4.0', '0.5.0'] as const)('edits of the data of %s at the highest level give its results', async (release) => {
+  const { last, edited } = await prepare(`${release}/cluster`);
   await start(...cluster.members);
   await raiseFeatureLevel(cluster);
   const leader = await cluster.leader();
@@ -145,10 +165,10 @@ test('the data of release 0.4.0 can be changed at the highest feature level, wit
   await start(...cluster.members);
   await expectEqualStates(cluster);
   for (const member of cluster.members)
-    expect(await readContents(member, FEATURE_LEVELS['0.4.0'])).toEqual({ ...last, ...edited });
+    expect(await readContents(member, FEATURE_LEVELS[release])).toEqual({ ...last, ...edited });
 });
 
-describe.each(['0.3.0', '0.4.0'] as const)('of release %s', (release) => {
+describe.each(['0.3.0', '0.4.0', '0.5.0'] as const)('of release %s', (release) => {
   const level = FEATURE_LEVELS[release];
 
   test('an archive with shards and a move of slots is restored to its end', async () => {

@@ -115,7 +115,7 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-describe.each(['0.2.0', '0.3.0', '0.4.0'] as const)('from release %s', (release) => {
+describe.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const)('from release %s', (release) => {
   beforeAll(() => createWith(release));
   afterAll(() => cluster.stop());
 

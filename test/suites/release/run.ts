@@ -1,5 +1,5 @@
 /**
- * Follows docs/guides/install.md on kind, in a folder that has only the files of a release. First they upgrade release 0.2.0 with
+ * Follows docs/guides/install.md on kind, in a folder that has only the files of a release. First they upgrade earlier releases with
  * a cluster that has data, then they are installed from scratch. It removes the operator and its CRDs, so the kind cluster must have no
  * other user.
  */
@@ -12,13 +12,16 @@ import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { blocksOfSession, SESSIONS } from '../../docs/sessions.ts';
 import { buildRelease, RELEASES } from '../../releases/releases.ts';
+import type { Release } from '../../releases/releases.ts';
 import { freePorts } from '../../support/ports.ts';
 import { table } from '../../support/report.ts';
+import { chosen } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
 
-const OLD = '0.2.0';
+/** The oldest release with a rolling update, and the newest. */
+const UPGRADED: readonly Release[] = ['0.2.0', '0.5.0'];
 const KEYS = 2000;
 const CLUSTER = process.env['CLUSTER'] || 'quorate-release';
 const CACHE = process.env['KIND_NODE_CACHE'] || join(homedir(), '.cache/kind-node');
@@ -29,6 +32,7 @@ const LOCAL_BASE_IMAGE = `kind-node/${BASE_IMAGE.replace('-slim', '')}`;
 type Shell = (script: string, cwd?: string) => Promise<string>;
 
 export async function main(run: Run): Promise<void> {
+  const upgraded = chosen(UPGRADED);
   const work = mkdtempSync(join(tmpdir(), 'quorate-release-'));
   run.defer(() => rmSync(work, { recursive: true, force: true }));
   const env = {
@@ -67,31 +71,33 @@ export async function main(run: Run): Promise<void> {
     }
   };
 
-  await step(`Release ${OLD} runs a cluster with ${KEYS} keys`, async () => {
-    await uninstall(shell);
-    const program = await installOldRelease(shell, join(work, 'old'), isLocalBase ? LOCAL_BASE_IMAGE : BASE_IMAGE);
-    await shell(`node ${program} connect orders MSET $(for i in {0..${KEYS - 1}}; do echo key-$i value-$i; done)`);
-  });
-  await step('The release files upgrade the operator, and no member restarts', async () => {
-    const before = await podUids();
-    await follow('Install the files');
-    // Only the new operator can report this generation, and it is Ready only if no pod is outdated.
-    await shell(`kubectl patch stc orders --type=merge -p '{"spec":{"inheritedMetadata":{"labels":{"upgraded":"yes"}}}}'`);
-    await eventually(
-      'the new operator',
-      async () => (await shell('kubectl get pods -l upgraded -o name | wc -l')) === '3',
-      120_000,
-    );
-    await untilReady(shell);
-    assert.equal(await podUids(), before);
-    assert.equal(await shell(`kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].restartCount}'`), '0 0 0');
-    await checkData();
-  });
-  await step(`The members are updated to ${VERSION}, and each has all keys`, async () => {
-    await follow('Upgrade to this release');
-    await untilReady(shell);
-    await checkData();
-  });
+  for (const old of upgraded) {
+    await step(`Release ${old} runs a cluster with ${KEYS} keys`, async () => {
+      await uninstall(shell);
+      const program = await installOldRelease(shell, old, join(work, old), isLocalBase ? LOCAL_BASE_IMAGE : BASE_IMAGE);
+      await shell(`node ${program} connect orders MSET $(for i in {0..${KEYS - 1}}; do echo key-$i value-$i; done)`);
+    });
+    await step('The release files upgrade the operator, and no member restarts', async () => {
+      const before = await podUids();
+      await follow('Install the files');
+      // Only the new operator can report this generation, and it is Ready only if no pod is outdated.
+      await shell(`kubectl patch stc orders --type=merge -p '{"spec":{"inheritedMetadata":{"labels":{"upgraded":"yes"}}}}'`);
+      await eventually(
+        'the new operator',
+        async () => (await shell('kubectl get pods -l upgraded -o name | wc -l')) === '3',
+        120_000,
+      );
+      await untilReady(shell);
+      assert.equal(await podUids(), before);
+      assert.equal(await shell(`kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].restartCount}'`), '0 0 0');
+      await checkData();
+    });
+    await step(`The members are updated to ${VERSION}, and each has all keys`, async () => {
+      await follow('Upgrade to this release');
+      await untilReady(shell);
+      await checkData();
+    });
+  }
   await step('The release files install from scratch', async () => {
     await uninstall(shell);
     await follow('Install the files');
@@ -120,17 +126,17 @@ async function makeRelease(run: Run, shell: Shell, files: string, isLocalBase: b
 }
 
 /** Uses the chart, the example and the last stage of the Dockerfile of that commit. Returns the path of its program. */
-async function installOldRelease(shell: Shell, sources: string, baseImage: string): Promise<string> {
-  const program = buildRelease(OLD);
+async function installOldRelease(shell: Shell, old: Release, sources: string, baseImage: string): Promise<string> {
+  const program = buildRelease(old);
   mkdirSync(sources);
-  await shell(`git archive ${RELEASES[OLD]} charts examples Dockerfile LICENSE NOTICE | tar -x -C ${sources}`, '.');
+  await shell(`git archive ${RELEASES[old]} charts examples Dockerfile LICENSE NOTICE | tar -x -C ${sources}`, '.');
   await shell(
     `cp -r ${dirname(program)} dist
     sed -i -e '/ AS build$/,/^RUN VERSION=/d' -e 's|--from=build ||; s|/build/||g' Dockerfile
-    docker build --build-arg NODE_IMAGE=${baseImage} --tag quorate:${OLD} .
-    kind load docker-image --name ${CLUSTER} --nodes "$(kind get nodes --name ${CLUSTER} | grep worker | paste -sd,)" quorate:${OLD}
-    helm install quorate charts/quorate --set image.tag=${OLD} --namespace quorate-system --create-namespace --wait
-    sed 's/^  version: .*/  version: ${OLD}/' examples/orders.yaml | kubectl apply -f -`,
+    docker build --build-arg NODE_IMAGE=${baseImage} --tag quorate:${old} .
+    kind load docker-image --name ${CLUSTER} --nodes "$(kind get nodes --name ${CLUSTER} | grep worker | paste -sd,)" quorate:${old}
+    helm install quorate charts/quorate --set image.tag=${old} --namespace quorate-system --create-namespace --wait
+    sed 's/^  version: .*/  version: ${old}/' examples/orders.yaml | kubectl apply -f -`,
     sources,
   );
   await untilReady(shell);
