@@ -83,3 +83,9 @@ export async function bundleShards(folder: string): Promise<string> {
   await bundle('test/simulation/shards/run.ts', `${folder}/run.cjs`, [], { format: 'cjs', keepNames: false });
   return `${folder}/run.cjs`;
 }
+
+/** Returns the path of the simulator of full volumes. */
+export async function bundleVolumes(folder: string): Promise<string> {
+  await bundle('test/simulation/volumes/run.ts', `${folder}/run.cjs`, [], { format: 'cjs', keepNames: false });
+  return `${folder}/run.cjs`;
+}

@@ -11,7 +11,9 @@ interface Pending {
   readonly cancel: () => void;
 }
 
-export type Connection = Pick<ClientConnection, 'host' | 'opened' | 'isOpen' | 'missedDeadline' | 'send' | 'close'>;
+export type Connection = Pick<ClientConnection, 'host' | 'opened' | 'isOpen' | 'missedDeadline' | 'close'> & {
+  send(commands: readonly (readonly string[])[]): Promise<CallOutcome>[];
+};
 
 /** Opens a connection of another kind than a `ClientConnection`. */
 export type Connect = (client: Endpoint, host: string, timeoutMs: number) => Connection;
@@ -48,7 +50,7 @@ export class ClientConnection {
   }
 
   /** Sends all commands together, in this order. */
-  send(commands: readonly (readonly string[])[]): Promise<CallOutcome>[] {
+  send(commands: readonly (readonly (string | Buffer)[])[]): Promise<CallOutcome>[] {
     if (this.#closedBecause !== null) {
       const reason = this.#closedBecause;
       return commands.map(() => Promise.resolve({ type: 'unsent', reason }));

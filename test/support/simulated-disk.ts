@@ -13,6 +13,7 @@ import { DiskError } from '../../src/disk/disk.ts';
 import type { Disk, DiskFile, OpenPageFile } from '../../src/disk/disk.ts';
 import { PAGE_BYTES } from '../../src/pages/layout.ts';
 import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
+import { Holes } from './holes.ts';
 
 export const TEAR_UNIT_BYTES = 512;
 
@@ -50,6 +51,7 @@ export interface CrashOutcome {
 }
 
 export interface SimulatedDiskOptions {
+  /** As on a file system, holes take none of it, and a removed file keeps its space while it is open. */
   readonly capacityBytes?: number;
   /** How long an operation takes. The default is one turn of the event loop. Simulations use virtual time. */
   readonly hop?: (operation: Operation) => Promise<void>;
@@ -78,10 +80,22 @@ class FileNode {
   durable: Buffer;
   current: Buffer;
   unsynced: UnsyncedWrite[] = [];
+  holes = new Holes();
+  durableHoles = new Holes();
 
   constructor(durable: Buffer, current = durable) {
     this.durable = Buffer.from(durable);
     this.current = Buffer.from(current);
+  }
+
+  write(offset: number, bytes: Buffer): void {
+    this.holes.write(this.current.length, offset, offset + bytes.length);
+    this.current = overwrite(this.current, offset, bytes);
+  }
+
+  persist(offset: number, bytes: Buffer): void {
+    this.durableHoles.write(this.durable.length, offset, offset + bytes.length);
+    this.durable = overwrite(this.durable, offset, bytes);
   }
 }
 
@@ -140,6 +154,7 @@ export class DurableFile {
 export class SimulatedDisk implements Disk {
   readonly #state: State;
   readonly #options: SimulatedDiskOptions;
+  readonly #openFiles = new Map<DiskFile, FileNode>();
   #operations = 0;
   #crashAt = Number.POSITIVE_INFINITY;
   #frozen = false;
@@ -168,6 +183,7 @@ export class SimulatedDisk implements Disk {
 
   freeze(): void {
     this.#frozen = true;
+    this.#openFiles.clear();
     this.#onFrozen();
   }
 
@@ -243,8 +259,8 @@ export class SimulatedDisk implements Disk {
   overwrite(path: string, offset: number, bytes: Buffer): boolean {
     const file = this.#file(path);
     const isOther = !file.current.subarray(offset, offset + bytes.length).equals(bytes);
-    file.current = overwrite(file.current, offset, bytes);
-    file.durable = overwrite(file.durable, offset, bytes);
+    file.write(offset, bytes);
+    file.persist(offset, bytes);
     return isOther;
   }
 
@@ -253,6 +269,7 @@ export class SimulatedDisk implements Disk {
     const file = this.#file(path);
     file.current = Buffer.from(bytes);
     file.durable = Buffer.from(bytes);
+    for (const holes of [file.holes, file.durableHoles]) holes.truncate(0);
   }
 
   /** Simulates data loss at the end of a file. */
@@ -260,6 +277,11 @@ export class SimulatedDisk implements Disk {
     const file = this.#file(path);
     file.current = Buffer.from(file.current.subarray(0, length));
     file.durable = Buffer.from(file.durable.subarray(0, length));
+    for (const holes of [file.holes, file.durableHoles]) holes.truncate(length);
+  }
+
+  lengthOf(path: string): number {
+    return this.#file(path).current.length;
   }
 
   contents(path: string): Buffer {
@@ -397,7 +419,8 @@ export class SimulatedDisk implements Disk {
   }
 
   #usedBytes(): number {
-    return listFolder(this.#state.root, '').reduce((total, { file }) => total + file.current.length, 0);
+    const files = new Set([...listFolder(this.#state.root, '').map(({ file }) => file), ...this.#openFiles.values()]);
+    return [...files].reduce((total, { current, holes }) => total + current.length - holes.bytes, 0);
   }
 
   #handle(path: string, node: FileNode): DiskFile {
@@ -423,14 +446,16 @@ export class SimulatedDisk implements Disk {
       datasync: async () => {
         const operation = await this.#begin('datasync', path, () => (node.unsynced = []));
         if (this.#options.ignoreSync?.(operation)) return;
-        for (const write of node.unsynced) node.durable = overwrite(node.durable, write.offset, write.bytes);
+        for (const write of node.unsynced) node.persist(write.offset, write.bytes);
         if (node.unsynced.length > 0) node.version += 1;
         node.unsynced = [];
       },
       close: async () => {
         if (this.#frozen) await never();
+        this.#openFiles.delete(file);
       },
     };
+    this.#openFiles.set(file, node);
     return file;
   }
 
@@ -451,12 +476,12 @@ export class SimulatedDisk implements Disk {
   }
 
   #write(path: string, node: FileNode, offset: number, bytes: Buffer): void {
-    const growth = Math.max(0, offset + bytes.length - node.current.length);
+    const growth = node.holes.neededBytes(node.current.length, offset, offset + bytes.length);
     const { capacityBytes } = this.#options;
     if (growth > 0 && capacityBytes !== undefined && this.#usedBytes() + growth > capacityBytes) {
       throw this.#error('ENOSPC', `write ${path}: no space left`);
     }
-    node.current = overwrite(node.current, offset, bytes);
+    node.write(offset, bytes);
     node.unsynced.push({ offset, bytes });
   }
 
@@ -591,17 +616,16 @@ function settle(folder: FolderNode, survives: Survival): void {
 }
 
 function settleFile(file: FileNode, survives: Survival): void {
-  let bytes = file.durable;
   for (const write of file.unsynced) {
     for (let at = write.offset; at < write.offset + write.bytes.length;) {
       const unitEnd = Math.min((Math.floor(at / TEAR_UNIT_BYTES) + 1) * TEAR_UNIT_BYTES, write.offset + write.bytes.length);
-      if (survives()) bytes = overwrite(bytes, at, write.bytes.subarray(at - write.offset, unitEnd - write.offset));
+      if (survives()) file.persist(at, write.bytes.subarray(at - write.offset, unitEnd - write.offset));
       at = unitEnd;
     }
   }
-  file.durable = bytes;
   file.version += 1;
-  file.current = Buffer.from(bytes);
+  file.current = Buffer.from(file.durable);
+  file.holes = new Holes(file.durableHoles);
   file.unsynced = [];
 }
 
@@ -613,6 +637,8 @@ function cloneState({ root, changes }: State): State {
     if (node.type === 'file') {
       const copy = new FileNode(node.durable, node.current);
       copy.unsynced = [...node.unsynced];
+      copy.holes = new Holes(node.holes);
+      copy.durableHoles = new Holes(node.durableHoles);
       copies.set(node, copy);
       return copy;
     }

@@ -10,6 +10,10 @@ await runNamed('sim', {
     about: 'moving slots, with a fault at every step: ONLY=^random EVERY=10 SEEDS=1 FIRST=1 TRACE=yes',
     load: () => import('./shards.ts'),
   },
+  volumes: {
+    about: 'small volumes that fill up, with backups and kills: SEEDS=12 FIRST=1 CYCLES=2 TRACE=yes ROOMY=yes',
+    load: () => import('./volumes.ts'),
+  },
   pairs: { about: 'every pair of fault types: SEEDS=5 for each group of TYPES=2', load: () => import('./pairs.ts') },
   corpus: { about: 'past failures, with and without their fix: ONLY=4,82', load: () => import('./corpus.ts') },
   operator: {

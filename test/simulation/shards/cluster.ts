@@ -1,21 +1,12 @@
 /** Several shards of simulated machines on one network. A script drives them, and the ownership of slots is checked after every event. */
 import type { ShardStep } from '../../../src/store/shard/steps.ts';
-import { NodeHttpBackend } from '../../../src/server/http-backend.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
 import type { LogFields } from '../../../src/member/log.ts';
-import { NodeMetrics } from '../../../src/server/metrics.ts';
 import { CLIENT_DRAIN_MS_MAX } from '../../../src/server/run-node.ts';
 import type { RunningMember } from '../../../src/member/running-member.ts';
-import { present } from '../../../src/base/assert.ts';
-import { FIRST_GENERATION, parseClusterId } from '../../../src/base/ids.ts';
-import type { ProtocolName } from '../../../src/base/protocol-name.ts';
-import { SeededRandom } from '../../../src/base/random.ts';
-import { hold } from '../../support/core-checker.ts';
 import * as build from '../build.ts';
 import { Machine } from '../machine.ts';
-import type { MachineWorld } from '../machine.ts';
-import { Network } from '../network.ts';
-import { Scheduler } from '../scheduler.ts';
+import { ScriptedCluster } from '../scripted-cluster.ts';
 import { OwnershipChecker } from './ownership-checker.ts';
 
 const KIB = 1024;
@@ -30,11 +21,6 @@ const LIMITS = {
   trailingBytesMax: 64 * KIB,
 };
 const MEMBERS = 3;
-const POLL_MS = 10;
-const WAIT_MS_MAX = 60_000;
-const CALL_TIMEOUT_MS = 1000;
-
-const metrics = new NodeMetrics();
 
 /** `proposed`: no other member has it. `sent`: it is on its way to the followers. `committed`: only the leader knows that. */
 export const MOMENTS = ['proposed', 'sent', 'committed'] as const;
@@ -42,58 +28,16 @@ export type Moment = (typeof MOMENTS)[number];
 /** Shorter than any disk sync. */
 const SENT_MS = 0.1;
 
-export class ShardedCluster implements MachineWorld {
+export class ShardedCluster extends ScriptedCluster {
   readonly limits = LIMITS;
-  readonly protocol: ProtocolName;
-  readonly scheduler = new Scheduler();
-  readonly network: Network;
-  readonly random: SeededRandom;
   readonly ownership = new OwnershipChecker();
-  readonly counts: Record<string, number> = {};
   /** Called for each step that a leader proposes. */
   readonly stepListeners: ((step: ShardStep, moment: Moment) => void)[] = [];
   /** The members that were asked to stop at some time. */
   readonly stopped = new Set<string>();
-  machines: readonly Machine[] = [];
-  readonly #trace: ((line: string) => void) | null;
-  #failure: { readonly error: unknown } | null = null;
-
-  constructor(protocol: ProtocolName, seed: number, trace: ((line: string) => void) | null) {
-    this.protocol = protocol;
-    this.random = new SeededRandom(seed);
-    this.network = new Network(this.scheduler, this.random.split());
-    this.#trace = trace;
-  }
-
-  get nowMs(): number {
-    return this.scheduler.nowMs;
-  }
 
   get shards(): readonly number[] {
     return [...new Set(this.machines.map(({ shard }) => shard))];
-  }
-
-  /** Lets time pass until the script ends. @throws if it fails, or if a rule is violated */
-  async run(script: () => Promise<void>): Promise<void> {
-    const state = { isDone: false };
-    this.spawn(script().then(() => void (state.isDone = true)));
-    while (!state.isDone) await this.scheduler.run(this.nowMs + POLL_MS, () => this.#settled());
-    // Unhandled rejections are reported in a turn of the real event loop.
-    await new Promise<void>((resolve) => setImmediate(resolve));
-    this.#settled();
-  }
-
-  /** The run fails if this concurrent activity does. */
-  spawn(activity: Promise<unknown>): void {
-    activity.catch((error: unknown) => this.failed(null, error));
-  }
-
-  async until(what: string, isTrue: () => boolean): Promise<void> {
-    const endMs = this.nowMs + WAIT_MS_MAX;
-    while (!isTrue()) {
-      hold(this.nowMs < endMs, `timed out waiting until ${what}`);
-      await this.scheduler.sleep(POLL_MS);
-    }
   }
 
   membersOf(shard: number): readonly Machine[] {
@@ -106,23 +50,12 @@ export class ShardedCluster implements MachineWorld {
     return leaders.sort((left, right) => termOf(right) - termOf(left))[0] ?? null;
   }
 
-  /** The members that a Service would send clients to. */
-  readyHosts(): readonly string[] {
-    return this.machines.filter(({ node }) => node?.readiness().ready === true).map(({ name }) => name);
-  }
-
   async addShard(shard: number): Promise<void> {
     const machines = Array.from(
       { length: MEMBERS },
       (_, at) => new Machine(`s${shard}-${at}`, this, build, this.random.split(), shard),
     );
-    for (const machine of machines) machine.start();
-    await this.until('the new members have ids', () => machines.every(({ memberId }) => memberId !== null));
-    const members = machines.map(({ memberId, name }) => ({ id: present(memberId, 'it has an id'), name }));
-    const clusterId = present(parseClusterId(`orders-${shard}`), 'a cluster id');
-    const request = { clusterId, generation: FIRST_GENERATION, epoch: 1, members };
-    await Promise.all(machines.map((machine) => this.call(machine, (backend) => backend.bootstrap(request))));
-    this.machines = [...this.machines, ...machines];
+    await this.bootstrap(`orders-${shard}`, machines);
     await this.until(`shard ${shard} has a leader`, () => this.leaderOf(shard) !== null);
   }
 
@@ -148,46 +81,14 @@ export class ShardedCluster implements MachineWorld {
     await this.until(`${machine.name} has stopped`, () => process?.isAlive !== true);
   }
 
-  /** An admin call. Null if the member is down or doesn't answer. */
-  async call<Value>(machine: Machine | null, act: (backend: NodeHttpBackend) => Promise<Value>): Promise<Value | null> {
-    const node = machine?.node;
-    if (!node) return null;
-    const parts = { node, metrics, adminToken: () => null, interfaces: [], stop: () => undefined };
-    return Promise.race([act(new NodeHttpBackend(parts)), this.scheduler.sleep(CALL_TIMEOUT_MS).then(() => null)]);
-  }
-
-  count(what: string, by = 1): void {
-    this.counts[what] = (this.counts[what] ?? 0) + by;
-  }
-
-  trace(who: string, what: string, details: object = {}): void {
-    this.#trace?.(`${this.nowMs.toFixed(2).padStart(10)} ${who.padEnd(5)} ${what} ${JSON.stringify(details)}`);
-  }
-
-  failed(_machine: Machine | null, error: unknown): void {
-    this.#failure ??= { error };
-  }
-
-  exited(machine: Machine, reason: string): void {
-    this.failed(machine, new Error(`${machine.name} exited: ${reason}`));
-  }
-
-  logged(machine: Machine, { event, ...fields }: LogFields, message: string): void {
-    this.count(event);
+  override logged(machine: Machine, fields: LogFields, message: string): void {
+    super.logged(machine, fields, message);
+    const { event } = fields;
     if (event.startsWith('snapshot') && this.ownership.isMoving) this.count(`${event} during a move`);
-    if (event === 'halted' || event === 'state-differs') this.exited(machine, `${message} ${JSON.stringify(fields)}`);
-    this.trace(machine.name, message, fields);
   }
 
-  // Frames and disks have no faults of their own here; the simulation of one shard covers those.
-  readonly served = (): void => undefined;
-  readonly frameLeaves = (): number => 1;
-  readonly beforeDiskOperation = (): void => undefined;
-  readonly diskFault = (): null => null;
-  readonly misdirect = (): null => null;
-
-  #settled(): void {
-    if (this.#failure) throw this.#failure.error;
+  protected override settled(): void {
+    super.settled();
     for (const machine of this.machines) {
       const process = machine.touched;
       machine.touched = null;
