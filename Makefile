@@ -83,7 +83,7 @@ evidence-docs: install node ## put the results of `make evidence` into the docs
 	node test/evidence/publish.ts
 	node scripts/generate.ts
 
-sim: install node $(if $(filter porcupine,$(NAME)),go) ## simulate faults: NAME=store|shards|pairs|corpus|operator|porcupine SEEDS=20 FIRST=1 TRACE=yes
+sim: install node $(if $(filter porcupine,$(NAME)),go) ## simulate faults: NAME=store|shards|volumes|pairs|corpus|operator|porcupine SEEDS=20 FIRST=1 TRACE=yes
 	@exec node test/simulation/runner/main.ts $(or $(NAME),store)
 
 mutants: install node ## plant known bugs and check that the tests find them: NAME=store|operator ONLY=M03
@@ -104,6 +104,7 @@ bench.shards = build
 bench.scale = build
 bench.failover = build $(if $(findstring losses,$(ONLY)),go)
 suite.large-copies = build
+suite.full-volumes = build
 suite.redis = build tcl
 suite.release = release-tools
 suite.bullmq = build redis

@@ -56,6 +56,10 @@ const JOBS: Readonly<Record<string, Job>> = {
       'new members, a standby, a restore, an export and an import on local processes: DATA_MIB=512 ONLY=members,standby,backup,files',
     load: () => import('./large-data/local.ts'),
   },
+  'full-volumes': {
+    about: 'three members fill ext4 volumes of 1 GiB, with deletes, backups and kills; needs root: CYCLES=20 SEED=1',
+    load: () => import('./full-volumes/run.ts'),
+  },
   sites: {
     about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',
     load: () => import('./sites/run.ts'),

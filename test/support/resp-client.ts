@@ -80,6 +80,10 @@ export class RespClient {
   }
 
   call(...parts: readonly (string | Buffer | number)[]): Promise<CallOutcome> {
+    return this.#send(parts);
+  }
+
+  #send(parts: readonly (string | Buffer | number)[]): Promise<CallOutcome> {
     if (this.#closedBecause !== null) return Promise.resolve({ type: 'unsent', reason: this.#closedBecause });
     return new Promise((done) => {
       // After a timeout, later replies can't be matched to their commands, so close the connection.
@@ -87,6 +91,14 @@ export class RespClient {
       this.#pending.push({ done, timer });
       this.#socket.write(encodeCommand(parts));
     });
+  }
+
+  /** Sends the commands with one write to the socket. */
+  pipeline(commands: readonly (readonly (string | Buffer)[])[]): Promise<CallOutcome[]> {
+    this.#socket.cork();
+    const outcomes = commands.map((parts) => this.#send(parts));
+    this.#socket.uncork();
+    return Promise.all(outcomes);
   }
 
   /**
