@@ -225,6 +225,8 @@ const nodeStatus = z.object({
   diskReserveBytes: count.optional(),
   /** What is full; while it is, writes that need more space are rejected (S17). `memory`: the data is at its limit. */
   full: z.enum(['no', 'memory', 'disk']),
+  /** Why the member can't write at all, not even deletes, such as `its volume has no room for the log`. Absent while it can. */
+  writesStopped: z.string().optional(),
   /** Offset of this member's clock from the cluster's log time; null if unknown (S13). */
   clockOffsetMs: z.number().nullable(),
   /** Name of an old data folder that was moved aside on the volume (S3); null if there is none. */

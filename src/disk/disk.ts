@@ -15,7 +15,7 @@ export interface Disk {
   /** Opens a file for reading and writing. `create: true` creates an empty file, and fails with EEXIST if it exists. */
   open(path: string, options?: { readonly create?: boolean }): Promise<DiskFile>;
   /** Opens a file of pages, and creates it if it doesn't exist. */
-  openPages(path: string): Promise<OpenPageFile>;
+  openPages(path: string): Promise<NamedPageFile>;
   /** A file of pages without a name, whose space is free again once it is closed. */
   scratchPages(): OpenPageFile;
   /** Creates the folder and its parents. */
@@ -35,6 +35,11 @@ export interface OpenPageFile extends PageFile {
   readonly bytes: number;
   /** No other call may be in progress. */
   close(): Promise<void>;
+}
+
+export interface NamedPageFile extends OpenPageFile {
+  /** What it takes of the volume now, without its holes. @throws DiskError */
+  occupiedBytes(): number;
 }
 
 export interface DiskFile {

@@ -20,7 +20,7 @@ export const BATCH_BYTES = 4 * 1024 * 1024;
 /** After this time without another batch, an empty one is written that contains X (rule S11). */
 export const IDLE_SYNC_MS = 100;
 /** If there is no space for the next segment, the log retries after this time. */
-export const NO_SPACE_RETRY_MS = 500;
+export const NO_SPACE_RETRY_MS = 100;
 /** Approximate size of an appended item without its payloads. Used for `pendingBytes` only. */
 const OVERHEAD_BYTES = 64;
 const RESOLVED = Promise.resolve();
@@ -31,7 +31,7 @@ export interface LogWriterParts {
   readonly clock: Clock;
   readonly persisted: (sequence: number) => void;
   readonly failed: (error: DiskError) => void;
-  /** Space that the next snapshot needs. The log leaves it free (rule S17). */
+  /** Space that the pages and the next checkpoint or snapshot need. The log leaves it free (rule S17). */
   readonly reserveBytes: () => number;
   readonly levels: { readonly min: number; readonly max: number };
   readonly files: SegmentFiles;
@@ -57,6 +57,7 @@ interface Waiting {
 export class LogWriter implements WriteAheadLog {
   readonly syncs = new Durations();
   readonly kept: KeptLog;
+  isWaitingForSpace = false;
   readonly #parts: LogWriterParts;
   readonly #memory: Map<MemberId, PeerRecord>;
   #isGapless: boolean;
@@ -108,6 +109,14 @@ export class LogWriter implements WriteAheadLog {
 
   get diskBytes(): number {
     return this.#segments.reduce((total, { fileBytes }) => total + fileBytes, 0);
+  }
+
+  get spareBytes(): number {
+    return this.#parts.files.spareBytes;
+  }
+
+  get tailBytes(): number {
+    return this.#segment.fileBytes - this.#end;
   }
 
   get batches(): number {
@@ -299,6 +308,7 @@ export class LogWriter implements WriteAheadLog {
       records: [memory, ...records],
     });
     this.#segment = segment;
+    this.isWaitingForSpace = false;
     this.#end = segment.end;
     this.#featureLevel = featureLevel;
     const full = present(this.#segments.pop(), 'there is always a segment');
@@ -319,6 +329,7 @@ export class LogWriter implements WriteAheadLog {
         return await this.#parts.files.create(plan, this.#reserveBytes);
       } catch (error) {
         if (!(error instanceof NoSpaceError) || this.#closed) throw error;
+        this.isWaitingForSpace = true;
       }
       await new Promise<void>((resolve) => this.#parts.clock.schedule(NO_SPACE_RETRY_MS, resolve));
     }

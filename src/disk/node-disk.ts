@@ -8,7 +8,7 @@ import { lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promise
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { DiskError } from './disk.ts';
-import type { Disk, DiskFile, OpenPageFile } from './disk.ts';
+import type { Disk, DiskFile, NamedPageFile, OpenPageFile } from './disk.ts';
 import { diskErrorOf, errnoOf } from './errno.ts';
 import { OpenFiles } from './open-files.ts';
 import type { OpenFile } from './open-files.ts';
@@ -70,11 +70,11 @@ class NodeDisk implements Disk {
     return this.openWith(path, options.create === true ? OPEN_NEW : OPEN_EXISTING);
   }
 
-  async openPages(path: string): Promise<OpenPageFile> {
+  async openPages(path: string): Promise<NamedPageFile> {
     return this.openPagesWith(path, constants.O_RDWR | constants.O_CREAT);
   }
 
-  protected openPagesWith(path: string, flags: number): OpenPageFile {
+  protected openPagesWith(path: string, flags: number): NamedPageFile {
     return openPageFile(this.#at(path), path, flags);
   }
 
@@ -145,7 +145,7 @@ class ReadOnlyDisk extends NodeDisk {
     return options.create === true ? refuseChange(`create ${path}`) : this.openWith(path, OPEN_READ_ONLY);
   }
 
-  override async openPages(path: string): Promise<OpenPageFile> {
+  override async openPages(path: string): Promise<NamedPageFile> {
     return this.openPagesWith(path, OPEN_READ_ONLY);
   }
 

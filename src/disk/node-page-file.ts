@@ -5,13 +5,14 @@ import { Semaphore } from '../base/semaphore.ts';
 import { RUN_PAGES_MAX } from '../pages/cache.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { DiskError } from './disk.ts';
-import type { OpenPageFile } from './disk.ts';
+import type { NamedPageFile } from './disk.ts';
 import { diskErrorOf, errnoOf } from './errno.ts';
 
 /** Further reads wait here, because the log shares the threads for the disk and must not queue behind them. */
 const READS_AT_ONCE = 16;
 
 const RUN_BYTES = RUN_PAGES_MAX * PAGE_BYTES;
+const STAT_BLOCK_BYTES = 512;
 const WASM_PAGE_BYTES = 64 * 1024;
 /** One for the blocking calls, and the others for those in the background. Memory is only resident once it is used. */
 const BUFFERS = 1 + READS_AT_ONCE + 15;
@@ -35,7 +36,7 @@ const reads = new Semaphore(READS_AT_ONCE);
 const [readLater, writeLater, syncLater] = [promisify(read), promisify(write), promisify(fdatasync)];
 
 /** @param name for errors. @throws DiskError */
-export function openPageFile(path: string, name: string, flags: number): OpenPageFile {
+export function openPageFile(path: string, name: string, flags: number): NamedPageFile {
   try {
     const direct = openDirect(path, flags);
     return new NodePageFile(direct ?? openSync(path, flags, 0o600), name);
@@ -63,7 +64,7 @@ function openDirect(path: string, flags: number): number | null {
 /** A state that no member runs is a plain value to its users, so its files are closed once it is garbage. */
 const forgotten = new FinalizationRegistry<number>(closeSync);
 
-export class NodePageFile implements OpenPageFile {
+export class NodePageFile implements NamedPageFile {
   readonly bytes: number;
   readonly #descriptor: number;
   readonly #name: string;
@@ -111,6 +112,11 @@ export class NodePageFile implements OpenPageFile {
 
   truncate(count: number): void {
     this.#call('truncate', () => ftruncateSync(this.#descriptor, count * PAGE_BYTES));
+  }
+
+  occupiedBytes(): number {
+    const { size, blocks } = this.#call('measure', () => fstatSync(this.#descriptor));
+    return Math.min(size, blocks * STAT_BLOCK_BYTES);
   }
 
   async close(): Promise<void> {

@@ -15,6 +15,14 @@ export const SCRUB_PIECE_BYTES = 64 * 1024;
 /** Waits until this many bytes may be read. */
 export type Throttle = (bytes: number) => Promise<void>;
 
+/** A file that was deleted keeps its space while it is open, so its check ends at once, with a DiskError. */
+export function whileNeeded(throttle: Throttle, isNeeded: () => boolean): Throttle {
+  return async (bytes) => {
+    if (isNeeded()) await throttle(bytes);
+    if (!isNeeded()) throw new DiskError('ENOENT', 'the file was replaced during its check');
+  };
+}
+
 /** Returns null if the segment is intact; otherwise what is wrong with it. @throws DiskError if it cannot be opened */
 export async function scrubSegment(
   disk: Disk,

@@ -52,6 +52,8 @@ interface Spare {
 }
 
 export class SegmentFiles {
+  /** What the spare file takes so far. */
+  spareBytes = 0;
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #owner: SegmentOwner;
@@ -97,10 +99,12 @@ export class SegmentFiles {
       if (!isFull(error)) throw error;
       await spare.file.close();
       await this.#disk.remove(pathIn(this.#folder, spare.name));
+      this.spareBytes = 0;
       throw new NoSpaceError(error);
     }
     const name = segmentName(plan.sequence);
     await publish(this.#disk, this.#folder, spare.name, name);
+    this.spareBytes = 0;
     return { sequence: plan.sequence, path: pathIn(this.#folder, name), file: spare.file, salt, fileBytes, end };
   }
 
@@ -121,12 +125,14 @@ export class SegmentFiles {
     if (!space || space.freeBytes >= 2 * this.#segmentBytes) await this.#disk.remove(pathIn(this.#folder, spare.name));
   }
 
+  /** A start needs room for one segment, so the spare file is only used up if there is room for the next one. */
   async #takeSpare(reserveBytes: number): Promise<Spare> {
-    const ready = await this.#spare;
-    this.#spare = null;
-    if (ready && !(ready instanceof DiskError)) return ready;
+    const prepared = await this.#spare;
+    const ready = prepared instanceof DiskError ? null : prepared;
     try {
-      return await this.#writeSpare(reserveBytes);
+      if (reserveBytes > 0) await this.#ensureFreeSpace(reserveBytes + (ready ? 0 : this.#segmentBytes));
+      this.#spare = null;
+      return ready ?? (await this.#writeSpare(0));
     } catch (error) {
       throw isFull(error) ? new NoSpaceError(error) : error;
     }
@@ -142,12 +148,14 @@ export class SegmentFiles {
       for (let at = 0; at < this.#segmentBytes; at += ZEROS.length) {
         if (at > 0 && at % ZEROS_PER_SYNC_BYTES === 0) await file.datasync();
         await file.write(at, [ZEROS.subarray(0, Math.min(ZEROS.length, this.#segmentBytes - at))]);
+        this.spareBytes = Math.min(this.#segmentBytes, at + ZEROS.length);
       }
       // For speed, not for safety: otherwise, the next commit's sync would also have to write these zeros.
       await file.datasync();
     } catch (error) {
       await file.close();
       await this.#disk.remove(path);
+      this.spareBytes = 0;
       throw error;
     }
     return { name, file };
@@ -158,7 +166,7 @@ export class SegmentFiles {
     if (!space || space.freeBytes >= this.#segmentBytes + reserveBytes) return;
     throw new DiskError(
       'ENOSPC',
-      `not enough disk space for a log segment: ${space.freeBytes} bytes free, ${reserveBytes} reserved for a snapshot`,
+      `not enough disk space for a log segment: ${space.freeBytes} bytes free, ${reserveBytes} reserved for the data`,
     );
   }
 }

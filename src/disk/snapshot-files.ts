@@ -18,6 +18,7 @@ import {
 } from './snapshot-codec.ts';
 import type { Throttle } from './scrub.ts';
 import type { SnapshotHeader } from './types.ts';
+import { whileNeeded } from './scrub.ts';
 
 const SUFFIX = '.snapshot';
 /** Small chunks are combined into writes of this size. */
@@ -203,7 +204,13 @@ export class SnapshotFiles {
     const name = this.#needed;
     if (name === null) return null;
     const before = this.#verified.get(name);
-    const message = this.#lost?.name === name ? this.#lost.message : await this.#damageOf(name, throttle);
+    const message =
+      this.#lost?.name === name
+        ? this.#lost.message
+        : await this.#damageOf(
+            name,
+            whileNeeded(throttle, () => name === this.#needed),
+          );
     // The file may have been replaced meanwhile, even by one with the same name.
     const wasReplaced = name !== this.#needed || (this.#verified.get(name) ?? before) !== before;
     if (message === null || wasReplaced) return null;

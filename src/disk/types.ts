@@ -103,6 +103,12 @@ export interface WriteAheadLog {
   readonly pendingBytes: number;
   /** Total size of the segments on disk. */
   readonly diskBytes: number;
+  /** The size of the file for the next segment. */
+  readonly spareBytes: number;
+  /** The room that is left in the last segment. */
+  readonly tailBytes: number;
+  /** It needs a new segment, and the volume has no room for one. */
+  readonly isWaitingForSpace: boolean;
   /** Number of batches on disk since the member was created. Each took one sync. */
   readonly batches: number;
   /** Syncs since the start. */

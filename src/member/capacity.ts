@@ -18,10 +18,11 @@ export class Capacity {
   }
 
   /** @param spareBytes what further pages may take. Objects and other programs may have taken the rest */
-  measured(totalBytes: number, spareBytes: number, dataBytes: number): void {
+  measured(totalBytes: number, spareBytes: number, dataBytes: number, mayFall = true): void {
     const mostBytes = DATA_SHARE_OF_FILE_SYSTEM * totalBytes;
     const share = (dataBytes + Math.max(0, spareBytes) / PAGE_BYTES_PER_DATA_BYTE) / Math.max(1, mostBytes);
-    this.#onVolumeBytes = Math.floor(mostBytes * Math.min(1, Math.ceil(share * STEPS) / STEPS));
+    const bytes = Math.floor(mostBytes * Math.min(1, Math.ceil(share * STEPS) / STEPS));
+    this.#onVolumeBytes = mayFall ? bytes : Math.max(bytes, this.#onVolumeBytes);
   }
 
   /** The highest `maxmemory`, which is also the limit without eviction. */

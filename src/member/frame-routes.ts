@@ -18,6 +18,7 @@ import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
 import { NO_SNAPSHOT } from './integrity/page-repair.ts';
 import type { OwnCatchUp } from './snapshots/catch-up.ts';
+import type { PeerVolumes } from './volume/peer-volumes.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -34,6 +35,7 @@ export interface FrameTargets {
   readonly scripts: StandbyScripts;
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
+  readonly volumes: PeerVolumes;
 }
 
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
@@ -77,6 +79,9 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'standby-script':
       targets.scripts.onScript(frame);
+      return;
+    case 'volume':
+      targets.volumes.onReport(from.id, frame);
       return;
     case 'busy':
       targets.watchdog.onBusy(from.id, frame.forMs);

@@ -1,7 +1,7 @@
 /** The file of pages in a member's folder, its checkpoints, and the state that a start finds in it (docs/how-it-works/pages.md#checkpoints). */
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
-import type { Disk, OpenPageFile } from '../disk/disk.ts';
+import type { Disk, NamedPageFile } from '../disk/disk.ts';
 import { CURRENT_FOLDER, PAGES_FILE } from '../disk/data-folder.ts';
 import type { SavedStates } from '../disk/saved-states.ts';
 import type { StoredSnapshot } from '../disk/snapshot-files.ts';
@@ -17,6 +17,10 @@ import { Semaphore } from '../base/semaphore.ts';
 import { errorMessage } from '../base/error-message.ts';
 import type { LogBase } from '../consensus/core.ts';
 import type { Checkpoint } from '../store/checkpoint.ts';
+import { TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
+
+/** The name of the file while no checkpoint needs it. Every release deletes it at its start, so a rollback gets the space back. */
+const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 
 export interface MemberPagesParts {
   readonly disk: Disk;
@@ -42,7 +46,7 @@ export class MemberPages {
   checkpointPin: Pin | null = null;
   readonly #disk: Disk;
   readonly #saved: SavedStates;
-  readonly #file: OpenPageFile;
+  readonly #file: NamedPageFile;
   readonly #failed: MemberPagesParts['failed'];
   /** A received snapshot may become a checkpoint while the member writes its own. */
   readonly #turns = new Semaphore(1);
@@ -50,8 +54,10 @@ export class MemberPages {
   #attemptedIndex = 0;
   #durableIndex = 0;
   #isFileDurable = false;
+  #path: string;
 
-  private constructor({ disk, saved, random, cache, failed }: MemberPagesParts, file: OpenPageFile) {
+  private constructor({ disk, saved, random, cache, failed }: MemberPagesParts, file: NamedPageFile, path: string) {
+    this.#path = path;
     this.#disk = disk;
     this.#saved = saved;
     this.#file = file;
@@ -68,7 +74,8 @@ export class MemberPages {
       await saved.checkpoints.removeThrough(Infinity);
       await disk.remove(PAGES_FILE);
     }
-    const pages = new MemberPages(parts, await disk.openPages(PAGES_FILE));
+    const path = isCheckpoint ? PAGES_FILE : UNSAVED_PAGES_FILE;
+    const pages = new MemberPages(parts, await disk.openPages(path), path);
     try {
       if (!source) return { pages, state: StateMachine.empty(catalog, new Pages(pages.store)), source };
       if (!isCheckpoint)
@@ -126,8 +133,20 @@ export class MemberPages {
         return new Promise<never>(() => undefined);
       });
     if (unwritten) throw unwritten;
+    await this.#rename(PAGES_FILE);
     if (!this.#isFileDurable) await this.#disk.syncFolder(CURRENT_FOLDER);
     this.#isFileDurable = true;
+  }
+
+  async #rename(path: string): Promise<void> {
+    if (path === this.#path) return;
+    await this.#disk.rename(this.#path, path);
+    [this.#path, this.#isFileDurable] = [path, false];
+  }
+
+  /** @throws DiskError */
+  occupiedBytes(): number {
+    return this.store.cache.isClosed ? 0 : this.#file.occupiedBytes();
   }
 
   /** A snapshot with this index is durable. The level of a standby falls if it copies a site with a lower one. */
@@ -137,18 +156,21 @@ export class MemberPages {
       await this.#saved.checkpoints.removeThrough(index);
       this.checkpointPin.release();
       this.checkpointPin = null;
+      await this.#rename(UNSAVED_PAGES_FILE);
     });
   }
 
   /** Call this once the log has opened. Until then, a damaged checkpoint and its pages may be all that is left of the data (rule S11). */
   async dropDamagedCheckpoints(): Promise<void> {
-    if (!this.checkpointPin) await this.#saved.checkpoints.removeThrough(Infinity);
+    if (this.checkpointPin || !((await this.#disk.exists(PAGES_FILE)) || (await this.#saved.checkpoints.hasAny()))) return;
+    await this.#saved.checkpoints.removeThrough(Infinity);
+    await this.#disk.remove(PAGES_FILE);
   }
 
-  /** Without a checkpoint, the file is deleted. An older release wouldn't know that it may do that. */
+  /** Without a checkpoint, the file is deleted. */
   async close(): Promise<void> {
     await this.#turns.run(() => this.#closeFile());
-    if (!(await this.#saved.checkpoints.hasAny())) await this.#disk.remove(PAGES_FILE);
+    if (this.#path === UNSAVED_PAGES_FILE || !(await this.#saved.checkpoints.hasAny())) await this.#disk.remove(this.#path);
   }
 
   async #closeFile(): Promise<void> {

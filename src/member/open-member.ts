@@ -66,7 +66,7 @@ async function continueLog(
     options: { segmentBytes: config.limits.segmentBytes, featureLevel: state.featureLevel },
     persisted: (sequence) => late.serving?.replica.onPersisted(sequence),
     failed: (error) => parts.events.logFailed(error),
-    reserveBytes: () => late.serving?.snapshotBytes ?? 0,
+    reserveBytes: () => late.serving?.volume.neededFreeBytes ?? 0,
   });
   if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
   await pages.dropDamagedCheckpoints();

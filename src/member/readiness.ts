@@ -29,6 +29,8 @@ export function readinessOf({ state, halt, serving, dataFolder, ownCatchUp: { pr
   if (self.role === 'learner') return { ready: false, reason: 'still a learner' };
   if (status.healing) return { ready: false, reason: HEALING_REASON };
   if (serving.needsSnapshot) return { ready: false, reason: 'receiving a snapshot, because it is too far behind' };
+  const { stopReason } = serving.volumeKeeper;
+  if (stopReason !== null) return { ready: false, reason: `cannot write, because ${stopReason}` };
   const { replay } = serving;
   if (replay) return { ready: false, reason: `applying the log: entry ${replay.appliedIndex} of ${replay.commitIndex}` };
   if (serving.reads.isBehind) return { ready: false, reason: 'too far behind the leader to answer reads' };

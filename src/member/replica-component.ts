@@ -5,6 +5,8 @@ import type { PeerAddress } from './ports.ts';
 
 /** Events that the rest of the node must handle. Called during a turn; handlers must not throw. */
 export interface ReplicaEvents {
+  /** The pages of this entry fit neither the disk nor the cache. The state has half of it, and must be opened again. */
+  overflowed(index: number): void;
   roleChanged(status: CoreStatus): void;
   configurationChanged(status: CoreStatus): void;
   /** An entry could not be applied (rule S15). The replica applies nothing more. */

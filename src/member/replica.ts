@@ -28,7 +28,7 @@ import { phasesOf } from './replica-component.ts';
 import type { ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 import { ColdEntries } from './cold-entries.ts';
-import { isPageError } from '../pages/page-file.ts';
+import { isPageError, PagesUnwritableError } from '../pages/page-file.ts';
 
 /** A leader's entries take no time when they are applied, but they do after a restart. This is the rate for short values. */
 const REPLAYED_BYTES_PER_MS = 40 * 1024;
@@ -71,8 +71,8 @@ export class Replica {
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
   readonly #cold = new ColdEntries(() => this.wake());
-  /** While this is true, no entry is run or applied (rule S17). */
-  lacksPageRoom: () => boolean = () => false;
+  /** Whether the disk has room for the next entry of another leader (rule S17). */
+  mayApply: () => boolean = () => true;
   #turnScheduled = false;
   /** The components take part in the next turn. */
   #hasWork = false;
@@ -416,7 +416,6 @@ export class Replica {
       this.wake();
       return;
     }
-    if (this.#state.drafts.isEmpty && this.lacksPageRoom()) return;
     const areDrafts = !this.#state.drafts.isEmpty;
     const readyThrough = this.#cold.readyThrough(this.#state, this.#backlog.entries);
     const startedMs = this.#clock.monotonicMs();
@@ -428,7 +427,8 @@ export class Replica {
       if (this.#protocolEnd !== null) break;
       const isSpent = passedMs >= APPLY_MS_PER_TURN || bytes >= APPLY_BYTES_PER_TURN || entry.index > readyThrough;
       // A snapshot must not end at a filled gap, because the protocol needs the term of its last entry.
-      if (isSpent && !isFilledGap(this.#backlog.entries[count - 1]?.term)) break;
+      const mayPause = !isFilledGap(this.#backlog.entries[count - 1]?.term);
+      if (mayPause && (isSpent || (entry.kind === 'command' && this.#state.drafts.isEmpty && !this.mayApply()))) break;
       this.#apply(entry);
       bytes += entry.payload.length;
       count += 1;
@@ -456,7 +456,8 @@ export class Replica {
         this.#checkFeatureLevel();
       } catch (error) {
         this.stop();
-        if (isPageError(error)) this.onPagesFailed(error);
+        if (error instanceof PagesUnwritableError) this.#events.overflowed(entry.index);
+        else if (isPageError(error)) this.onPagesFailed(error);
         else this.#events.poisoned(entry.index, error);
         return;
       }

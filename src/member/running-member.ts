@@ -16,7 +16,6 @@ import { BlockedPart } from './writes/blocked-part.ts';
 import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-handler.ts';
 import { CommitTimes } from './writes/commit-times.ts';
-import { DiskWatch } from './integrity/disk-watch.ts';
 import { FEATURE_LEVEL_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
@@ -70,8 +69,14 @@ import { CatchUp } from './snapshots/catch-up.ts';
 import type { OwnCatchUp } from './snapshots/catch-up.ts';
 import { LogKeeper } from './snapshots/log-keeper.ts';
 import { SnapshotInstaller } from './snapshots/installer.ts';
-import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Capacity } from './capacity.ts';
+import { VolumeAccount } from './volume/account.ts';
+import { PeerVolumes } from './volume/peer-volumes.ts';
+import { Tidier } from './volume/tidier.ts';
+import { VolumeKeeper } from './volume/volume-keeper.ts';
+import type { Overflow } from './volume/volume-keeper.ts';
+import { CHECKPOINT_LEVEL } from '../disk/saved-states.ts';
+import { UNCLAIMED_SECONDS_MIN } from '../pages/leases.ts';
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -88,6 +93,8 @@ export interface RunningMemberEvents extends ProtocolEvents {
   rolledBack(): void;
   /** It must be opened again, to start from a snapshot. If that has yet to arrive, its data must make room first. */
   needsReopening(discardsData: boolean): void;
+  /** It has applied half of an entry, and must be opened again. */
+  overflowed(overflow: Overflow): void;
   /** The pages can't be synced, or a change has ended halfway, so the process must exit (rules S10, S32). */
   pagesFailed(error: Error): void;
   /** A page isn't what was written, and the next start can repair that. The process must exit (rule S32). */
@@ -113,6 +120,8 @@ export interface RunningMemberParts {
   readonly firstFeatureLevel: number;
   /** This start has tried in vain to replace damaged pages. */
   readonly isUnrepaired: boolean;
+  /** Why the data is being opened again, if that is the reason. */
+  readonly overflow: Overflow | null;
   readonly log: Log;
   readonly events: RunningMemberEvents;
 }
@@ -146,7 +155,8 @@ export class RunningMember implements PeerHandler {
   readonly saver: SnapshotSaver;
   readonly tail: LogTail;
   readonly catchUp: CatchUp;
-  readonly diskWatch: DiskWatch;
+  readonly volume: VolumeAccount;
+  readonly volumeKeeper: VolumeKeeper;
   readonly scrubber: Scrubber;
   readonly memory: MemoryKeeper;
   readonly pageKeeper: PageKeeper;
@@ -164,6 +174,8 @@ export class RunningMember implements PeerHandler {
   readonly #receiver: SnapshotReceiver;
   readonly #taker: SnapshotTaker;
   readonly #logKeeper: LogKeeper;
+  readonly #peerVolumes: PeerVolumes;
+  readonly #tidier: Tidier;
   readonly #fullHandover: FullHandover;
   readonly #frameTargets: FrameTargets;
   readonly protocolSwitch: ProtocolSwitch;
@@ -194,6 +206,7 @@ export class RunningMember implements PeerHandler {
       poisoned: (index: number, error: unknown) => parts.events.poisoned(index, error),
       featureLevelRaised: (level: number) => parts.log.info({ event: 'feature-level-raised', level }, 'feature level raised'),
       pagesFailed: (error: Error) => parts.events.pagesFailed(error),
+      overflowed: (index: number) => parts.events.overflowed({ index, roomBytes: this.volumeKeeper.roomBeforeBytes }),
       rolledBack: () => parts.events.rolledBack(),
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       entriesWanted: (wanted: EntriesToRead) => void this.#logKeeper.read(wanted),
@@ -205,9 +218,45 @@ export class RunningMember implements PeerHandler {
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax, parts.memory);
     this.#adopt(opened.state);
+    const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
+    const checkpointer = new Checkpointer(replica);
+    const writers = { saved, checkpointer, pages, random: parts.ports.random };
+    this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
+    this.volume = new VolumeAccount({
+      disk: parts.ports.disk,
+      replica,
+      pages,
+      log: opened.log,
+      snapshots: saved.snapshots,
+      segmentBytes,
+    });
+    this.#peerVolumes = new PeerVolumes(replica, this.volume);
+    this.volumeKeeper = new VolumeKeeper({
+      ...{ replica, account: this.volume, peers: this.#peerVolumes, taker: this.#taker, log: opened.log, segmentBytes },
+      overflow: parts.overflow,
+      report: parts.log,
+      endCopies: () => this.#endCopies(),
+    });
+    replica.mayApply = () => this.volumeKeeper.mayApply();
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
-    const leaderParts = { ...parts, replica: this.replica, numbers, limits, eviction, watchdog: this.watchdog };
+    const leaderParts = {
+      ...parts,
+      replica: this.replica,
+      numbers,
+      limits,
+      eviction,
+      watchdog: this.watchdog,
+      volume: this.volumeKeeper,
+    };
     this.leader = new Leader(leaderParts);
+    this.#tidier = new Tidier({
+      replica,
+      leader: this.leader,
+      account: this.volume,
+      keeper: this.volumeKeeper,
+      clock,
+      log: parts.log,
+    });
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
     this.#lastIndexAtStart = this.replica.status.lastIndex;
     this.commitTimes = new CommitTimes(clock);
@@ -220,7 +269,7 @@ export class RunningMember implements PeerHandler {
     this.replicas = new WaitHandler(this.replica, numbers, clock);
     this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target), this.watchdog);
     this.#subscribers = new SubscriberCounts(this.replica, numbers, parts.subscriptions, this.watchdog);
-    const { replica, commands, waitingReads } = this;
+    const { commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.#changes = new ChangeSource(replica, this.reads, parts.subscriptions.keyChanges);
     this.#scripts = new StandbyScripts(replica);
@@ -254,10 +303,6 @@ export class RunningMember implements PeerHandler {
       failed: (from, reason) =>
         parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
     });
-    const { memory } = parts;
-    const checkpointer = new Checkpointer(replica);
-    const writers = { saved, checkpointer, pages, random: parts.ports.random };
-    this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
     this.pageKeeper = new PageKeeper({
       ...{ replica, store: pages.store, clock, memory, limits, watchdog: this.watchdog },
       log: parts.log,
@@ -300,30 +345,24 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-    const others = { memory: this.memory, scripts: this.#scripts, ownCatchUp: parts.ownCatchUp };
+    const others = { memory: this.memory, volumes: this.#peerVolumes, scripts: this.#scripts, ownCatchUp: parts.ownCatchUp };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
     this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
-    this.diskWatch = new DiskWatch({
-      disk: parts.ports.disk,
-      segmentBytes: limits.segmentBytes,
-      unwrittenBytes: () => this.#taker.unwrittenBytes,
-      pages: pages.store,
-    });
-    const copying = { replica, sender: this.#sender, diskWatch: this.diskWatch, limits, log: parts.log };
+    const copying = { replica, sender: this.#sender, volume: this.volume, limits, log: parts.log };
     this.#logKeeper = new LogKeeper({ ...copying, kept: opened.log.kept });
     this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });
     this.replica.register(this.catchUp);
     const installer = new SnapshotInstaller({
       ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
-      segmentBytes: limits.segmentBytes,
+      segmentBytes,
+      roomBytes: () => this.volume.pageRoomBytes,
       adopt: (state) => this.#adopt(state),
       needsReopening: (discardsData) => parts.events.needsReopening(discardsData),
     });
-    pages.store.roomBytes = () => this.diskWatch.pageRoomBytes;
-    this.replica.lacksPageRoom = () => pages.store.cache.isStuck || this.#needsCheckpointFirst;
   }
 
   async start(): Promise<void> {
+    await this.volume.measure();
     const network = await this.#parts.ports.openNetwork(this);
     this.replica.start(this.#log, network);
     this.#keepConnections();
@@ -359,11 +398,6 @@ export class RunningMember implements PeerHandler {
     const hasAppliedOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, status.lastIndex);
     const awaitsFirstEntry = this.#parts.firstFeatureLevel > 1 && state.timeMs === 0;
     return (hasAppliedOwnLog && !awaitsFirstEntry) || this.#parts.ports.clock.monotonicMs() >= this.#levelDueAtMs;
-  }
-
-  /** Disk space that the log must leave free for the next snapshot (rule S17). */
-  get snapshotBytes(): number {
-    return this.diskWatch.snapshotBytes();
   }
 
   get electionsStarted(): number {
@@ -505,9 +539,13 @@ export class RunningMember implements PeerHandler {
     this.memory.stop();
   }
 
-  /** Further changes would need more pages than the disk has, and then no checkpoint could free the old ones (rule S17). */
-  get #needsCheckpointFirst(): boolean {
-    return this.#pages.checkpointPin !== null && this.replica.state.pages.counts.held > 0 && this.diskWatch.pageRoomBytes < 0;
+  /** Writes come first (rule S17). */
+  #endCopies(): void {
+    this.#parts.memory.holders.endReaders();
+    this.#pages.store.leases.endUnclaimed(UNCLAIMED_SECONDS_MIN);
+    this.#sender.endStreams();
+    const keepsFiles = this.replica.state.featureLevel < CHECKPOINT_LEVEL;
+    void (keepsFiles ? this.saver.cancelOlderThan(this.#taker.newestFileIndex) : this.saver.cancelOldest());
   }
 
   /** If a start hasn't helped, the member continues with its intact pages, and tries again later. */
@@ -536,7 +574,9 @@ export class RunningMember implements PeerHandler {
     this.#taker.checkMemory();
     this.memory.onTick(nowMs, this.catchUp.writeLimit?.bytesPerSecond);
     this.pageKeeper.onTick();
-    if (this.#needsCheckpointFirst && this.#taker.mayRetry) void this.#taker.take();
+    this.volumeKeeper.onTick(nowMs);
+    this.#peerVolumes.onTick(nowMs);
+    this.#tidier.onTick();
     this.#logKeeper.onTick(nowMs);
     this.catchUp.onTick(nowMs);
     this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
@@ -562,6 +602,7 @@ export class RunningMember implements PeerHandler {
     this.#receiver.expire(nowMs);
     this.scrubber.check(nowMs);
     this.pageKeeper.onSecond();
+    this.#tidier.onSecond(nowMs);
     void this.#checkDisk();
   }
 
@@ -589,24 +630,20 @@ export class RunningMember implements PeerHandler {
   }
 
   async #checkDisk(): Promise<void> {
-    await this.diskWatch.check();
-    this.#logKeeper.onDiskChecked();
-    const holdsPages = this.replica.state.pages.counts.held * PAGE_BYTES > this.#parts.config.limits.segmentBytes;
-    const lacksRoom = this.#pages.checkpointPin
-      ? this.#needsCheckpointFirst || (this.diskWatch.isFull && holdsPages)
-      : this.diskWatch.isTight;
-    if (lacksRoom && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await this.diskWatch.check();
+    const { volume, replica } = this;
+    if (!this.#taker.isReplacingFile) await volume.measure();
+    // A snapshot file that was replaced keeps its space while a backup reads it.
+    const keepsFiles = replica.state.featureLevel < CHECKPOINT_LEVEL;
+    if (keepsFiles && volume.isFull && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await volume.measure();
     if (this.#stopped) return;
-    const { totalBytes, spareBytes } = this.diskWatch;
-    if (totalBytes !== null && spareBytes !== null)
-      this.#parts.capacity.measured(totalBytes, spareBytes, this.replica.state.dataBytes);
-    const isFull = this.diskWatch.isFull || this.#pages.store.cache.isStuck;
-    this.#taker.check(this.diskWatch.isTight);
-    if (isFull) this.#parts.memory.holders.endReaders();
-    // A full disk takes no new data, so a copy continues until even deletes would have to wait.
-    if (this.#needsCheckpointFirst) this.#sender.endStreamsBefore(this.#taker.newestFileIndex);
-    this.commands.setDiskFull(isFull);
-    if (isFull && !this.#taker.mayFreeSpace) await this.#fullHandover.attempt();
+    const { dataBytes, pages } = replica.state;
+    // Garbage has already left `dataBytes`, but still has its pages.
+    if (volume.totalBytes !== null)
+      this.#parts.capacity.measured(volume.totalBytes, volume.growthBytes, dataBytes, pages.garbage.count === 0);
+    this.#taker.check(volume.isFull);
+    const couldOthersWrite = this.#peerVolumes.fullMember === null && !this.#peerVolumes.isBinding;
+    if (this.volumeKeeper.stopReason !== null || (volume.isFull && couldOthersWrite && !this.#taker.mayFreeSpace))
+      await this.#fullHandover.attempt();
   }
 
   #onRoleChanged(): void {

@@ -39,6 +39,7 @@ import { fenceReasonOf, fenceText } from '../disk/fence.ts';
 import { discardData, recordDamagedPages, repairPages } from './integrity/page-repair.ts';
 import { OwnCatchUp } from './snapshots/catch-up.ts';
 import { Capacity } from './capacity.ts';
+import type { Overflow } from './volume/volume-keeper.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -114,6 +115,11 @@ export class StorageNode {
 
   get serving(): RunningMember | null {
     return this.#serving;
+  }
+
+  /** The free space that objects have to leave. */
+  get objectReserveBytes(): number {
+    return Math.max(this.capacity.reserveBytes(this.#serving?.replica.state), this.#serving?.volume.reservedFreeBytes ?? 0);
   }
 
   /** Set once a divergence of the members' states was detected (rule S15). */
@@ -313,7 +319,7 @@ export class StorageNode {
     await this.#runExclusively(async () => this.#close());
   }
 
-  async #open(): Promise<void> {
+  async #open(overflow: Overflow | null = null): Promise<void> {
     const { membership } = this.#dataFolder.identity;
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
@@ -346,6 +352,7 @@ export class StorageNode {
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
       isUnrepaired: !isRepaired,
+      overflow,
     };
     let opened = await openMember({ ...parts, identity, events: this.#events() });
     if (!opened.ok && canRepair(opened.reason)) {
@@ -406,6 +413,7 @@ export class StorageNode {
         const serving = this.#serving;
         this.#begin(async () => (serving === this.#serving ? this.#reload(discardsData) : undefined));
       },
+      overflowed: (overflow) => this.#reopenBefore(overflow),
       pagesFailed: (error) => this.#exitFor(error, async () => undefined),
       pagesDamaged: (error) => this.#exitFor(error, () => recordDamagedPages(this.ports.disk, error.message)),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
@@ -426,7 +434,7 @@ export class StorageNode {
       { event: 'removed', memberId: identity.memberId, removedAt },
       'this member was removed from the cluster; moving its data folder aside',
     );
-    const reserveBytes = this.#serving.diskWatch.reserveBytes();
+    const reserveBytes = this.#serving.volume.reservedFreeBytes;
     await this.#close();
     const outcome = await this.#dataFolder.setAside(reserveBytes);
     this.#dataFolder = outcome.fresh;
@@ -449,6 +457,21 @@ export class StorageNode {
     await this.#open();
     // The log on disk now ends where the histories diverge.
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
+  }
+
+  /** The state has half of an entry, so nothing gets to see it any more (rule S32). */
+  #reopenBefore(overflow: Overflow): void {
+    const serving = this.#serving;
+    this.#serving = null;
+    this.#log.error(
+      { event: 'entry-overflowed', index: overflow.index },
+      'the disk has no room for an entry; opening the data again',
+    );
+    this.#begin(async () => {
+      await serving?.stop();
+      if (!this.#stopping) await this.#open(overflow);
+      this.subscriptions.publishedThrough = overflow.index - 1;
+    });
   }
 
   /** Starts from a snapshot, as after a restart. */

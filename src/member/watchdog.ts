@@ -82,15 +82,15 @@ export class Watchdog implements Supervisor {
    *
    * @returns a function that drops it without a call of `done`
    */
-  runSlowly(resume: PausedScript, done: (reply: Reply, hasEnded: boolean) => void): () => void {
+  runSlowly(resume: PausedScript, done: (reply: Reply, hasEnded: boolean, error?: unknown) => void): () => void {
     const deadlineMs = this.#clock.monotonicMs() + this.#scriptMsMax;
     const drop = (): void => {
       cancel();
       this.#paused.delete(stop);
     };
-    const stop = (reply: Reply, hasEnded = false): void => {
+    const stop = (reply: Reply, hasEnded = false, error?: unknown): void => {
       drop();
-      done(reply, hasEnded);
+      done(reply, hasEnded, error);
     };
     const runSlice = (): void => {
       const startedMs = this.#clock.monotonicMs();
@@ -100,7 +100,7 @@ export class Watchdog implements Supervisor {
       try {
         reply = startedMs < deadlineMs ? resume() : SCRIPT_TIMED_OUT;
       } catch (error) {
-        stop(errorReply(`ERR internal error (${errorMessage(error)}); nothing was changed`));
+        stop(errorReply(`ERR internal error (${errorMessage(error)}); nothing was changed`), false, error);
         return;
       }
       if (reply) stop(reply, reply !== SCRIPT_TIMED_OUT);

@@ -6,12 +6,15 @@ const WORDS_MIN = 32;
 export class Bitmap {
   #words: Uint32Array = NO_WORDS;
   #count = 0;
+  /** No later word has a number. */
+  #lastWord = -1;
 
   static fromBytes(bytes: Uint8Array): Bitmap {
     const bitmap = new Bitmap();
     bitmap.#words = new Uint32Array(Math.ceil(bytes.length / 4));
     new Uint8Array(bitmap.#words.buffer).set(bytes);
     for (const word of bitmap.#words) bitmap.#count += bitsIn(word);
+    bitmap.#lastWord = bitmap.#words.length - 1;
     return bitmap;
   }
 
@@ -21,7 +24,8 @@ export class Bitmap {
 
   /** One more than the highest number; 0 if there is none. */
   get end(): number {
-    const last = this.#words.findLastIndex((word) => word !== 0);
+    while (this.#lastWord >= 0 && this.wordAt(this.#lastWord) === 0) this.#lastWord -= 1;
+    const last = this.#lastWord;
     return last < 0 ? 0 : 32 * last + 32 - Math.clz32(this.wordAt(last));
   }
 
@@ -46,6 +50,7 @@ export class Bitmap {
     if ((word & (1 << number)) !== 0) return false;
     this.#words[at] = word | (1 << number);
     this.#count += 1;
+    if (at > this.#lastWord) this.#lastWord = at;
     return true;
   }
 
@@ -67,7 +72,7 @@ export class Bitmap {
 
   clone(): Bitmap {
     const copy = new Bitmap();
-    [copy.#words, copy.#count] = [this.#words.slice(), this.#count];
+    [copy.#words, copy.#count, copy.#lastWord] = [this.#words.slice(), this.#count, this.#lastWord];
     return copy;
   }
 
@@ -81,7 +86,7 @@ export function lowestBit(word: number): number {
   return 31 - Math.clz32(word & -word);
 }
 
-function bitsIn(word: number): number {
+export function bitsIn(word: number): number {
   const pairs = word - ((word >>> 1) & 0x5555_5555);
   const nibbles = (pairs & 0x3333_3333) + ((pairs >>> 2) & 0x3333_3333);
   return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f_0f0f, 0x0101_0101) >>> 24;

@@ -41,6 +41,10 @@ function wordOf({ base }: Page, at: number): number {
   return (base >>> 2) + HEADER_WORDS + SLOT_WORDS * at;
 }
 
+export function childOrderAt(page: Page, at: number): number {
+  return orderIn(page, wordOf(page, at));
+}
+
 export function childNumberAt(page: Page, at: number): number {
   return page.words[wordOf(page, at) + NUMBER_WORD] ?? 0;
 }
@@ -79,7 +83,7 @@ export function childAt(page: Page, at: number): Child {
   const key = start === page.base ? NO_KEY : Buffer.from(page.bytes.subarray(start + 1, start + 1 + (page.bytes[start] ?? 0)));
   const [number, stamp] = [childNumberAt(page, at), childStampAt(page, at)];
   return {
-    order: orderIn(page, wordOf(page, at)),
+    order: childOrderAt(page, at),
     key,
     number,
     stamp,

@@ -21,6 +21,7 @@ const WORDS = 8;
 const NUMBER = 0;
 const NEXT = 1;
 const FLAGS = 2;
+const MARK = 3;
 const FLOATS = 4;
 const STAMP = 2;
 const USED_AT = 3;
@@ -139,6 +140,13 @@ export class Frames {
 
   setFlags(frame: number, flags: number): void {
     this.#words[frame * WORDS + FLAGS] = flags;
+  }
+
+  /** False if the frame had this mark already. */
+  mark(frame: number, mark: number): boolean {
+    if (this.#words[frame * WORDS + MARK] === (mark | 0)) return false;
+    this.#words[frame * WORDS + MARK] = mark;
+    return true;
   }
 
   usedAt(frame: number): number {

@@ -126,13 +126,15 @@ export function setFlagsAt(page: Page, at: number, flags: number): void {
   page.words[word] = ((page.words[word] ?? 0) & ~0xf000) | (flags << 12);
 }
 
-export function removeRecords(page: Page, from: number, to: number): void {
+/** Returns the room that this frees. */
+export function removeRecords(page: Page, from: number, to: number): number {
   let bytes = 0;
   for (let at = from; at < to; at += 1) bytes += lengthOf(page.bytes, startAt(page, at));
   const count = countOf(page);
   if (to < count) page.words.copyWithin(wordOf(page, from), wordOf(page, to), wordOf(page, count));
   addToCount(page, from - to);
   addDeadBytes(page, bytes);
+  return bytes + (to - from) * LEAF_SLOT_BYTES;
 }
 
 /** Adds records of another page after all others. The page must have room for them. */

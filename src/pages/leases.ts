@@ -9,6 +9,8 @@ import type { Pages } from './pages.ts';
 
 /** Longer than any reply waits for its commit, or for the replies before it. */
 export const UNCLAIMED_SECONDS_MAX = 60;
+/** The same while their pages are needed for writes. */
+export const UNCLAIMED_SECONDS_MIN = 2;
 
 /** A piece may leave out a part of each element, such as its score. */
 const PREPARED_BYTES = 2 * LAZY_PIECE_BYTES;
@@ -36,8 +38,12 @@ export class Leases {
   /** Call this once a second. */
   expire(): void {
     this.#second += 1;
+    this.endUnclaimed(UNCLAIMED_SECONDS_MAX);
+  }
+
+  endUnclaimed(secondsMax: number): void {
     for (const [fork, second] of this.#unclaimed) {
-      if (this.#second - second <= UNCLAIMED_SECONDS_MAX) return;
+      if (this.#second - second <= secondsMax) return;
       this.#end(fork);
     }
   }

@@ -7,9 +7,6 @@ import { NO_PAGE, PAGE_BYTES } from './layout.ts';
 import { Leases } from './leases.ts';
 import type { PageFile } from './page-file.ts';
 
-/** The reserve of a disk covers these. */
-const UNCHECKED_PAGES = 256;
-
 export interface PageStoreOptions extends CacheOptions {
   /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
   readonly skippedStamps?: number;
@@ -24,8 +21,8 @@ export class PageStore {
   readonly leases = new Leases();
   /** All stamps so far are at most this odd number. */
   lastStamp = 1;
-  /** How much more the pages in use may take on the disk. */
-  roomBytes: () => number = () => Infinity;
+  /** How many replaced pages have had to wait for a pin so far. */
+  retiredCount = 0;
   /** One that its owner has found damaged, until it is free. */
   damagedPage = NO_PAGE;
   readonly #skippedStamps: number;
@@ -45,11 +42,6 @@ export class PageStore {
 
   get fileBytes(): number {
     return this.cache.fileEnd * PAGE_BYTES;
-  }
-
-  /** Whether the disk has room for copies of this many pages. The old ones are only free after the next checkpoint. */
-  canCopy(count: number): boolean {
-    return count <= UNCHECKED_PAGES || Math.min(count * PAGE_BYTES, this.usedBytes) <= this.roomBytes();
   }
 
   /** For the pages of a checkpoint, whose stamps go up to this one. */

@@ -31,6 +31,14 @@ export interface PagesImage {
   readonly garbage: readonly Reference[];
 }
 
+/** What a pass of the tidier might gain. These are estimates, because detached trees aren't read. */
+export interface Looseness {
+  /** The unused room in the leaves. */
+  slackBytes: number;
+  /** What deleted and shortened records have given up since the last pass. */
+  releasedBytes: number;
+}
+
 /** Something that only one command needs, unless the command keeps it. */
 export interface Temporary {
   end(): void;
@@ -44,6 +52,11 @@ export class Pages {
   readonly garbage = new Garbage(this);
   /** Set while changes may have to be undone. */
   journal: Journal | null = null;
+  /** May throw to stop an entry. It is only called where the journal can undo half a change. */
+  checkSpace: (() => void) | null = null;
+  /** The pages that were changed or created since `countTouched`. */
+  touchedCount = 0;
+  readonly looseness: Looseness = { slackBytes: 0, releasedBytes: 0 };
   /** Only for the fork of a long reply (leases.ts). A walk calls it with a function that reads the next bytes, without advancing. */
   onWalk: ((readNext: (bytes: number) => void) => void) | null = null;
   /** Pages up to this stamp belong to the version that this one is a fork of. */
@@ -53,6 +66,8 @@ export class Pages {
   #own: Bitmap | FewPages = new Bitmap();
   readonly #pins: Pins;
   #savepointStamp = 0;
+  /** Later pages are part of `touchedCount`. */
+  #countedAfterStamp = 0;
   #temporaries: Temporary[] = [];
   #isClosed = false;
   #hasEnded = false;
@@ -73,12 +88,42 @@ export class Pages {
     used.forEach((number) => store.allocator.take(number));
     for (const { number, stamp: own } of garbage) pages.garbage.add(number, own);
     store.continueAfter(stamp);
-    return { pages, pin: pages.pin() };
+    return { pages, pin: pages.pin('checkpoint') };
   }
 
   /** The numbers of its own pages, including garbage, and of the replaced ones that pins still need. */
   get counts(): Readonly<Record<'own' | 'held' | 'pins', number>> {
     return { own: this.#own.count, held: this.#pins.heldCount, pins: this.#pins.count };
+  }
+
+  get heldCount(): number {
+    return this.#pins.heldCount;
+  }
+
+  get heldForReadersCount(): number {
+    return this.#pins.heldForReadersCount;
+  }
+
+  /** One more than the highest of its own pages. Not for a brief fork. */
+  get ownEnd(): number {
+    assert(this.#own instanceof Bitmap, 'only a brief fork lists its pages');
+    return this.#own.end;
+  }
+
+  countTouched(): void {
+    this.touchedCount = 0;
+    this.#countedAfterStamp = this.store.nextStamp(true);
+  }
+
+  /** @param bytes negative if leaves have less unused room now */
+  addSlack(bytes: number): void {
+    this.looseness.slackBytes = Math.max(0, this.looseness.slackBytes + bytes);
+  }
+
+  /** Like `addSlack`, for records that have been deleted, or have another length. */
+  release(bytes: number): void {
+    this.addSlack(bytes);
+    if (bytes > 0) this.looseness.releasedBytes += bytes;
   }
 
   /** Whether reads are unlikely to wait for the disk, because the cache has as many pages as this version. */
@@ -104,11 +149,13 @@ export class Pages {
   /** Shows a new page with any content. */
   create(page: Page, isShadowed: boolean, hasNoReferences: boolean, isPassing = false): void {
     const stamp = this.store.nextStamp(hasNoReferences);
+    this.touchedCount += 1;
     this.cache.create(this.#allocate(stamp, isShadowed), stamp, page, isPassing);
   }
 
   #allocate(stamp: number, isShadowed: boolean): number {
     assert(!this.#isClosed, 'closed pages are not changed');
+    if (isShadowed) this.checkSpace?.();
     const number = this.store.allocator.allocate();
     this.#own.add(number);
     if (isShadowed) this.journal?.add(CREATED, number, stamp);
@@ -125,7 +172,10 @@ export class Pages {
     const { number, stamp } = page;
     const keptStamp = isShadowed && this.journal ? this.#savepointStamp : 0;
     const isShared = stamp <= this.#pins.stamp || stamp <= this.baseStamp || stamp <= keptStamp;
-    if (!isShared && (cache.frames.flagsOf(page.frame) & SEALED) === 0 && !(getsReferences && isBare(stamp))) return false;
+    const isWritable = !isShared && (cache.frames.flagsOf(page.frame) & SEALED) === 0 && !(getsReferences && isBare(stamp));
+    if (stamp <= this.#countedAfterStamp && (!isWritable || cache.frames.mark(page.frame, this.#countedAfterStamp)))
+      this.touchedCount += 1;
+    if (isWritable) return false;
     const newStamp = this.store.nextStamp(isBare(stamp) && !getsReferences);
     if (!isShared) {
       cache.rename(page, number, newStamp);
@@ -163,6 +213,7 @@ export class Pages {
     if (stamp > this.#pins.stamp) this.store.free(number);
     else {
       this.#pins.hold(number, stamp);
+      this.store.retiredCount += 1;
       this.cache.retire(number);
     }
   }
@@ -203,17 +254,17 @@ export class Pages {
     path.forget();
   }
 
-  pin(): Pin {
+  pin(holder: 'checkpoint' | 'reader' = 'reader'): Pin {
     if (this.#hasEnded) throw new PagesClosedError();
-    const stamp = this.store.lastStamp;
-    this.#pins.add(stamp);
+    const stamp = this.#pins.isNewestHolding ? this.store.nextStamp(true) : this.store.lastStamp;
+    this.#pins.add(stamp, holder === 'reader');
     const pin = {
       stamp,
       hasEnded: false,
       release: (): void => {
         if (pin.hasEnded) return;
         pin.hasEnded = true;
-        this.#pins.remove(stamp);
+        this.#pins.remove(stamp, holder === 'reader');
         this.#endIfUnused();
       },
     };

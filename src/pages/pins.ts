@@ -6,6 +6,8 @@ import { PageSet } from './bitmap.ts';
 interface Mark {
   readonly stamp: number;
   holders: number;
+  /** The holders other than checkpoints. */
+  readers: number;
   /** The pages that were replaced while this was the newest mark, by the stamp of the oldest mark that reaches them. */
   readonly held: Map<number, PageSet>;
 }
@@ -27,11 +29,27 @@ export class Pins {
     return this.#marks.reduce((sum, { holders }) => sum + holders, 0);
   }
 
+  /** The part of `heldCount` that the end of all checkpoints wouldn't free. */
+  get heldForReadersCount(): number {
+    let [count, readerStamp] = [0, 0];
+    for (const { stamp, readers, held } of this.#marks) {
+      if (readers > 0) readerStamp = stamp;
+      if (readerStamp > 0) for (const [oldestStamp, pages] of held) count += oldestStamp <= readerStamp ? pages.count : 0;
+    }
+    return count;
+  }
+
+  /** Whether pages were replaced since the newest pin. A further pin with its stamp would keep them, although it can't reach them. */
+  get isNewestHolding(): boolean {
+    return (this.#marks.at(-1)?.held.size ?? 0) > 0;
+  }
+
   /** @param stamp the newest one */
-  add(stamp: number): void {
-    const newest = this.#marks.at(-1);
-    if (newest?.stamp === stamp) newest.holders += 1;
-    else this.#marks.push({ stamp, holders: 1, held: new Map() });
+  add(stamp: number, isReader: boolean): void {
+    let newest = this.#marks.at(-1);
+    if (newest?.stamp !== stamp) this.#marks.push((newest = { stamp, holders: 0, readers: 0, held: new Map() }));
+    newest.holders += 1;
+    newest.readers += Number(isReader);
     this.stamp = stamp;
   }
 
@@ -43,10 +61,11 @@ export class Pins {
     this.heldCount += 1;
   }
 
-  remove(stamp: number): void {
+  remove(stamp: number, isReader: boolean): void {
     const at = this.#firstFrom(stamp);
     const [earlier, mark] = [this.#marks[at - 1], this.#marks[at]];
     assert(mark?.stamp === stamp, 'a pin is released once');
+    mark.readers -= Number(isReader);
     if ((mark.holders -= 1) > 0) return;
     this.#marks.splice(at, 1);
     this.stamp = this.#marks.at(-1)?.stamp ?? 0;

@@ -58,7 +58,7 @@ export function changePath(tree: Shape, depth: number, size: number, weight: num
   tree.weight += weight;
 }
 
-export function weightOf({ weigh }: Shape, leaf: Page, from: number, to: number): number {
+export function weightOf({ weigh }: Pick<Shape, 'weigh'>, leaf: Page, from: number, to: number): number {
   let weight = 0;
   if (weigh) for (let at = from; at < to; at += 1) weight += weigh(place.show(leaf, at));
   return weight;
@@ -69,6 +69,7 @@ export function plant(tree: Shape, getsReferences: boolean): void {
   const leaf = path.at(0);
   tree.pages.create(leaf, tree.isShadowed, !getsReferences);
   reset(leaf, KIND.leaf, 0);
+  tree.pages.addSlack(ROOM_BYTES);
   [tree.number, tree.stamp] = [leaf.number, leaf.stamp];
   path.depth = path.steps[0] = 0;
 }
@@ -126,7 +127,7 @@ export function addLeaf(tree: Shape, isBefore: boolean, leaf: Page, weight: numb
 }
 
 /** The shortest one, or its first bytes. */
-function boundBetween(left: Page, right: Page): Pick<Child, 'order' | 'key'> {
+export function boundBetween(left: Page, right: Page): Pick<Child, 'order' | 'key'> {
   const order = leafOrderAt(right, 0);
   if (leafOrderAt(left, countOf(left) - 1) !== order) return { order, key: NO_KEY };
   const { bytes, keyStart, payloadStart } = place.show(right, 0);
@@ -141,6 +142,7 @@ function boundBetween(left: Page, right: Page): Pick<Child, 'order' | 'key'> {
 /** Puts `left` in the place of the page at this depth, and a child after it that has taken a part of its totals. */
 function addSibling(tree: Shape, depth: number, left: Page, right: Child): void {
   const { number, stamp } = left;
+  if (heightOf(left) === 0) tree.pages.addSlack(ROOM_BYTES);
   if (depth === 0) {
     const height = heightOf(left) + 1;
     const rest = { order: 0, key: NO_KEY, number, stamp, size: tree.size - right.size, weight: tree.weight - right.weight };
@@ -179,6 +181,7 @@ function splitBranch(tree: Shape, depth: number, children: readonly Child[]): vo
 export function shrink(tree: Shape, depth: number): void {
   const page = path.at(depth);
   const height = heightOf(page);
+  if (height === 0 && countOf(page) === 0) tree.pages.addSlack(-ROOM_BYTES);
   if (depth === 0) shrinkRoot(tree);
   else if (countOf(page) === 0) {
     tree.pages.remove(page.number, page.stamp, tree.isShadowed);
@@ -221,6 +224,7 @@ function merge(tree: Shape, depth: number, otherStep: number): boolean {
   pages.create(added, tree.isShadowed, isBare(left.stamp) && isBare(right.stamp));
   if (height === 0) {
     reset(added, KIND.leaf, 0);
+    pages.addSlack(-ROOM_BYTES);
     for (const each of [left, right]) appendRecords(added, each, 0, countOf(each));
   } else {
     const moved = childrenOf(right).map((child, at) => (at === 0 ? { ...child, order: after.order, key: after.key } : child));

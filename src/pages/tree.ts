@@ -202,6 +202,7 @@ export class Tree implements Shape, TreeRoot {
         continue;
       }
       changePath(this, depth, 0, addedWeight, references > 0);
+      this.pages.release(end - start - length);
       removeRecords(leaf, at, at + 1);
       return write(leaf, at, tag, payloadLength, references);
     }
@@ -211,6 +212,7 @@ export class Tree implements Shape, TreeRoot {
     const length = recordLength(payloadLength);
     const getsReferences = references + stored.flags > 0;
     if (path.depth < 0) plant(this, getsReferences);
+    this.pages.addSlack(-length - LEAF_SLOT_BYTES);
     for (;;) {
       const { depth } = path;
       const leaf = path.at(depth);
@@ -253,7 +255,7 @@ export class Tree implements Shape, TreeRoot {
     const [leaf, at] = [path.at(depth), path.stepAt(depth)];
     this.#detachFrom(at, at + count, true);
     changePath(this, depth, -count, -weightOf(this, leaf, at, at + count));
-    removeRecords(leaf, at, at + count);
+    this.pages.release(removeRecords(leaf, at, at + count));
     shrink(this, depth);
     path.tree = null;
   }

@@ -108,9 +108,9 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_commit_seconds_count: { kind: 'counter', help: 'Entries committed while this member led.',
     read: ({ commitTimes }) => commitTimes.durations.count },
   quorate_disk_free_bytes: { kind: 'gauge', help: 'Free bytes of the volume; NaN while unknown.', check: 'it is low',
-    read: ({ diskWatch }) => diskWatch.freeBytes ?? NaN },
+    read: ({ volume }) => volume.freeBytes ?? NaN },
   quorate_disk_total_bytes: { kind: 'gauge', help: 'Size of the volume in bytes; NaN while unknown.',
-    read: ({ diskWatch }) => diskWatch.totalBytes ?? NaN },
+    read: ({ volume }) => volume.totalBytes ?? NaN },
   quorate_scrub_passes: { kind: 'counter', help: 'Completed checks of the files on disk since the last restart.',
     read: ({ scrubber }) => scrubber.passes },
   quorate_scrub_damages: { kind: 'counter', help: 'Damaged files and pages found since the last restart.',
@@ -119,6 +119,8 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
     check: '1: check the disk', read: ({ replica }) => (replica.status.healing ? 1 : 0) },
   quorate_full: { kind: 'gauge', help: '1 while writes that add data are rejected, else 0.', check: '1',
     read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1) },
+  quorate_writes_stopped: { kind: 'gauge', help: '1 while the member cannot write to its volume at all, else 0.', check: '1',
+    read: ({ volumeKeeper }) => (volumeKeeper.stopReason === null ? 0 : 1) },
 };
 
 // prettier-ignore

@@ -35,7 +35,7 @@ export async function answerSiteCall(
     acceptsBytes: true,
     voters: votersOf(member),
     dataBytesMax,
-    diskSpareBytes: member.diskWatch.spareBytes ?? undefined,
+    diskSpareBytes: member.volume.freeBytes === null ? undefined : Math.floor(member.volume.growthBytes),
     featureLevelMax: replica.commonFeatureLevel,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
     log: request.type === 'read' && request.after !== null ? logAfter(member, request.after) : undefined,
@@ -84,7 +84,7 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
     if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
     if (request.voters && !isDeepStrictEqual(request.voters, votersOf(member))) return 'site-changed';
     // These entries can't be told apart or reordered, so all of them wait, including deletes (rule S17).
-    if (member.diskWatch.isFull) return 'disk-full';
+    if (member.volumeKeeper.fullReason !== null) return 'disk-full';
     return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));
   }
   const { record, expected } = request;

@@ -11,15 +11,20 @@ import type { Reference } from '../pages/layout.ts';
 import type { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
 import type { PagesImage, Pin } from '../pages/pages.ts';
-import type { TreeRoot } from '../pages/tree.ts';
+import type { Tree, TreeRoot } from '../pages/tree.ts';
 import type { Catalog } from './catalog.ts';
-import { referencesOf } from './database.ts';
 import type { DatabaseRoots } from './database.ts';
 import { Keyspace } from './keyspace.ts';
 import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
 import { decodeHeader, decodeLink, encodeHead } from './snapshot/head.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
 
 const CHECKPOINT_VERSION = 1;
+/** From this feature level on, a checkpoint ends with the looseness of its pages. */
+const LOOSENESS_LEVEL = 5;
+const SLOT_BYTES = 10;
+/** For the garbage, the blocked commands, and the file system's own needs. */
+const OTHER_BYTES_MAX = 1024 * 1024;
 
 /** The state between two entries. Its owner must release the pin. */
 export class Checkpoint {
@@ -35,8 +40,8 @@ export class Checkpoint {
   /** @param journals those of the entries that the keyspace has, and that aren't committed yet */
   constructor(keyspace: Keyspace, journals: readonly Journal[]) {
     keyspace.settle();
+    this.pin = keyspace.pages.pin('checkpoint');
     this.#image = keyspace.pages.image(journals);
-    this.pin = keyspace.pages.pin();
     this.featureLevel = keyspace.featureLevel;
     this.index = keyspace.index;
     this.#head = encodeHead(keyspace, 0, journals.length > 0 ? 0 : keyspace.parts.length);
@@ -83,22 +88,31 @@ export function openCheckpoint(
     if (!space) throw new MalformedBytesError('the checkpoint contains an unsupported space');
     keyspace.spaces.open(space, reader.text(), readRoot(reader));
   }
+  const excessBytes = Math.max(0, used.count * PAGE_BYTES - keyspace.dataBytes);
+  pages.looseness.slackBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
+  pages.looseness.releasedBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
   reader.end();
   return { keyspace, pin };
 }
 
-/** The pages from which all others of a keyspace are reached, apart from the garbage. */
-export function rootsOf(keyspace: Keyspace): readonly Reference[] {
-  const tables = keyspace.spaces.stored().map(({ tree }) => tree.records.root);
-  return [...keyspace.databases.flatMap(({ roots }) => referencesOf(roots)), ...tables];
+/** The trees from which all pages of a keyspace are reached, apart from the garbage. */
+export function rootsOf(keyspace: Keyspace): readonly Tree[] {
+  return [...keyspace.allDatabases.flatMap(({ trees }) => trees), ...keyspace.spaces.stored().map(({ tree }) => tree.records)];
 }
 
-function encodeRoots({ databases, spaces }: Keyspace): Buffer {
+/** The most that the file of a checkpoint takes, without the parts of a long entry. */
+export function checkpointBytesMaxOf({ pages, scripts, allDatabases }: Keyspace): number {
+  const slots = allDatabases.reduce((sum, { records }) => sum + Math.min(SLOTS, records.size), 0);
+  return OTHER_BYTES_MAX + Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES;
+}
+
+function encodeRoots({ databases, spaces, pages, featureLevel }: Keyspace): Buffer {
   const writer = new ByteWriter().uint32(databases.length);
   for (const { number, roots } of databases) writeDatabase(writer.uint8(number), roots);
   const tables = spaces.stored();
   writer.uint32(tables.length);
   for (const { space, name, tree } of tables) writeRoot(writer.uint8(SPACE_NAMES.indexOf(space)).text(name), tree.records);
+  if (featureLevel >= LOOSENESS_LEVEL) writer.float64(pages.looseness.slackBytes).float64(pages.looseness.releasedBytes);
   return writer.view();
 }
 

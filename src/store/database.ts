@@ -3,7 +3,6 @@ import { copyBytes } from '../base/bytes.ts';
 import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
 import { Cursor, placesFrom } from '../pages/cursor.ts';
-import type { Reference } from '../pages/layout.ts';
 import type { Pages } from '../pages/pages.ts';
 import { INTEGER_BYTES, writeInteger } from '../pages/record.ts';
 import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
@@ -45,10 +44,6 @@ const EMPTY: DatabaseRoots = {
   ...{ records: EMPTY_ROOT, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
   ...{ dataBytes: 0, slotBytes: null, matching: null },
 };
-
-export function referencesOf({ records, deadlines, fieldDeadlines, tombstones }: DatabaseRoots): readonly Reference[] {
-  return [records, deadlines, fieldDeadlines, tombstones.young, tombstones.old];
-}
 
 /** Its place in `fieldDeadlines`. */
 function listedMsOf(record: KeyRecord | undefined): number | null {
@@ -99,6 +94,10 @@ export class Database {
       slotBytes: NO_SLOTS,
       matching: null,
     };
+  }
+
+  get trees(): readonly Tree[] {
+    return [this.records, this.deadlines.tree, this.fieldDeadlines.tree, ...this.tombstones.trees];
   }
 
   /** Whether the database is indistinguishable from a new one. */

@@ -106,7 +106,7 @@ export function writeDirectly(keyspace: Keyspace, call: DirectCall, out: ReplySi
   const sentBytes = words.endOf(words.count - 1) - words.startOf(1);
   // The key is also stored with its deadline, and counts twice.
   const bytesMax = 2 * sentBytes + 4 * words.lengthOf(1) + words.count * ACCOUNTED_WORD_BYTES_MAX;
-  if (!keyspace.takesDirectWrites || !budget.hasRoom(bytesMax)) return false;
+  if (!keyspace.takesDirectWrites || keyspace.entrySpace.room.isFull || !budget.hasRoom(bytesMax)) return false;
   const key = cursorFor(keyspace, call, keyspace.nowMs);
   const existed = key?.exists === true;
   const hasRun = key !== null && call.command.run(words, key, out, keyspace);

@@ -31,6 +31,8 @@ import type { StateHash } from './state-hash.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
 import type { Journal } from '../pages/journal.ts';
+import { ANY_ROOM } from './entry-space.ts';
+import type { EntryRoom } from './entry-space.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -60,6 +62,8 @@ export interface EntryStart {
   readonly evictionBytes?: number;
   /** Its first operation is a tick. No later one may be. */
   readonly hasTick: boolean;
+  /** An operation that exceeds it throws NoSpaceForEntry. There is no limit by default. */
+  readonly room?: EntryRoom;
 }
 
 export interface SealedEntry {
@@ -71,7 +75,10 @@ export interface SealedEntry {
   readonly hash: StateHash;
 }
 
-interface Draft {
+/** The disk space that entries may still need: to be undone, and in the log. */
+type Uncommitted = Readonly<Record<'undoBytes' | 'loggedBytes', number>>;
+
+interface Draft extends Uncommitted {
   readonly undo: UndoLog;
   readonly facts: EntryFacts;
   readonly lastPayload: Buffer | undefined;
@@ -118,6 +125,22 @@ export class Drafts {
     return open ? (open.commands?.bytes ?? this.#recorder.out.length) + (open.undo.bytes >>> 2) : 0;
   }
 
+  /** Whether the open entry has used so much of its disk space that the next operation should get a new one. */
+  get isLarge(): boolean {
+    return this.#keyspace.entrySpace.isLarge;
+  }
+
+  /** For the sealed ones. */
+  get uncommitted(): Uncommitted {
+    let undoBytes = 0;
+    let loggedBytes = 0;
+    for (const draft of this.#sealed) {
+      undoBytes += draft.undoBytes;
+      loggedBytes += draft.loggedBytes;
+    }
+    return { undoBytes, loggedBytes };
+  }
+
   /** It grows with each change, also across entries. */
   get recordedBytes(): number {
     return this.#earlierBytes + this.#recorder.out.length;
@@ -140,8 +163,11 @@ export class Drafts {
     // Until the feature level rises, members may go back to release 0.2.0, so the log must hold commands (rule S16).
     const logsCommands = keyspace.featureLevel === 1;
     keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
+    keyspace.entrySpace.begin(start.room ?? ANY_ROOM);
     this.#open = { undo, term: start.term, commands: logsCommands ? new CommandsDraft(keyspace, this.#format2, start) : null };
     if (!logsCommands) this.#executor.beginEntry(start);
+    // Expiry and the other upkeep limit themselves.
+    keyspace.pages.checkSpace = keyspace.entrySpace.check;
   }
 
   /**
@@ -155,7 +181,7 @@ export class Drafts {
     if (commands) return commands.run(operation, origin);
     const lengthBefore = this.recordedBytes;
     const reply = this.#executor.run(operation, isWanted);
-    return reply === REPLY_UNWANTED ? reply : this.logOutcome(reply, origin, lengthBefore);
+    return reply === REPLY_UNWANTED ? reply : this.#end(reply, origin, lengthBefore);
   }
 
   /** Like `run`, for a direct write (direct.ts). */
@@ -169,8 +195,14 @@ export class Drafts {
     const resume = this.#executor.start(script);
     return () => {
       const reply = resume();
-      return reply && this.logOutcome(reply, origin, lengthBefore);
+      return reply && this.#end(reply, origin, lengthBefore);
     };
+  }
+
+  #end(reply: Reply, origin: Origin | undefined, lengthBefore: number): Reply {
+    this.logOutcome(reply, origin, lengthBefore);
+    if (this.recordedBytes > lengthBefore) this.#keyspace.entrySpace.check();
+    return reply;
   }
 
   /**
@@ -197,7 +229,15 @@ export class Drafts {
     this.#recorder.out.clear();
     this.#open = null;
     const facts = factsOf(keyspace);
-    this.#sealed.push({ undo, facts, lastPayload: payloads.at(-1), spaces });
+    const loggedBytes = payloads.reduce((sum, { length }) => sum + length, 0);
+    this.#sealed.push({
+      undo,
+      facts,
+      lastPayload: payloads.at(-1),
+      spaces,
+      undoBytes: keyspace.entrySpace.touchedBytes,
+      loggedBytes,
+    });
     return { payloads, index: commands && keyspace.index, hash: facts.hash };
   }
 
@@ -243,10 +283,11 @@ export class Drafts {
     const undone: Pick<Draft, 'undo' | 'onEnded'>[] = this.#sealed.splice(Math.max(0, this.#sealed.length - sealedCount));
     if (this.#open) undone.push(this.#open);
     this.#open = null;
-    for (const { undo, onEnded } of undone.reverse()) {
+    // The pin of a checkpoint that waits for them would make the undo copy their pages.
+    for (const { onEnded } of undone) onEnded?.(null);
+    for (const { undo } of undone.reverse()) {
       undo.revert(keyspace);
       keyspace.pages.rollBack(undo.journal);
-      onEnded?.(null);
     }
     this.#forgetIfNone();
   }

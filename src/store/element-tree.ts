@@ -20,6 +20,7 @@ import { EDIT } from './changes/kinds.ts';
 import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { StringValue } from './value.ts';
+import type { Weigh } from '../pages/reshape.ts';
 
 export interface Element {
   readonly order: number;
@@ -34,13 +35,12 @@ export const OUTSIDE = 1;
 const NO_BYTES = Buffer.alloc(0);
 const NO_WORK = (): void => undefined;
 
-const ELEMENTS: TreeKind = {
-  isShadowed: true,
-  weigh: (place) => {
-    const { bytes, payloadStart, end } = place;
-    return elementBytes(place.keyLength, place.tag === OUTSIDE ? LargeValue.lengthAt(bytes, payloadStart) : end - payloadStart);
-  },
+export const weighElement: Weigh = (place) => {
+  const { bytes, payloadStart, end } = place;
+  return elementBytes(place.keyLength, place.tag === OUTSIDE ? LargeValue.lengthAt(bytes, payloadStart) : end - payloadStart);
 };
+
+const ELEMENTS: TreeKind = { isShadowed: true, weigh: weighElement };
 
 /** Whether the log can say that a range was deleted (rule S16). */
 export type EditFormat = 'with-ranges' | 'single-elements';

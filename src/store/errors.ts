@@ -35,7 +35,12 @@ export const ROLE_CHANGED = errorReply('UNBLOCKED force unblock from blocking op
 export const ARGUMENT_TOO_LONG = errorReply(`ERR an argument exceeds the limit of ${VALUE_BYTES_MAX / 2 ** 20} MiB`);
 export const TOO_MANY_WAIT = errorReply('ERR too many keys that blocked commands wait for');
 export const CHANNEL_TOO_LONG = errorReply(`ERR name of a channel exceeds the limit of ${CHANNEL_BYTES_MAX} bytes`);
-export const NO_DISK_FOR_DELETE = errorReply('OOM the disk has no room to delete this much at once; delete smaller parts');
+export const DISK_FULL = errorReply(
+  'OOM the disk is full; nothing was changed; it is safe to retry once there is space; deletes are accepted',
+);
+export const NO_DISK_FOR_CHANGE = errorReply(
+  'OOM the disk has no room to change this much at once; nothing was changed; change less at a time',
+);
 export const OUT_OF_MEMORY = errorReply("OOM command not allowed when used memory > 'maxmemory'.");
 export const NO_ROOM_FOR_ARGUMENT = errorReply(
   'OOM a key, field or member of this size needs up to eight times as much below the limit for data; nothing was changed',

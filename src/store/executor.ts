@@ -9,7 +9,9 @@ import { CommandBudget } from './budget.ts';
 import { BLOCKED, isLongName, sentBytesMax, waitOf } from './command.ts';
 import type { Command, CommandArguments, ReadAction, ScanAction, ScriptAccess } from './command.ts';
 import {
+  DISK_FULL,
   LIMIT_ERRORS,
+  NO_DISK_FOR_CHANGE,
   NO_ROOM_FOR_ARGUMENT,
   OUT_OF_MEMORY,
   REPLY_TOO_LONG,
@@ -42,6 +44,7 @@ import { replyBytes } from '../base/reply-size.ts';
 import { sweepNext } from './sweeps.ts';
 import type { EntryStart } from './drafts.ts';
 import type { QueuedCommands } from './queued-commands.ts';
+import { NoSpaceForEntry } from './entry-space.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -201,18 +204,25 @@ export abstract class Executor {
     return BLOCKED;
   }
 
-  readonly #blockedUntilMs = (): number | null =>
-    this.allowance?.blockedUntilMs(this.keyspace.nowMs, this.keyspace.pace.supervisor.isCongested()) ?? null;
+  readonly #blockedUntilMs = (): number | null => {
+    const { nowMs, entrySpace, pace } = this.keyspace;
+    if (!this.allowance) return null;
+    return entrySpace.isLarge ? nowMs : this.allowance.blockedUntilMs(nowMs, pace.supervisor.isCongested());
+  };
 
   readonly #tryWaiter = (waiter: Waiter, changed: Key): boolean => {
     if (waitOf(waiter.command).endsAt?.(this.keyspace, changed) === false) return false;
     this.beginOperation(true);
-    const reply = this.runCommand(waiter.command, true);
+    const reply = this.runWaiter(waiter);
     if (reply === BLOCKED) return false;
     this.allowance?.spend(replyBytes(reply));
     this.#serve(waiter, reply);
     return true;
   };
+
+  protected runWaiter({ command }: Waiter): Reply {
+    return this.runCommand(command, true);
+  }
 
   #serve(waiter: Waiter, reply: Reply): void {
     this.keyspace.removeWaiter(waiter);
@@ -289,6 +299,8 @@ export class LeaderExecutor extends Executor {
   protected override readonly allowance = new WakeAllowance();
   #memberBytesMax = 0;
   #evictionBytes: number | undefined;
+  /** Blocked commands that have exceeded the disk space of an entry. */
+  readonly #tooLarge = new WeakSet<Command>();
 
   /** The keyspace must record its changes and their inverses from now on. Without a configuration for eviction, its settings stay as they are. */
   beginEntry({ timeMs, dataBytesMax, hasTick, eviction: configured, evictionBytes }: EntryStart): void {
@@ -355,8 +367,12 @@ export class LeaderExecutor extends Executor {
     const savepoint = this.keyspace.savepoint();
     const started: PausableRun[] = [];
     this.budget.onPausableRun = (run) => started.push(run);
-    const early = this.calls.enter(script) ?? this.runCommand(script);
-    this.budget.onPausableRun = null;
+    let early: Reply;
+    try {
+      early = this.calls.enter(script) ?? this.runCommand(script);
+    } finally {
+      this.budget.onPausableRun = null;
+    }
     return () => {
       const result = started[0]?.resume();
       if (result === null) return null;
@@ -375,8 +391,22 @@ export class LeaderExecutor extends Executor {
   }
 
   protected override runCommand(command: Command, mayWait = false): Reply {
+    const { action, definition } = command;
+    const addsData = action.type === 'write' && action.grows && !definition.isScript && !this.keyspace.isServingWaiter;
+    if (addsData && this.keyspace.entrySpace.room.isFull) return (this.budget.stop ??= DISK_FULL);
     if (!this.#reserve.isNeeded) return super.runCommand(command, mayWait);
     return this.#reserve.lend(command, () => super.runCommand(command, mayWait));
+  }
+
+  /** The operation that has woken it isn't to blame. That runs again, and the blocked command then gets the error. */
+  protected override runWaiter(waiter: Waiter): Reply {
+    try {
+      return this.#tooLarge.has(waiter.command) ? NO_DISK_FOR_CHANGE : super.runWaiter(waiter);
+    } catch (error) {
+      if (!(error instanceof NoSpaceForEntry && error.isTooLarge)) throw error;
+      this.#tooLarge.add(waiter.command);
+      throw new NoSpaceForEntry(false);
+    }
   }
 
   protected override runWithoutRoom(commands: QueuedCommands, bytes: number): Reply {
@@ -465,8 +495,6 @@ export class LeaderExecutor extends Executor {
   }
 
   protected hasRoomFor(command: Command, grows: boolean): boolean {
-    // Each argument may change another page.
-    if (command.action.type === 'write' && !this.keyspace.pages.store.canCopy(command.arguments.length)) return false;
     if (!grows) return true;
     const bytes = sentBytesMax(command);
     // The member has reserved the memory for any other argument.

@@ -107,15 +107,16 @@ export class Expiry {
   }
 
   /**
-   * Removes up to `countMax` expired keys from each database, the earliest deadline first, and as many fields.
+   * Removes up to `wantedCount` expired keys from each database, the earliest deadline first, and as many fields.
    *
    * @param coldMax after this many keys, it stops at one that isn't cached
    */
-  removeExpired(countMax: number, coldMax = Infinity): void {
+  removeExpired(wantedCount: number, coldMax = Infinity): void {
     const keyspace = this.#keyspace;
     this.mayBeBehind = false;
     for (const { number, deadlines, fieldDeadlines } of keyspace.allDatabases) {
       if (deadlines.size + fieldDeadlines.size === 0) continue;
+      const countMax = keyspace.budget.isFormat2 ? wantedCount : Math.min(wantedCount, keyspace.entrySpace.upkeepCountMax + 1);
       const due = deadlines.expiredAt(keyspace.nowMs, countMax);
       const hasRemovedAll = this.#removeAll(number, due, keyspace.pages.isCached ? Infinity : coldMax);
       const hasMoreFields = fieldDeadlines.size > 0 && removeExpiredFieldsIn(keyspace, number, countMax);

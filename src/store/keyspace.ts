@@ -43,6 +43,7 @@ import { Waiters } from './waiters.ts';
 import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
+import { ANY_ROOM, EntrySpace } from './entry-space.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -78,6 +79,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   /** This member's setting, which is not part of the state. It never limits which databases are stored. */
   configuredDatabases = DATABASES_MIN;
   readonly pace = new Pace();
+  /** Only the leader's entries have a limit. */
+  readonly entrySpace: EntrySpace;
   /** The executor of the current entry sets these two. */
   budget: Budget = new CommandBudget(this, false);
   callFromScript: KeyspaceWriter['callFromScript'] = () => errorReply('ERR scripts cannot run here');
@@ -121,6 +124,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.#databases = new Databases(pages);
     this.#values = new StoredValues(pages, this.pace);
     this.spaces = new Spaces(pages);
+    this.entrySpace = new EntrySpace(pages, () => this.changes?.out.length ?? 0);
   }
 
   /** Number of keys in all databases, including expired keys that weren't removed yet. */
@@ -265,6 +269,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   /** @param isAbandoned the entry will be undone, so a command may have stopped halfway */
   endRecording(isAbandoned = false): void {
+    this.pages.checkSpace = null;
+    this.entrySpace.room = ANY_ROOM;
     if (isAbandoned) this.#values.forget();
     this.settle();
     this.#undo = this.changes = this.pages.journal = this.#scripts.journal = this.spaces.changes = this.spacesBefore = null;
@@ -343,8 +349,9 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.#needsRevision = false;
   }
 
-  /** The recorder for a change of a key; null unless changes are recorded. */
+  /** The recorder for a change of a key; null unless changes are recorded. @throws NoSpaceForEntry */
   #recorder(): ChangeRecorder | null {
+    this.pages.checkSpace?.();
     if (this.#needsRevision) this.nextRevision();
     if (this.changes) this.hasChanged = true;
     return this.changes;

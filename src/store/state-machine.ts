@@ -41,8 +41,9 @@ import type { Catalog } from './catalog.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
 import type { Pages } from '../pages/pages.ts';
-import { Checkpoint } from './checkpoint.ts';
+import { Checkpoint, checkpointBytesMaxOf, rootsOf } from './checkpoint.ts';
 import { nextToSweep } from './sweeps.ts';
+import type { Tree } from '../pages/tree.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -189,6 +190,15 @@ export class StateMachine {
 
   get pages(): Pages {
     return this.#keyspace.pages;
+  }
+
+  /** They are valid until the next command or entry. */
+  get trees(): readonly Tree[] {
+    return rootsOf(this.#keyspace);
+  }
+
+  get checkpointBytesMax(): number {
+    return checkpointBytesMaxOf(this.#keyspace);
   }
 
   /** An independent keyspace with the committed content. The caller must end it (rule S30). */

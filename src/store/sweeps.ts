@@ -20,8 +20,9 @@ export function nextToSweep({ allDatabases, pages, featureLevel }: Keyspace): Ke
 /** For the leader. */
 export function sweepNext(keyspace: Keyspace): void {
   const key = nextToSweep(keyspace);
-  if (!key || !sweep(keyspace, key, SWEPT_PER_TICK)) return;
-  keyspace.recordSweep(key, SWEPT_PER_TICK);
+  const count = Math.min(SWEPT_PER_TICK, keyspace.entrySpace.upkeepCountMax + 1);
+  if (!key || !sweep(keyspace, key, count)) return;
+  keyspace.recordSweep(key, count);
   keyspace.settle();
 }
 

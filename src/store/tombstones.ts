@@ -42,6 +42,10 @@ export class Tombstones {
     return { young: this.#young.root, old: this.#old.root, floor: this.#floor };
   }
 
+  get trees(): readonly Tree[] {
+    return [this.#young, this.#old];
+  }
+
   /** Missing keys without a tombstone were last changed at this revision or earlier. */
   get floor(): number {
     return this.#floor;

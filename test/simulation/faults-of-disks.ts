@@ -66,7 +66,7 @@ const flipBit: InjectFault = (faults, random) => {
   while (length > 0 && file.bytes[length - 1] === 0) length -= 1;
   if (length === 0) return false;
   disk.flipBit(file.path, random.below(length), random.below(8));
-  if (file.path === 'current/pages') faults.withDamagedPages.add(machine.shownId);
+  if (file.path.startsWith('current/pages')) faults.withDamagedPages.add(machine.shownId);
   faults.damageThenKill(machine, random);
   return true;
 };

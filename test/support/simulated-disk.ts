@@ -10,7 +10,7 @@ import { crc32 } from 'node:zlib';
 import { assert, present } from '../../src/base/assert.ts';
 import type { Random } from '../../src/base/random.ts';
 import { DiskError } from '../../src/disk/disk.ts';
-import type { Disk, DiskFile, OpenPageFile } from '../../src/disk/disk.ts';
+import type { Disk, DiskFile, NamedPageFile, OpenPageFile } from '../../src/disk/disk.ts';
 import { PAGE_BYTES } from '../../src/pages/layout.ts';
 import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
 import { Holes } from './holes.ts';
@@ -91,6 +91,12 @@ class FileNode {
   write(offset: number, bytes: Buffer): void {
     this.holes.write(this.current.length, offset, offset + bytes.length);
     this.current = overwrite(this.current, offset, bytes);
+  }
+
+  shorten(length: number): void {
+    this.current = Buffer.from(this.current.subarray(0, length));
+    this.durable = Buffer.from(this.durable.subarray(0, length));
+    for (const holes of [this.holes, this.durableHoles]) holes.truncate(length);
   }
 
   persist(offset: number, bytes: Buffer): void {
@@ -274,10 +280,7 @@ export class SimulatedDisk implements Disk {
 
   /** Simulates data loss at the end of a file. */
   shorten(path: string, length: number): void {
-    const file = this.#file(path);
-    file.current = Buffer.from(file.current.subarray(0, length));
-    file.durable = Buffer.from(file.durable.subarray(0, length));
-    for (const holes of [file.holes, file.durableHoles]) holes.truncate(length);
+    this.#file(path).shorten(length);
   }
 
   lengthOf(path: string): number {
@@ -323,11 +326,12 @@ export class SimulatedDisk implements Disk {
     return this.#handle(path, node);
   }
 
-  async openPages(path: string): Promise<OpenPageFile> {
+  async openPages(path: string): Promise<NamedPageFile> {
     const file = await this.open(path, { create: !this.isThere(path) });
     const node = this.#file(path);
     return {
       bytes: node.current.length,
+      occupiedBytes: () => node.current.length - node.holes.bytes,
       read: (first, target) => {
         const operation = this.#beginNow('read', path);
         const offset = first * PAGE_BYTES;
@@ -349,7 +353,7 @@ export class SimulatedDisk implements Disk {
       sync: () => file.datasync(),
       truncate: (count) => {
         if (!this.#beginNow('write', path)) return;
-        this.shorten(path, count * PAGE_BYTES);
+        node.shorten(count * PAGE_BYTES);
         node.unsynced = node.unsynced
           .filter(({ offset }) => offset < count * PAGE_BYTES)
           .map(({ offset, bytes }) => ({ offset, bytes: bytes.subarray(0, count * PAGE_BYTES - offset) }));

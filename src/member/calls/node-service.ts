@@ -144,7 +144,7 @@ export class NodeService implements RequestTarget, LocalNode {
       evictionBytes: config.limits.dataBytesMax,
       evictionPolicy: state.eviction.policy,
       ...state.counts,
-      volume: serving.diskWatch,
+      volume: serving.volume,
       cache: serving.pageKeeper,
       uptimeSeconds: Math.max(0, Math.floor((ports.clock.wallMs() - startedAtMs) / 1000)),
       tcpPort: config.clientPort,

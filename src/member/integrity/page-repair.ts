@@ -99,9 +99,10 @@ async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: L
   const { pages, state, source } = await MemberPages.open({ ...ports, catalog, saved, cache, failed });
   state.end();
   try {
-    const bytesMax = (await ports.disk.space()).freeBytes + pages.store.fileBytes;
-    pages.store.roomBytes = () => bytesMax - pages.store.usedBytes;
-    const target = { files: saved.snapshots, pages, catalog, clock: ports.clock };
+    // The start that follows needs a segment.
+    const bytesMax = (await ports.disk.space()).freeBytes + pages.occupiedBytes() - config.limits.segmentBytes;
+    const roomBytes = (): number => bytesMax - pages.store.usedBytes;
+    const target = { files: saved.snapshots, pages, catalog, clock: ports.clock, roomBytes };
     return await new SnapshotFetch(parts, target, base).run(source ? 0 : DISCARDED_WAIT_MS);
   } finally {
     await pages.close();

@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import { DiskError } from '../../disk/disk.ts';
 import type { Disk } from '../../disk/disk.ts';
-import { scrubSegment } from '../../disk/scrub.ts';
+import { scrubSegment, whileNeeded } from '../../disk/scrub.ts';
 import type { Throttle } from '../../disk/scrub.ts';
 import type { SavedStates } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
@@ -141,7 +141,7 @@ export class Scrubber {
       const stillExists = (): boolean => log.coldSegments.some(({ path }) => path === segment.path);
       if (!stillExists()) continue;
       try {
-        const message = await scrubSegment(disk, segment, levels, pace);
+        const message = await scrubSegment(disk, segment, levels, whileNeeded(pace, stillExists));
         if (message !== null && stillExists()) return `${segment.path}: ${message}`;
       } catch (error) {
         // The segment was deleted by compaction while we read it.

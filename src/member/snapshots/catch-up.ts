@@ -16,7 +16,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { LogKeeper } from './log-keeper.ts';
 import { LogSizes } from './log-sizes.ts';
 import type { SnapshotSender } from './sender.ts';
-import type { DiskWatch } from '../integrity/disk-watch.ts';
+import type { VolumeAccount } from '../volume/account.ts';
 
 const SAMPLE_MS = 1000;
 /** Rates are averages over this many samples. */
@@ -38,7 +38,7 @@ export interface CatchUpParts {
   readonly replica: Replica;
   readonly sender: SnapshotSender;
   readonly keeper: LogKeeper;
-  readonly diskWatch: DiskWatch;
+  readonly volume: VolumeAccount;
   readonly limits: NodeLimits;
   readonly log: Log;
 }
@@ -133,13 +133,14 @@ export class CatchUp implements ReplicaComponent {
   }
 
   #paceDuringSnapshot(samples: readonly Sample[], index: number, leftBytes: number): number {
-    const { diskWatch, limits } = this.#parts;
+    const { volume, limits } = this.#parts;
     const seconds = INSTALL_SECONDS + leftBytes / perSecond(samples, 'offset');
     const forLog = (this.#usableLogBytes - this.#sizes.bytesAfter(index)) / seconds;
     // A short write can replace a whole page. That slows down as fewer old pages are left, so this estimate is never a reason to give up.
     const pagesPerByte = perSecond(samples, 'pageBytes') / perSecond(samples, 'writtenBytes');
-    const forPages = pagesPerByte > 0 ? (PACE_SHARE * diskWatch.pageRoomBytes) / pagesPerByte / seconds : Infinity;
-    const fitsTwice = diskWatch.pageRoomBytes > (samples.at(-1)?.pageBytes ?? 0);
+    const roomBytes = volume.growthBytes + volume.reserveBytes / 2 - volume.copiesBytes;
+    const forPages = pagesPerByte > 0 ? (PACE_SHARE * roomBytes) / pagesPerByte / seconds : Infinity;
+    const fitsTwice = roomBytes > (samples.at(-1)?.pageBytes ?? 0);
     return Math.min(forLog, fitsTwice ? Infinity : Math.max(forPages, limits.writeBytesPerSecondMin));
   }
 

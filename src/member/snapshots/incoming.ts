@@ -34,6 +34,8 @@ export interface IncomingParts {
   readonly pages: Pick<MemberPages, 'store' | 'save'>;
   readonly catalog: Catalog;
   readonly clock: Clock;
+  /** What further pages may take on the disk. */
+  readonly roomBytes: () => number;
   /** Called before the pages of a stream that has filled the disk are freed. */
   readonly filledDisk?: () => void;
 }
@@ -83,7 +85,7 @@ class IncomingStream implements IncomingSnapshot {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    if (this.#parts.pages.store.roomBytes() < 0) {
+    if (this.#parts.roomBytes() < 0) {
       this.#parts.filledDisk?.();
       throw new DiskError('ENOSPC', `the disk is full after ${this.receivedBytes} bytes of the snapshot`);
     }

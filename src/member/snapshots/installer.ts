@@ -2,7 +2,6 @@
 import { DiskError } from '../../disk/disk.ts';
 import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
-import type { DiskWatch } from '../integrity/disk-watch.ts';
 import type { Log } from '../log.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
@@ -11,10 +10,11 @@ import type { DurableSnapshot, IncomingParts, IncomingSnapshot } from './incomin
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 import { restoreState } from './state.ts';
 import type { SnapshotTaker } from './taker.ts';
+import type { VolumeAccount } from '../volume/account.ts';
 
 export interface InstallerParts extends IncomingParts {
   readonly replica: Replica;
-  readonly diskWatch: DiskWatch;
+  readonly volume: VolumeAccount;
   readonly taker: SnapshotTaker;
   readonly segmentBytes: number;
   readonly log: Log;
@@ -74,10 +74,8 @@ export class SnapshotInstaller {
 
   /** The disk space that further pages lack beside the current ones; 0 if those are too few to matter. */
   async #missingBytes(pageBytes: number): Promise<number> {
-    const { diskWatch, pages, segmentBytes } = this.#parts;
-    await diskWatch.check();
-    const { fileBytes, usedBytes } = pages.store;
-    const freeBytes = (diskWatch.freeBytes ?? Infinity) + Math.max(0, fileBytes - usedBytes);
-    return usedBytes > segmentBytes ? pageBytes + diskWatch.reserveBytes() - freeBytes : 0;
+    const { volume, pages, segmentBytes } = this.#parts;
+    await volume.measure();
+    return pages.store.usedBytes > segmentBytes ? pageBytes + segmentBytes - volume.pageRoomBytes : 0;
   }
 }

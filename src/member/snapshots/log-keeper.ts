@@ -4,13 +4,13 @@ import type { MemberId } from '../../base/ids.ts';
 import type { EntriesToRead } from '../../consensus/core.ts';
 import { DiskError } from '../../disk/disk.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
-import type { DiskWatch } from '../integrity/disk-watch.ts';
 import type { Log } from '../log.ts';
 import type { Replica } from '../replica.ts';
 import type { SnapshotSender } from './sender.ts';
+import type { VolumeAccount } from '../volume/account.ts';
 
-/** The log may take this share of the space that nothing else needs, and of the whole volume. */
-const SHARE_OF_FREE_SPACE = 1 / 2;
+/** The kept log may take this share of the space for all log, and of the whole volume. */
+const SHARE_OF_LOG_SPACE = 2 / 3;
 const SHARE_OF_VOLUME = 1 / 8;
 /** Beyond this many segments and twice the data, a snapshot is faster. */
 const WORTHWHILE_SEGMENTS = 64;
@@ -21,7 +21,7 @@ export interface LogKeeperParts {
   readonly replica: Replica;
   readonly kept: WriteAheadLog['kept'];
   readonly sender: SnapshotSender;
-  readonly diskWatch: DiskWatch;
+  readonly volume: VolumeAccount;
   readonly limits: NodeLimits;
   readonly log: Log;
 }
@@ -30,7 +30,6 @@ export class LogKeeper {
   readonly #parts: LogKeeperParts;
   /** Where the log in memory began when a member went away, and when it was last missed. */
   readonly #absences = new Map<MemberId, { readonly after: number; readonly atMs: number }>();
-  #roomBytes = Infinity;
   #isTrimming = false;
 
   constructor(parts: LogKeeperParts) {
@@ -49,10 +48,10 @@ export class LogKeeper {
     return Math.min(replica.status.firstIndex - 1, limits.keptLogBytesMax > 0 ? kept.floor : Infinity);
   }
 
-  onDiskChecked(): void {
-    const { diskWatch, kept } = this.#parts;
-    const unneededBytes = (diskWatch.freeBytes ?? 0) + kept.bytes - 2 * diskWatch.reserveBytes();
-    this.#roomBytes = Math.max(0, Math.min(SHARE_OF_FREE_SPACE * unneededBytes, SHARE_OF_VOLUME * (diskWatch.totalBytes ?? 0)));
+  get #roomBytes(): number {
+    const { volume, kept } = this.#parts;
+    const unneededBytes = volume.logRoomBytes + volume.appliedLogBytes + kept.bytes - volume.reserveBytes / 2;
+    return Math.max(0, Math.min(SHARE_OF_LOG_SPACE * unneededBytes, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity)));
   }
 
   onTick(nowMs: number): void {

@@ -116,6 +116,11 @@ export class SnapshotSaver {
     return outdated.length > 0;
   }
 
+  /** The oldest backups hold the most replaced pages, so their end may be enough. */
+  cancelOldest(): Promise<boolean> {
+    return this.cancelOlderThan(1 + Math.min(...[...this.#sources].map(({ base }) => base.index)));
+  }
+
   async #close(source: OutgoingSnapshot): Promise<void> {
     if (this.#sources.delete(source)) await source.close();
   }

@@ -162,10 +162,9 @@ export class SnapshotSender {
     }
   }
 
-  /** Frees the pages that only the streams before this index keep. */
-  endStreamsBefore(index: number): void {
-    for (const copy of this.#copies.values())
-      if (!copy.snapshot.seek && !copy.isRead && copy.snapshot.base.index < index) this.#end(copy, false);
+  /** Frees the pages that only the streams keep. */
+  endStreams(): void {
+    for (const copy of this.#copies.values()) if (!copy.snapshot.seek && !copy.isRead) this.#end(copy, false);
   }
 
   stop(): void {

@@ -61,6 +61,7 @@ export class SnapshotTaker implements ReplicaComponent {
   #lastApplyingMs = 0;
   /** The memory of the entries after the last snapshot. */
   #laterBytes = 0;
+  #savedDataBytes: number;
   #stopped = false;
   #hasFailed = false;
   /** Each is called with true once its index is committed, or with false when the member stops. */
@@ -72,20 +73,13 @@ export class SnapshotTaker implements ReplicaComponent {
     this.#parts = parts;
     this.#trailing = new TrailingLog(parts.limits.trailingEntries, parts.limits.trailingBytesMax);
     this.#lastIndex = parts.replica.status.firstIndex - 1;
+    this.#savedDataBytes = parts.replica.state.dataBytes;
     this.#lacksCheckpoint =
       parts.replica.state.pages.counts.pins === 0 && parts.replica.state.dataBytes > parts.limits.segmentBytes;
   }
 
   get #keepsCheckpoints(): boolean {
     return this.#parts.replica.state.featureLevel >= CHECKPOINT_LEVEL;
-  }
-
-  /** Disk space that the next snapshot or checkpoint still needs. */
-  get unwrittenBytes(): number {
-    const { replica, saved } = this.#parts;
-    const { store } = replica.state.pages;
-    if (this.#keepsCheckpoints) return Math.max(0, store.usedBytes - store.fileBytes);
-    return replica.state.dataBytes - saved.snapshots.unfinishedBytes;
   }
 
   get isRunning(): boolean {
@@ -95,6 +89,11 @@ export class SnapshotTaker implements ReplicaComponent {
   /** True while a snapshot is in progress, unless the previous attempt failed. */
   get mayFreeSpace(): boolean {
     return this.isRunning && !this.#hasFailed;
+  }
+
+  /** Whether the new snapshot may be complete while the previous one is still there. */
+  get isReplacingFile(): boolean {
+    return this.isRunning && !this.#keepsCheckpoints && this.#parts.saved.snapshots.unfinishedBytes === 0;
   }
 
   /** After a failure, only `check` tries again. */
@@ -127,6 +126,7 @@ export class SnapshotTaker implements ReplicaComponent {
   installed(): void {
     this.#lacksCheckpoint = true;
     this.#laterBytes = 0;
+    this.#savedDataBytes = this.#parts.replica.state.dataBytes;
     // What waits for its commit may have been replaced by another entry with the same index.
     for (const resolve of this.#awaited.keys()) resolve(false);
   }
@@ -156,18 +156,14 @@ export class SnapshotTaker implements ReplicaComponent {
     if (this.#awaited.size > 0) for (const [resolve, index] of this.#awaited) if (index <= commitIndex) resolve(true);
   }
 
-  /**
-   * Called once a second. Takes a snapshot if the log has grown enough, or if the disk is full and a snapshot would free part of
-   * the log.
-   */
+  /** Called once a second. Saves the state if the log has grown enough, if the last attempt failed, or if a snapshot would be much smaller. */
   check(isDiskFull: boolean): void {
     const { replica, log, limits } = this.#parts;
     const entries = replica.appliedIndex - this.#lastIndex;
-    // The pages of deleted data are only free once no checkpoint has them.
-    const wouldFreePages = isDiskFull && replica.state.pages.counts.held > 0;
-    if (!this.#stopped && this.#keepsCheckpoints && (wouldFreePages || this.#lacksCheckpoint)) void this.take();
+    if (!this.#stopped && (this.#hasFailed || (this.#keepsCheckpoints && this.#lacksCheckpoint))) void this.take();
     if (this.#running || this.#stopped || entries <= 0) return;
-    if (isDiskFull && log.coldSegments.length > 0) {
+    const deletedBytes = this.#keepsCheckpoints ? 0 : this.#savedDataBytes - replica.state.dataBytes;
+    if (deletedBytes > (isDiskFull ? 0 : limits.segmentBytes) + replica.state.dataBytes / (isDiskFull ? 16 : 2)) {
       void this.take();
       return;
     }
@@ -235,6 +231,7 @@ export class SnapshotTaker implements ReplicaComponent {
     const { replica, log, report } = this.#parts;
     const isCheckpoint = this.#keepsCheckpoints;
     const coveredBytes = this.#laterBytes;
+    this.#savedDataBytes = replica.state.dataBytes;
     this.#lastApplyingMs = replica.applyingMs;
     try {
       const stored = this.#stopped ? null : await (isCheckpoint ? this.#writeCheckpoint() : this.#writeOwnSnapshot());

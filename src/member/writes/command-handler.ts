@@ -37,6 +37,7 @@ import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
 import { spanOf, withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';
+import type { VolumeKeeper } from '../volume/volume-keeper.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -71,7 +72,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #assemblers = new Map<MemberId, AnswerAssembler>();
   /** The size of the operations that each follower has forwarded, until their outcome. */
   readonly #forwardedBytes = new Map<MemberId, number>();
-  #diskFull = false;
+  readonly #volume: VolumeKeeper;
   #tickInFlight = false;
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
@@ -79,7 +80,7 @@ export class CommandHandler implements ReplicaComponent {
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
   constructor(
     leader: Leader,
-    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog }: LeaderParts,
+    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog, volume }: LeaderParts,
     firstFeatureLevel: number,
   ) {
     this.#watchdog = watchdog;
@@ -89,6 +90,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#memory = memory;
     this.#freeze = freeze;
     this.#capacity = capacity;
+    this.#volume = volume;
     this.#clock = ports.clock;
     this.#limits = limits;
     this.#firstFeatureLevel = firstFeatureLevel;
@@ -121,16 +123,11 @@ export class CommandHandler implements ReplicaComponent {
   get fullness(): Fullness {
     const { dataBytes, evictableBytes } = this.#replica.state;
     if (dataBytes - evictableBytes >= this.dataBytesMax) return 'memory';
-    return this.#diskFull ? 'disk' : 'no';
+    return this.#volume.isFull ? 'disk' : 'no';
   }
 
   get dataBytesMax(): number {
     return this.#capacity.limitOf(this.#replica.state);
-  }
-
-  setDiskFull(full: boolean): void {
-    this.#diskFull = full;
-    if (full) this.keepOrder();
   }
 
   write(operation: OrderedOperation, done: OutcomeCallback, ticket?: Ticket): void {
@@ -246,6 +243,9 @@ export class CommandHandler implements ReplicaComponent {
     if (leader && this.#watchdog.isBusy(leader)) this.#forwards.postpone(leader, nowMs);
     this.#forwards.expire(nowMs);
     this.#refuseLate(nowMs);
+    const { stopReason } = this.#volume;
+    if (stopReason !== null && this.#replica.status.role === 'leader')
+      this.#refuseUnsent(`the leader cannot write, because ${stopReason}`, 'OOM');
     if (this.#answers.retry(nowMs)) this.#replica.wake();
     this.#expireKeys();
   }
@@ -282,12 +282,12 @@ export class CommandHandler implements ReplicaComponent {
     const ahead = this.#replica.timeAhead();
     const { rejectsWrites } = this.#freeze;
     const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, rejectsWrites);
-    this.#mayOvertake = isComplete && !ahead && !rejectsWrites && !this.#diskFull && this.#arrived.length === 0;
+    this.#mayOvertake = isComplete && !ahead && !rejectsWrites && this.#volume.fullReason === null && this.#arrived.length === 0;
   }
 
   /** False if some writes have to wait for a later turn. */
   #runAll(ahead: TimeAhead | null, rejectsWrites: boolean): boolean {
-    const mayReject = rejectsWrites || ahead !== null || this.#diskFull;
+    const mayReject = rejectsWrites || ahead !== null || this.#volume.fullReason !== null;
     const waiting = shortFirst(this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived]);
     const writes = mayReject ? waiting.flatMap(singlesOf) : waiting;
     this.#writes = [];
@@ -329,8 +329,8 @@ export class CommandHandler implements ReplicaComponent {
     const operation = single.type === 'run' ? withoutRun(single.run) : single;
     const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
     if (reply) return { type: 'replied', reply };
-    const needsSpace = this.#diskFull && addsData(operation, this.#replica.state.catalog);
-    return needsSpace ? { type: 'refused', code: 'OOM', message: "the leader's disk is full" } : null;
+    const message = this.#volume.fullReason;
+    return message !== null && addsData(operation, this.#replica.state) ? { type: 'refused', code: 'OOM', message } : null;
   }
 
   /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
@@ -394,11 +394,11 @@ export class CommandHandler implements ReplicaComponent {
     flush();
   }
 
-  #refuseUnsent(message: string): void {
+  #refuseUnsent(message: string, code: 'LOADING' | 'OOM' = 'LOADING'): void {
     const unsent = [...this.#undone.splice(0), ...this.#writes, ...this.#arrived];
     this.#writes = [];
     this.#arrived = [];
-    for (const { done } of unsent) done({ type: 'refused', code: 'LOADING', message });
+    for (const { done } of unsent) done({ type: 'refused', code, message });
   }
 
   /**

@@ -40,6 +40,8 @@ import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
+import { NoSpaceForEntry } from '../../store/entry-space.ts';
+import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -52,6 +54,7 @@ export interface LeaderParts {
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
   readonly capacity: Capacity;
+  readonly volume: VolumeKeeper;
   readonly watchdog: Watchdog;
   readonly log: Log;
 }
@@ -65,6 +68,14 @@ const TICK: Operation = { type: 'tick' };
 const TIME_AGE_MS_MAX = 10;
 /** With fewer connections, the members have time for more entries, and a short wait matters more. */
 const CROWDED_ROUND_WAITERS_MIN = 6;
+
+/** What is freed for an operation that lacks disk space, one after the other. Then it is refused. */
+const RELIEFS: readonly Relief[] = ['checkpoint', 'copies'];
+const NO_DISK_SPACE: Outcome = {
+  type: 'refused',
+  code: 'OOM',
+  message: 'the disk has no room to change this much at once, but smaller commands may fit',
+};
 
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
@@ -93,6 +104,10 @@ export class Leader implements ReplicaComponent {
   #cursor: RunCursor | null = null;
   /** The rounds before the current one, oldest first. */
   #closed: Round[] = [];
+  /** The round that was undone for lack of disk space. It runs again once those have ended. */
+  #unfit: { readonly round: Round; readonly relief: Relief | undefined } | null = null;
+  /** See `whenDrained`. */
+  #onDrained: (() => void) | null = null;
   /** How many more bytes may be uncommitted. */
   #roomBytes = 0;
   #replyBytes = 0;
@@ -152,23 +167,47 @@ export class Leader implements ReplicaComponent {
       this.#holdReply(waiting, { ...NO_ROOM, replyBytes: 0 });
       return { count: operation.type === 'run' ? operation.run.count : 1, replyBytes: 0 };
     }
-    const count =
-      operation.type === 'run'
-        ? this.#executeRun(waiting, operation.run, isArriving)
-        : this.#executeOne(waiting, operation.type === 'read-after-write' ? operation.command : operation, isArriving);
-    return { count, replyBytes: this.#replyBytes - before };
+    const count = operation.type === 'run' ? operation.run.count : 1;
+    if ((waiting.shortages ?? 0) > RELIEFS.length) {
+      this.#holdReply(waiting, NO_DISK_SPACE);
+      return { count, replyBytes: 0 };
+    }
+    try {
+      const executed =
+        operation.type === 'run'
+          ? this.#executeRun(waiting, operation.run, isArriving)
+          : this.#executeOne(waiting, operation.type === 'read-after-write' ? operation.command : operation, isArriving);
+      return { count: executed, replyBytes: this.#replyBytes - before };
+    } catch (error) {
+      if (!(error instanceof NoSpaceForEntry)) throw error;
+      this.#postpone(waiting, error);
+      return { count, replyBytes: 0 };
+    }
+  }
+
+  /** Undoes the open entry, in which this operation has run out of disk space. All of them run again, in their order (rule S14). */
+  #postpone(waiting: WaitingOperation, { isTooLarge }: NoSpaceForEntry): void {
+    const { operation, shortages = 0 } = waiting;
+    const singles = operation.type === 'run' ? operation.run.slice(this.#cursor?.done ?? 0).singles() : [];
+    const [culprit = waiting, ...later] = singles.map((run) => waitingPart(waiting, run));
+    const round = this.#undoOpen();
+    this.#cursor = null;
+    for (const each of [{ ...culprit, shortages: isTooLarge ? Infinity : shortages + 1 }, ...later])
+      round.waiters.push((failure) => (failure === UNDONE ? this.onUndone(each) : each.done(failure ?? UNDONE)));
+    this.#unfit = { round, relief: isTooLarge ? undefined : RELIEFS[shortages] };
+    this.#roomBytes = 0;
+    this.#replica.wake();
   }
 
   #executeOne(waiting: WaitingOperation, operation: Operation, isArriving: boolean): number {
-    const { done, origin } = waiting;
+    const { origin } = waiting;
     const { type } = operation;
     const hasRoom = this.#grants.hasRoom(waiting) || (type !== 'command' && type !== 'transaction' && type !== 'blocking');
     const reply =
       type === 'command' ? this.#run(operation, isArriving, hasRoom, origin) : this.#write(operation, origin, hasRoom);
     if (reply) this.#holdReply(waiting, this.#outcomeOf(waiting, reply));
     else if (isArriving) return 0;
-    else if (operation.type === 'command')
-      this.#runSlowly(operation, (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : done(outcome)), origin);
+    else if (operation.type === 'command') this.#runSlowly(operation, waiting);
     return 1;
   }
 
@@ -324,7 +363,7 @@ export class Leader implements ReplicaComponent {
   /** Makes sure that an entry is open, and has room. */
   #openFor(hasTick: boolean): void {
     const { drafts } = this.#replica.state;
-    if (drafts.openBytes >= this.#parts.limits.entryBytesMax / 2) this.#seal();
+    if (drafts.openBytes >= this.#parts.limits.entryBytesMax / 2 || drafts.isLarge) this.#seal();
     if (!drafts.isOpen) this.#begin(hasTick);
   }
 
@@ -335,7 +374,7 @@ export class Leader implements ReplicaComponent {
 
   /** Runs a tick, and nothing else until that is committed. Then there are no drafts, unless this member no longer leads. Only while `isReady`. */
   whenAlone(next: (isAlone: boolean) => void): void {
-    this.#write(TICK);
+    this.execute({ operation: TICK, done: () => undefined });
     const { round } = this;
     this.#holdUntil(round);
     round.waiters.push((failure) => next(failure === null && this.#term === round.term && this.#replica.state.drafts.isEmpty));
@@ -375,11 +414,13 @@ export class Leader implements ReplicaComponent {
       hasTick,
       eviction,
       evictionBytes,
+      room: this.#parts.volume.entryRoom,
     });
   }
 
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */
   #failed(error: unknown): Reply {
+    if (error instanceof NoSpaceForEntry) throw error;
     const message = errorMessage(error);
     if (isPageError(error)) {
       this.#isAccepting = false;
@@ -387,24 +428,27 @@ export class Leader implements ReplicaComponent {
       return errorReply(`ERR ${message}`);
     }
     this.#parts.log.error({ event: 'command-failed', error: error instanceof Error ? error.stack : message }, 'a command failed');
-    this.#dropOpen();
+    const round = this.#undoOpen();
+    // Its other operations are sent again.
+    this.#clock.schedule(0, () => round.end(LOST));
     return errorReply(`ERR internal error (${message}); nothing was changed`);
   }
 
-  /** Undoes the open entry. Its other operations are sent again. */
-  #dropOpen(): void {
+  /** The caller must end the round. */
+  #undoOpen(): Round {
     this.#cursor?.endPart();
-    const round = this.#current;
+    const { round } = this;
     this.#current = null;
     this.#replica.state.drafts.undo(0);
     this.#replica.state.recheckWaiters();
-    if (round) this.#clock.schedule(0, () => round.end(LOST));
     this.onStateChanged();
+    return round;
   }
 
-  #runSlowly(script: Command, done: OutcomeCallback, origin?: Origin): void {
+  #runSlowly(script: Command, waiting: WaitingOperation): void {
     const { state } = this.#replica;
     const { watchdog } = this.#parts;
+    const done: OutcomeCallback = (outcome) => (outcome === UNDONE ? this.onUndone(waiting) : waiting.done(outcome));
     if (script.action.type !== 'write' || state.isStandby) {
       const paused = state.startRead(script, this.#timeForRead(script));
       this.round.waiters.push((failure) => watchdog.continueRead(paused, failure, done));
@@ -412,14 +456,20 @@ export class Leader implements ReplicaComponent {
     }
     this.#seal();
     this.#begin(false);
+    const resume = state.drafts.start(script, waiting.origin);
     let reply: Reply = SCRIPT_TIMED_OUT;
     const finish = (failure: Failure): void => done(failure ?? { type: 'replied', reply });
-    this.round.waiters.push(finish);
-    this.#cancelScript = watchdog.runSlowly(state.drafts.start(script, origin), (result, hasEnded) => {
+    const { waiters } = this.round;
+    waiters.push(finish);
+    this.#cancelScript = watchdog.runSlowly(resume, (result, hasEnded, error) => {
       this.#cancelScript = null;
       reply = result;
+      if (error instanceof NoSpaceForEntry) {
+        waiters.splice(waiters.indexOf(finish), 1);
+        this.#postpone(waiting, error);
+      } else if (isPageError(error)) this.#failed(error);
       // The round stays, like one of reads.
-      if (!hasEnded) state.drafts.undo(0);
+      else if (!hasEnded) state.drafts.undo(0);
       this.onStateChanged();
       this.#replica.wake();
     });
@@ -434,7 +484,7 @@ export class Leader implements ReplicaComponent {
     round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
     const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);
     this.#throttle.proposed(bytes);
-    this.#roomBytes -= bytes;
+    this.#roomBytes = this.#parts.volume.mayRun() ? this.#roomBytes - bytes : 0;
     this.#closed.push(round);
     this.#current = null;
   }
@@ -447,13 +497,35 @@ export class Leader implements ReplicaComponent {
     this.#term = isLeader ? status.term : null;
     // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
-    const isWaiting = this.#closed.some(({ entry, index }) => entry && index === 0);
-    const { limits, memory } = this.#parts;
+    this.#continueIfDrained();
+    const { limits, memory, volume } = this.#parts;
+    const isWaiting =
+      this.#unfit !== null || this.#onDrained !== null || this.#closed.some(({ entry, index }) => entry && index === 0);
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
     this.#roomBytes =
-      isWaiting || this.#replica.lacksPageRoom() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
+      isWaiting || !isLeader || !volume.mayRun() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
+  }
+
+  /** Runs some work once no entry can be undone. Operations wait meanwhile. One caller at a time. */
+  async whenDrained<Value>(work: () => Value): Promise<Value> {
+    if (this.#replica.state.drafts.isEmpty) return work();
+    this.#roomBytes = 0;
+    return new Promise((resolve) => (this.#onDrained = () => resolve(work())));
+  }
+
+  #continueIfDrained(): void {
+    const onDrained = this.#onDrained;
+    if (onDrained && this.#replica.state.drafts.isEmpty) {
+      this.#onDrained = null;
+      onDrained();
+    }
+    const unfit = this.#unfit;
+    if (!unfit || this.#closed.length > 0) return;
+    this.#unfit = null;
+    if (unfit.relief) this.#parts.volume.relieve(unfit.relief);
+    unfit.round.end(UNDONE);
   }
 
   #resign(): void {
@@ -476,9 +548,9 @@ export class Leader implements ReplicaComponent {
 
   /** Removes the closed rounds from a position on, and the current one. */
   #takeRounds(position: number): Round[] {
-    const rounds = [...this.#closed.splice(position), ...(this.#current ? [this.#current] : [])];
+    const rounds = [...this.#closed.splice(position), this.#unfit?.round, this.#current].flatMap((round) => round ?? []);
     this.#cancelScript?.();
-    this.#current = this.#cancelScript = null;
+    this.#current = this.#cancelScript = this.#unfit = null;
     return rounds;
   }
 

@@ -2,10 +2,10 @@
 import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { OrderedRun, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
-import type { Catalog } from '../../store/catalog.ts';
 import type { Command } from '../../store/command.ts';
 import type { Run } from '../../store/run.ts';
 import { forPart } from '../calls/command-service.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
 
 /** Everything that the leader executes in order of arrival. */
 export type OrderedOperation = Operation | ReadAfterWrite | OrderedRun;
@@ -20,6 +20,8 @@ export interface WaitingOperation {
   /** Who forwarded it to this member. */
   readonly origin?: Origin;
   readonly ticket?: Ticket | undefined;
+  /** How often it was undone for lack of disk space; infinite if waiting can't help. */
+  readonly shortages?: number;
 }
 
 /** Only for an operation with a ticket. */
@@ -64,22 +66,21 @@ export function operationBytes(operation: OrderedOperation): number {
   }
 }
 
-/** Whether the operation may need more space for its data. */
-export function addsData(operation: OrderedOperation, catalog: Catalog): boolean {
+/** Whether the operation may need more space for its data. From feature level 2 on, a script is only stopped once it does. */
+export function addsData(operation: OrderedOperation, state: Pick<StateMachine, 'catalog' | 'featureLevel'>): boolean {
   switch (operation.type) {
     case 'command':
-      // What a script will write is unknown.
-      return (
-        operation.action.type === 'write' && (operation.action.grows || operation.definition.categories.includes('scripting'))
-      );
+      if (operation.action.type !== 'write') return false;
+      if (operation.definition.isScript) return state.featureLevel === 1;
+      return operation.action.grows || operation.definition.categories.includes('scripting');
     case 'shard':
       return operation.step.type === 'chunk';
     case 'space':
-      return catalog.spaces[operation.space].addsData(operation.payload);
+      return state.catalog.spaces[operation.space].addsData(operation.payload);
     case 'blocking':
-      return addsData(operation.command, catalog);
+      return addsData(operation.command, state);
     case 'transaction':
-      return operation.commands.some((command) => addsData(command, catalog));
+      return operation.commands.some((command) => addsData(command, state));
     default:
       return false;
   }

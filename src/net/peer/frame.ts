@@ -201,6 +201,7 @@ export type PeerFrame =
   | SubscribersFrame
   | SubscribersAnswer
   | MemoryFrame
+  | VolumeFrame
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   | StandbyScriptFrame
@@ -218,6 +219,15 @@ export interface MemoryFrame {
   readonly writeBytesPerSecondMax: number;
   /** Its clients have too many unread replies to be woken. Only from feature level 4 on. */
   readonly isCongested?: boolean;
+}
+
+/** The disk space of a member (src/member/volume/peer-volumes.ts). Since release 0.6.0. */
+export interface VolumeFrame {
+  readonly type: 'volume';
+  readonly spareBytes: number;
+  readonly isFull: boolean;
+  /** Its own pages fill most of the volume. A new member would be no better off, so the leader doesn't leave it behind. */
+  readonly isBinding: boolean;
 }
 
 const NO_REQUEST = 0;
@@ -245,6 +255,7 @@ const typeCodes = {
   'snapshot-request': 20,
   'standby-script': 21,
   'catch-up': 24,
+  volume: 25,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -335,6 +346,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'subscribers-answer':
       writer.uint53(frame.request).boolean(frame.isKnown);
+      return;
+    case 'volume':
+      writer.float64(frame.spareBytes).boolean(frame.isFull).boolean(frame.isBinding);
       return;
     case 'busy':
       writer.uint32(frame.forMs);
@@ -438,6 +452,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'key-uses', bytes: reader.raw(reader.remaining) };
     case typeCodes['standby-script']:
       return { type: 'standby-script', index: reader.uint53(), bytes: reader.raw(reader.remaining) };
+    case typeCodes.volume:
+      return { type: 'volume', spareBytes: readAmount(reader), isFull: reader.boolean(), isBinding: reader.boolean() };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['snapshot-request']:

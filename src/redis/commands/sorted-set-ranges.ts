@@ -15,7 +15,6 @@ import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
 import { scoredReply, scoreReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
-import { NO_DISK_FOR_DELETE } from '../../store/errors.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */
 function parseZcount(kind: RangeKind): CommandDefinition['parse'] {
@@ -155,7 +154,6 @@ function parseZremrange(kind: RangeKind, event: string): CommandDefinition['pars
       const { start, end } = find(set);
       if (!writer.budget.spendElements(writer.budget.isFormat2 ? end - start : set.searchesToDelete(end - start)))
         return ELEMENTS_EXCEEDED;
-      if (!writer.budget.isFormat2 && !set.canDelete(end - start)) return NO_DISK_FOR_DELETE;
       if (end > start) {
         set.deleteRange(start, end);
         writer.notify('z', event, key);

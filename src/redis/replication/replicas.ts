@@ -77,8 +77,8 @@ export class Replicas {
   get #spareDiskBytes(): number {
     const member = this.#node.serving;
     if (!member) return 0;
-    const { diskWatch } = member;
-    return (diskWatch.freeBytes ?? 0) - 1.5 * diskWatch.reserveBytes() - this.#spooledBytes;
+    const { volume } = member;
+    return (volume.freeBytes ?? 0) - 1.5 * volume.reservedFreeBytes - this.#spooledBytes;
   }
 
   /** Takes the connection over and resolves with null, or resolves with an error. The copy has all that this member has applied. */
@@ -188,7 +188,7 @@ export class Replicas {
     for (const [refuse, member] of this.#waiting) if (!this.#serves(member)) refuse();
     for (const [link, { isAllowed }] of this.#links) {
       if (!isAllowed()) link.close('its user has lost the permission');
-      else if (this.#spooledBytes > 0 && this.#node.serving?.diskWatch.isFull) link.close('the disk is full');
+      else if (this.#spooledBytes > 0 && this.#node.serving?.volume.isFull) link.close('the disk is full');
       else link.check();
     }
     if (feed && !this.#serves(feed.member)) feed.end('the member is not ready');

@@ -38,6 +38,7 @@ export interface ChunkStoreOptions {
   readonly memberId: string;
   /** Free space that is reserved for the log and the snapshots (rule S17). */
   readonly reserveBytes: () => number;
+  readonly willWrite?: (bytes: number) => void;
 }
 
 export type ReadOnlyChunkStore = Pick<ChunkStore, 'read' | 'hasFile' | 'damageOf'>;
@@ -116,6 +117,7 @@ export class ChunkStore {
       const isRepair = (): Promise<boolean> => this.#calls.run(() => this.#disk.exists(pathOf(this.#folder, chunk)));
       if (!(await this.hasRoom(0)) && !(await isRepair()))
         throw new ChunkError('disk-full', 'the free disk space is reserved for the log');
+      this.#options.willWrite?.(bytes);
       await this.#writeFile(incoming, blocks);
       await this.#install(incoming, chunk);
     } catch (error) {

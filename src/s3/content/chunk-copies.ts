@@ -91,14 +91,15 @@ export class ChunkCopies {
    * checksums show whether that is intact. @throws DiskError
    */
   async store(use: 'read' | 'write' = 'write'): Promise<ChunkStore | null> {
-    const { dataFolder, ports, capacity } = this.node;
+    const { dataFolder, ports } = this.node;
     const { memberId, membership } = dataFolder.identity;
     if (membership === null || (this.node.halt !== null && use === 'write')) return null;
     if (this.#opened?.memberId !== memberId) {
-      const reserveBytes = (): number => capacity.reserveBytes(this.node.serving?.replica.state);
+      const reserveBytes = (): number => this.node.objectReserveBytes;
+      const willWrite = (bytes: number): void => this.node.serving?.volume.draw(bytes);
       this.#opened = {
         memberId,
-        store: ChunkStore.open({ disk: ports.disk, clusterId: membership.clusterId, memberId, reserveBytes }),
+        store: ChunkStore.open({ disk: ports.disk, clusterId: membership.clusterId, memberId, reserveBytes, willWrite }),
       };
     }
     try {

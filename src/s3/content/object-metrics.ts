@@ -68,9 +68,9 @@ export const VOLUME_METRICS: Metrics<StorageNode> = {
   quorate_chunk_free_bytes: { kind: 'gauge',
     help: 'Free bytes of the volume that objects may use, after the reserve for the log; NaN while unknown.',
     check: 'near 0: uploads will fail with status 507',
-    read: ({ serving, capacity }) => {
-      const freeBytes = serving?.diskWatch.freeBytes ?? null;
-      return freeBytes === null ? NaN : Math.max(0, freeBytes - capacity.reserveBytes(serving?.replica.state));
+    read: ({ serving, objectReserveBytes }) => {
+      const freeBytes = serving?.volume.freeBytes ?? null;
+      return freeBytes === null ? NaN : Math.max(0, freeBytes - objectReserveBytes);
     } },
 };
 

@@ -65,7 +65,7 @@ export class Evictor {
   }
 
   onTick(): void {
-    this.#evictUntil(this.#budget.dataBytesMax, EVICTIONS_PER_TICK_MAX);
+    this.#evictUntil(this.#budget.dataBytesMax, Math.min(EVICTIONS_PER_TICK_MAX, this.#keyspace.entrySpace.upkeepCountMax + 1));
   }
 
   get #allowedBytes(): number {

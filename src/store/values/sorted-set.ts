@@ -13,7 +13,6 @@ import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
 import { Cursor } from '../../pages/cursor.ts';
 import { BYTES_PER_ELEMENT } from '../pace.ts';
 import { decodeLeftovers, encodeLeftovers, NO_LEFTOVERS, withRange } from './leftovers.ts';
@@ -182,12 +181,6 @@ export class SortedSetValue extends Collection {
     const { members, position } = this.nextLeftovers(count);
     for (const member of members) this.#members.records.delete(hashOf(member), member);
     this.header = this.#leftoverCount > 0 ? encodeLeftovers({ ...decodeLeftovers(this.header), position }) : NO_BYTES;
-  }
-
-  /** Whether the disk has room for the pages that removing this many members copies. They are spread over all pages of one tree. */
-  canDelete(count: number): boolean {
-    const pageCount = this.packed ? 0 : (2 * this.#members.bytes) / PAGE_BYTES;
-    return this.pages.store.canCopy(Math.min(this.searchesToDelete(count), pageCount));
   }
 
   /** Returns the member's score; undefined if there was no such member. */

@@ -257,7 +257,7 @@ test('S17: a standby takes no entries while its disks are down to their reserve,
     await world.scheduler.sleep(1000);
     await converged(world, load);
     for (const machine of west.machines) machine.capacityBytes = machine.disk!.usedBytes + 1;
-    await world.until('the disks are full', () => west.machines.every(({ node }) => node?.serving?.diskWatch.isFull));
+    await world.until('the disks are full', () => west.machines.every(({ node }) => node?.serving?.volume.isFull));
     expect(textOf(await ask(world, east, ['SET', 'order', 'paid']))).toBe('OK');
     await world.until('west reports it', () => west.report.message?.includes('spec.storage.size') === true);
     expect(west.state?.stateHash).not.toBe(east.state?.stateHash);

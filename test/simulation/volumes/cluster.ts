@@ -132,7 +132,8 @@ export class VolumeCluster extends ScriptedCluster implements Target {
   /** The length of the file, with its holes. */
   pagesBytes(name: string): number {
     const { disk } = this.#machine(name);
-    return disk?.isThere(PAGES_FILE) ? disk.lengthOf(PAGES_FILE) : 0;
+    const path = [PAGES_FILE, `${PAGES_FILE}.new`].find((candidate) => disk?.isThere(candidate));
+    return disk && path !== undefined ? disk.lengthOf(path) : 0;
   }
 
   usage(): readonly string[] {

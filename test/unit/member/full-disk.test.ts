@@ -13,6 +13,8 @@ async function withDisks(size = 3): Promise<{
   readonly free: (member: GroupMember) => void;
   /** Leaves the disk with 10% less free space than the reserve. */
   readonly reserve: (member: GroupMember) => void;
+  /** Leaves it with a little more than the reserve, but only without its log. */
+  readonly fillWithLog: (member: GroupMember) => void;
 }> {
   const capacities = Array.from({ length: size }, () => ROOMY);
   const group = await NodeGroup.create(size, { segmentBytes: 64 * 1024 }, (position) => ({
@@ -22,14 +24,19 @@ async function withDisks(size = 3): Promise<{
   }));
   const set = (member: GroupMember, bytes: number): void => void (capacities[group.members.indexOf(member)] = bytes);
   const reserve = (member: GroupMember): void => {
-    const { diskWatch } = group.servingOf(member);
-    set(member, member.disk.usedBytes + Math.floor(diskWatch.reserveBytes() * 0.9));
+    const { volume } = group.servingOf(member);
+    const neededBytes = present(volume.totalBytes, 'it was measured') - volume.growthBytes;
+    set(member, Math.floor(neededBytes - volume.reserveBytes / 10));
   };
-  return { group, fill: (member) => set(member, 0), free: (member) => set(member, ROOMY), reserve };
+  const fillWithLog = (member: GroupMember): void => {
+    const { volume } = group.servingOf(member);
+    set(member, Math.ceil(present(volume.totalBytes, 'it was measured') - volume.growthBytes + volume.reserveBytes / 10));
+  };
+  return { group, fillWithLog, fill: (member) => set(member, 0), free: (member) => set(member, ROOMY), reserve };
 }
 
 const current = (group: NodeGroup): GroupMember => present(group.leader(), 'a leader');
-const isFull = (group: NodeGroup, member: GroupMember): boolean => group.servingOf(member).diskWatch.isFull;
+const isFull = (group: NodeGroup, member: GroupMember): boolean => group.servingOf(member).volume.isFull;
 
 describe('S17: disks with no more space than the reserve', () => {
   test('on all members, reads and deletes work, and other writes resume once there is space', async () => {
@@ -49,27 +56,27 @@ describe('S17: disks with no more space than the reserve', () => {
       expect(await group.run(current(group), 'GET', 'small')).toBe('v');
     }
     for (const member of group.members) free(member);
-    await group.until('no disk is full', () => group.members.every((member) => !isFull(group, member)));
+    await group.until('no disk is full', () => group.servingOf(current(group)).volumeKeeper.fullReason === null);
     expect(await group.run(current(group), 'SET', 'more', 'v')).toBe('OK');
     for (const member of group.members) expect(member.fatal).toEqual([]);
   });
 
   test('if the log has filled the disk, a snapshot frees its space without an interruption', async () => {
-    const { group, reserve } = await withDisks(1);
+    const { group, fillWithLog } = await withDisks(1);
     const member = present(group.members[0], 'a member');
     for (let write = 0; write < 20; write += 1) expect(await group.run(member, 'SET', 'key', 'v'.repeat(50_000))).toBe('OK');
     const before = group.servingOf(member).logDiskBytes;
-    reserve(member);
+    fillWithLog(member);
     await group.until('there is room again', () => group.servingOf(member).logDiskBytes < before / 2 && !isFull(group, member));
     expect(await group.run(member, 'SET', 'key', 'v')).toBe('OK');
   });
 
   test('a leader keeps its role if its log can be freed', async () => {
-    const { group, reserve } = await withDisks();
+    const { group, fillWithLog } = await withDisks();
     const leader = current(group);
     for (let write = 0; write < 10; write += 1) expect(await group.run(leader, 'SET', 'key', 'v'.repeat(50_000))).toBe('OK');
     const { term } = group.servingOf(leader).replica.status;
-    reserve(leader);
+    fillWithLog(leader);
     await group.until('it took a snapshot', () => leader.logged.includes('snapshot-taken'));
     await group.time.advance(5000);
     expect(group.servingOf(leader).replica.status).toMatchObject({ role: 'leader', term });
@@ -127,7 +134,7 @@ describe('S17: disks with no more space than the reserve', () => {
     await group.until('no disk is full', () => group.members.every((member) => !isFull(group, member)));
     await group.until('a leader takes writes again', () => {
       const now = group.leader();
-      return now !== null && group.servingOf(now).replica.status.settled;
+      return now !== null && group.servingOf(now).replica.status.settled && group.servingOf(now).volumeKeeper.fullReason === null;
     });
     const now = present(group.leader(), 'a leader');
     expect(await group.run(now, 'SET', 'more', 'w')).toBe('OK');

@@ -74,7 +74,8 @@ class Stream {
     });
     const pages = { store: memoryPages().store, save: () => Promise.reject(new Error('a file needs no checkpoint')) };
     this.receiver = new SnapshotReceiver({
-      accept: (offer) => acceptSnapshot({ files: receiving, pages, catalog: CATALOG, clock: this.time }, offer),
+      accept: (offer) =>
+        acceptSnapshot({ files: receiving, pages, catalog: CATALOG, clock: this.time, roomBytes: () => Infinity }, offer),
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));

@@ -12,9 +12,11 @@ import { PageStore } from '../../../src/pages/page-store.ts';
 import { Pages } from '../../../src/pages/pages.ts';
 import type { PagesImage, Pin } from '../../../src/pages/pages.ts';
 import type { TreeRoot } from '../../../src/pages/tree.ts';
-import { ElementTree } from '../../../src/store/element-tree.ts';
+import { ElementTree, weighElement } from '../../../src/store/element-tree.ts';
 import { pageProblems } from '../../support/page-audit.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { tidy } from '../../../src/pages/tidy.ts';
+import type { Bookmark } from '../../../src/pages/tidy.ts';
 
 interface Item {
   readonly order: number;
@@ -171,7 +173,7 @@ class Changes {
 }
 
 class Run {
-  readonly counts = { crashes: 0, checkpoints: 0, rollBacks: 0, forks: 0, failedWrites: 0 };
+  readonly counts = { crashes: 0, checkpoints: 0, rollBacks: 0, forks: 0, failedWrites: 0, packedPages: 0 };
   readonly #random: SeededRandom;
   readonly #changes: Changes;
   #disk = new SimulatedDisk(this.#options());
@@ -183,6 +185,7 @@ class Run {
   #forks: { readonly pages: Pages; version: Version }[] = [];
   #durable: { readonly image: PagesImage; readonly version: Version; pin: Pin } | null = null;
   #writing: Promise<void> | null = null;
+  readonly #bookmarks: (Bookmark | null)[] = [null, null];
 
   constructor(seed: number) {
     this.#random = new SeededRandom(seed);
@@ -210,8 +213,9 @@ class Run {
   async step(isGrowing: boolean): Promise<void> {
     const below = (bound: number): number => this.#random.below(bound);
     this.#changes.isGrowing = isGrowing;
-    this.#isFailing = below(25) === 0;
+    this.#isFailing = below(15) === 0;
     this.#change(1 + below(this.#isFailing ? 10 : 120));
+    if (below(2) === 0 && !this.#isFailing) this.#tidy();
     if (below(3) === 0) this.#useFork();
     if (below(6) === 0 && !this.#writing) this.#writing = this.#checkpoint();
     void this.#pages.store.background.clean();
@@ -249,6 +253,21 @@ class Run {
     for (const { journal } of this.#drafts.splice(0, count)) this.#pages.commit(journal);
   }
 
+  #tidy(): void {
+    const pages = this.#pages;
+    this.#commit(Infinity);
+    const { own } = pages.counts;
+    const end = (pages.store.allocator.extentsEnd = this.#random.below(2 * own + 1));
+    const tidied = (at: 0 | 1): TreeRoot => {
+      const tree = new ElementTree(pages, this.#version.roots[at]).records;
+      const [from = null, pagesMax] = [this.#bookmarks[at], 1 + this.#random.below(100)];
+      this.#bookmarks[at] = tidy({ tree, weighNested: weighElement, from, end, pagesMax }).next;
+      return tree.root;
+    };
+    this.#version = { ...this.#version, roots: [tidied(0), tidied(1)] };
+    this.counts.packedPages += own - pages.counts.own;
+  }
+
   #useFork(): void {
     const [oldest] = this.#forks;
     if (oldest && this.#random.below(2) === 0) oldest.version = this.#changes.apply(oldest.pages, oldest.version, 10);
@@ -277,8 +296,8 @@ class Run {
 
   async #checkpoint(): Promise<void> {
     const [pages, version] = [this.#pages, this.#version];
+    const pin = pages.pin('checkpoint');
     const image = pages.image(this.#drafts.map(({ journal }) => journal));
-    const pin = pages.pin();
     this.#commit(Infinity);
     const error = await pages.store.background.flush(pin.stamp, (number) => image.used.has(number));
     if (pages !== this.#pages) return;

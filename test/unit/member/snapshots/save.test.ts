@@ -113,7 +113,8 @@ describe('a saved snapshot of a running cluster', () => {
       return copyOf(await saveAt(group, leader));
     }
     capacityBytes = 0;
-    await group.until('the disk is full', () => group.servingOf(leader).diskWatch.isFull);
+    await group.until('the disk is full', () => group.servingOf(leader).volume.isFull);
+    await group.until('no copy holds pages', () => group.servingOf(leader).volume.copiesBytes === 0);
     await expect(readBack(outdated)).rejects.toMatchObject({ code: 'ENOSPC' });
     expect((await readBack(newest)).state.keys).toBe(1);
   });

@@ -109,13 +109,6 @@ test.each([1, 2])('a union with weight %i is independent of its large source, al
   expect(snapshotOf(restored.state).equals(snapshotOf(driver.state))).toBe(true);
 });
 
-test('S17: a range is only removed if the disk has room for the pages that this copies', () => {
-  const driver = withMembers(30_000, 4);
-  driver.state.pages.store.roomBytes = () => 0;
-  expect(driver.line('ZREMRANGEBYRANK z 0 499')).toMatch(/^-OOM the disk has no room/);
-  expect([driver.line('ZREMRANGEBYRANK z 0 99'), driver.line('ZREMRANGEBYRANK z 100 -1')]).toEqual([':100', ':29800']);
-});
-
 test('a hash whose field expires at the end of time is not taken for a set that needs a sweep', () => {
   const driver = new Driver(stateAt(4));
   driver.line('HSET h f v');

@@ -1,0 +1,80 @@
+/** Members tell each other how much disk space they have left. A follower can't refuse an entry, and its pages differ from the leader's (rule S17). */
+import type { MemberId } from '../../base/ids.ts';
+import type { VolumeFrame } from '../../net/peer/frame.ts';
+import type { Replica } from '../replica.ts';
+import type { VolumeAccount } from './account.ts';
+
+/** Members that support this feature level can read the reports. */
+const REPORTS_LEVEL = 5;
+/** A report is repeated this often, and counts for three times as long. A change by this share is reported at once. */
+const REPORT_MS = 1000;
+const CHANGED_SHARE = 1 / 8;
+/** A member reports nothing while its spare space exceeds its pages this many times, with this many reserves. */
+const ROOMY_FACTOR = 3;
+const ROOMY_RESERVES = 64;
+
+export class PeerVolumes {
+  /** The least spare space among the other members that writes have to respect. */
+  spareBytes = Infinity;
+  /** The name of one of those whose disk is full; null if there is none. */
+  fullMember: string | null = null;
+  readonly #replica: Replica;
+  readonly #account: VolumeAccount;
+  readonly #reports = new Map<MemberId, VolumeFrame & { readonly atMs: number }>();
+  #told = { spareBytes: 0, isFull: false, atMs: -Infinity };
+  #nowMs = 0;
+
+  constructor(replica: Replica, account: VolumeAccount) {
+    this.#replica = replica;
+    this.#account = account;
+  }
+
+  /** See `VolumeFrame`. */
+  get isBinding(): boolean {
+    const { liveBytes, totalBytes, isOverdrawn } = this.#account;
+    return !isOverdrawn && liveBytes >= (totalBytes ?? Infinity) / 2;
+  }
+
+  onReport(from: MemberId, report: VolumeFrame): void {
+    this.#reports.set(from, { ...report, atMs: this.#nowMs });
+    this.#sumUp();
+  }
+
+  onTick(nowMs: number): void {
+    this.#nowMs = nowMs;
+    for (const [id, { atMs }] of this.#reports) if (nowMs - atMs > 3 * REPORT_MS) this.#reports.delete(id);
+    this.#sumUp();
+    const { isFull, liveBytes, reserveBytes } = this.#account;
+    const spareBytes = Math.max(0, this.#account.spareBytes);
+    const told = this.#told;
+    if (!isFull && !told.isFull && spareBytes > ROOMY_FACTOR * liveBytes + ROOMY_RESERVES * reserveBytes) return;
+    const hasChanged = isFull !== told.isFull || Math.abs(spareBytes - told.spareBytes) > CHANGED_SHARE * told.spareBytes;
+    if (hasChanged || nowMs - told.atMs >= REPORT_MS)
+      this.#tell({ type: 'volume', spareBytes, isFull, isBinding: this.isBinding });
+  }
+
+  #tell(frame: VolumeFrame): void {
+    const { network, status } = this.#replica;
+    this.#told = { ...frame, atMs: this.#nowMs };
+    for (const member of status.configuration.members)
+      if (member.id !== status.id && (network.supportedLevels(member.id)?.max ?? 0) >= REPORTS_LEVEL)
+        network.send(member, 'control', frame);
+  }
+
+  /** The members with the least space may fall behind, as long as the rest is a quorum. */
+  #sumUp(): void {
+    const { configuration, progress } = this.#replica.status;
+    const voters = configuration.members.filter(({ role }) => role === 'voter');
+    const isAway = (id: MemberId): boolean => !this.#reports.has(id) && progress.some((each) => each.id === id && !each.active);
+    const dispensable = Math.floor((voters.length - 1) / 2) - voters.filter(({ id }) => isAway(id)).length;
+    const respected = voters
+      .flatMap(({ id, name }) => {
+        const report = this.#reports.get(id);
+        return report ? [{ name, ...report }] : [];
+      })
+      .sort((left, right) => left.spareBytes - right.spareBytes)
+      .filter(({ isBinding }, at) => isBinding || at >= dispensable);
+    this.spareBytes = respected[0]?.spareBytes ?? Infinity;
+    this.fullMember = respected.find(({ isFull }) => isFull)?.name ?? null;
+  }
+}

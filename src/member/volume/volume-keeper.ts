@@ -1,0 +1,204 @@
+/**
+ * Decides by the account whether the next entry may run or be applied, and frees space while it may not (rule S17). An entry takes at most a
+ * third of the spare space, and is applied while about half of that is free. So it fits on every member, and again in a replay.
+ */
+import { PAGE_BYTES } from '../../pages/layout.ts';
+import type { WriteAheadLog } from '../../disk/types.ts';
+import type { EntryRoom } from '../../store/entry-space.ts';
+import type { Log } from '../log.ts';
+import type { Replica } from '../replica.ts';
+import type { SnapshotTaker } from '../snapshots/taker.ts';
+import { PAGES_SHARE } from './account.ts';
+import type { VolumeAccount } from './account.ts';
+import type { PeerVolumes } from './peer-volumes.ts';
+
+const ENTRY_SHARE = 1 / 3;
+/** Nothing waits for less than this share of the room that there is. */
+const WORTHWHILE_SHARE = 1 / 8;
+/** A batch isn't divided between segments, so the log needs up to this many times its bytes. */
+const LOG_FACTOR = 1.5;
+/** On an overdrawn volume, an entry still gets this many steps, so that clients can delete. */
+const OVERDRAFT_STEPS = 2;
+/** After waiting this long, a member reports that it can't write. It allows a checkpoint in progress the longer time. */
+const STOPPED_MS = 3000;
+const SAVING_STOPPED_MS = 30_000;
+
+/** What to free for an operation that didn't fit: the old log and pages, or also what copies hold. */
+export type Relief = 'checkpoint' | 'copies';
+
+/** An entry whose pages fitted neither the disk nor the cache. It is tried again with more room. */
+export interface Overflow {
+  readonly index: number;
+  readonly roomBytes: number;
+}
+
+export interface VolumeKeeperParts {
+  readonly replica: Replica;
+  readonly account: VolumeAccount;
+  readonly peers: PeerVolumes;
+  readonly taker: SnapshotTaker;
+  readonly log: WriteAheadLog;
+  readonly segmentBytes: number;
+  readonly overflow: Overflow | null;
+  readonly report: Log;
+  /** Ends the backups, the copies for others and the long replies that hold replaced pages. */
+  readonly endCopies: () => void;
+}
+
+export class VolumeKeeper {
+  /** Why this member can't write at all; null if it can. */
+  stopReason: string | null = null;
+  /** The room that there was before the last entry was applied. */
+  roomBeforeBytes = 0;
+  readonly #parts: VolumeKeeperParts;
+  #waitingSinceMs: number | null = null;
+  /** An entry has had to wait since the last tick. */
+  #hasDenied = false;
+  #relief: Relief | null = null;
+
+  constructor(parts: VolumeKeeperParts) {
+    this.#parts = parts;
+  }
+
+  /** That of this member. */
+  get isFull(): boolean {
+    return this.#parts.account.isFull || this.stopReason !== null;
+  }
+
+  /** Why the leader refuses writes that add data; null if it doesn't. */
+  get fullReason(): string | null {
+    const { account, peers } = this.#parts;
+    if (account.isFull) return "the leader's disk is full";
+    return peers.fullMember === null ? null : `the disk of ${peers.fullMember} is full`;
+  }
+
+  /** For the leader's next entry. */
+  get entryRoom(): EntryRoom {
+    const { account, peers, replica, log, segmentBytes } = this.#parts;
+    const { logRoomBytes, stepBytes } = account;
+    const { undoBytes, loggedBytes } = replica.state.drafts.uncommitted;
+    const leastBytes = OVERDRAFT_STEPS * stepBytes;
+    const roomBytes = Math.max(account.pageRoomBytes, account.isOverdrawn ? leastBytes / ENTRY_SHARE : 0);
+    const newLogBytes = logRoomBytes >= 0 || log.coldSegments.length === 0 ? Math.max(segmentBytes, logRoomBytes) : 0;
+    return {
+      entryBytesMax: Math.max(leastBytes, ENTRY_SHARE * Math.min(account.spareBytes, peers.spareBytes)),
+      leftBytes: roomBytes - undoBytes - loggedBytes,
+      logBytes: (log.tailBytes + newLogBytes) / LOG_FACTOR - Math.max(loggedBytes, log.pendingBytes),
+      isFull: this.fullReason !== null,
+    };
+  }
+
+  /** Whether the leader may begin an entry. It knows what that needs, so copies can keep their pages for longer than on a follower. */
+  mayRun(): boolean {
+    const { account, segmentBytes } = this.#parts;
+    const { leftBytes, logBytes } = this.entryRoom;
+    const hasRoom = leftBytes >= account.stepBytes && logBytes >= segmentBytes / 8;
+    return this.#allow(this.#relief === null && hasRoom && !this.#isShort(false));
+  }
+
+  /** Whether the entry after the last applied one may be applied. */
+  mayApply(): boolean {
+    const { account, overflow, replica } = this.#parts;
+    this.roomBeforeBytes = account.pageRoomBytes;
+    const wouldOverflow =
+      overflow?.index === replica.appliedIndex + 1 && this.roomBeforeBytes < overflow.roomBytes + account.reserveBytes;
+    const mayApply = this.#allow(!wouldOverflow && !this.#isShort(true));
+    if (!mayApply && account.copiesBytes > (wouldOverflow ? 0 : account.spareBytes * ENTRY_SHARE)) this.#parts.endCopies();
+    return mayApply;
+  }
+
+  /** Whether a step of the tidier fits. It ends no copy. */
+  mayTidy(): boolean {
+    const { account } = this.#parts;
+    if (account.pageRoomBytes >= account.stepBytes && !this.#isShort(true)) return true;
+    this.save();
+    return false;
+  }
+
+  /** The leader begins no entry until that is done. It must have no drafts. */
+  relieve(relief: Relief): void {
+    const { taker, account, replica } = this.#parts;
+    this.#relief = relief;
+    if (relief === 'copies') this.#parts.endCopies();
+    void (taker.mayRetry && this.#savableBytes > 0 ? taker.takeNew() : Promise.resolve())
+      .then(() => account.measure())
+      .then(() => {
+        this.#relief = null;
+        replica.wake();
+      });
+  }
+
+  /** Starts a checkpoint or snapshot if that frees anything. */
+  save(): void {
+    const { taker, replica } = this.#parts;
+    if (!taker.mayRetry || taker.isRunning || this.#savableBytes === 0) return;
+    const roomBytes = this.#parts.account.pageRoomBytes;
+    // Within a turn, the state may be about to change.
+    void Promise.resolve()
+      .then(() => taker.take())
+      .then(() => {
+        if (this.#parts.account.pageRoomBytes > roomBytes) replica.wake();
+      });
+  }
+
+  onTick(nowMs: number): void {
+    const { account, endCopies } = this.#parts;
+    const { pageRoomBytes, logRoomBytes, appliedLogBytes, copiesBytes, reserveBytes, stepBytes } = account;
+    // In time, so that nothing has to wait for it.
+    if (this.#savableBytes > Math.max(stepBytes, pageRoomBytes / 2) || appliedLogBytes > Math.max(0, logRoomBytes)) this.save();
+    const attainableBytes = pageRoomBytes + this.#savableBytes;
+    if (copiesBytes > 0 && attainableBytes < Math.max(2 * stepBytes, Math.min(copiesBytes, reserveBytes / 2))) endCopies();
+    this.#watch(nowMs);
+  }
+
+  get #savableBytes(): number {
+    const { account } = this.#parts;
+    return account.replacedBytes + account.appliedLogBytes;
+  }
+
+  /** Whether too little of the spare space is free, and waiting would help. */
+  #isShort(countsCopies: boolean): boolean {
+    const { account, taker, replica, log } = this.#parts;
+    const { pageRoomBytes, spareBytes, stepBytes } = account;
+    if (replica.state.pages.cache.isStuck) return true;
+    if (pageRoomBytes >= Math.max(stepBytes, PAGES_SHARE * spareBytes)) return false;
+    if (account.isOverdrawn && !taker.mayRetry) return false;
+    const heldBytes = account.copiesBytes + log.kept.bytes;
+    if (!countsCopies && pageRoomBytes >= Math.max(stepBytes, PAGES_SHARE * (spareBytes - heldBytes))) return false;
+    const endableBytes = countsCopies && account.copiesBytes > spareBytes * ENTRY_SHARE ? heldBytes : 0;
+    return this.#savableBytes + endableBytes >= Math.max(PAGE_BYTES, WORTHWHILE_SHARE * pageRoomBytes);
+  }
+
+  #allow(isAllowed: boolean): boolean {
+    if (isAllowed) {
+      if (!this.#parts.log.isWaitingForSpace) this.#waitingSinceMs = null;
+      return true;
+    }
+    this.#hasDenied = true;
+    // Otherwise their commit may be all that it needs.
+    if (this.#parts.replica.state.drafts.isEmpty) this.save();
+    return false;
+  }
+
+  #watch(nowMs: number): void {
+    const { log, taker, report, replica } = this.#parts;
+    const isWaiting = (this.#hasDenied && replica.state.drafts.isEmpty) || log.isWaitingForSpace;
+    this.#hasDenied = false;
+    this.#waitingSinceMs = isWaiting ? (this.#waitingSinceMs ?? nowMs) : null;
+    const waitedMs = nowMs - (this.#waitingSinceMs ?? nowMs);
+    const isStopped = waitedMs >= (taker.mayFreeSpace && this.stopReason === null ? SAVING_STOPPED_MS : STOPPED_MS);
+    const reason = isStopped ? this.#cause : null;
+    if (reason === this.stopReason) return;
+    this.stopReason = reason;
+    if (reason === null) report.info({ event: 'writes-resumed' }, 'this member can write again');
+    else report.error({ event: 'writes-stopped', reason }, 'this member cannot write');
+  }
+
+  get #cause(): string {
+    const { log, replica, account } = this.#parts;
+    const { writeError } = replica.state.pages.cache;
+    if (log.isWaitingForSpace) return 'its volume has no room for the log';
+    if (writeError && !account.isOverdrawn) return `its disk does not take pages: ${writeError.message}`;
+    return 'its volume has no room for the next change';
+  }
+}
