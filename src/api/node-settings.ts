@@ -44,7 +44,8 @@ const limits = z.strictObject({
   garbageGraceMs: wholeNumber(1000).describe('milliseconds for which the content of a deleted object stays on disk'),
   slowClientGraceMs: wholeNumber(100).describe('milliseconds for which an S3 client may transfer less than 4 KiB per second'),
 });
-export type NodeLimits = Readonly<z.output<typeof limits>>;
+/** With their defaults, except for `dataBytesMax`, whose default changes while the member runs (member/capacity.ts). */
+export type NodeLimits = Readonly<Omit<z.output<typeof limits>, 'dataBytesMax'> & { dataBytesMax?: number | undefined }>;
 
 const file = () => z.string().min(1);
 
@@ -141,7 +142,7 @@ export const nodeSettings = z.strictObject({
   memoryLimitBytes: wholeNumber(MEMORY_BYTES_MIN)
     .optional()
     .describe(
-      `memory that the process may use, in bytes, at least ${MEMORY_BYTES_MIN}; the default limits are derived from it; 512 MiB by default`,
+      `memory that the process may use, in bytes, at least ${MEMORY_BYTES_MIN}; the default limits are derived from it; 512 MiB by default, or enough to cache limits.dataBytesMax, within half of the memory of the machine or all of the container's`,
     ),
   databases: wholeNumber(DATABASES_MIN, DATABASES_MAX)
     .optional()

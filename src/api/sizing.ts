@@ -55,17 +55,17 @@ const GARBAGE_SHARE = 1 / 20;
 /** How a member divides its memory (base/memory/budget.ts). No process fits into less than the accepted minimum. */
 export function sharesOf(
   memoryBytes: number,
-  allDataBytesMax = Infinity,
-): Readonly<Record<'limitBytes' | 'dataBytesMax' | 'poolBytes', number>> {
+  cachedBytesMax = Infinity,
+): Readonly<Record<'limitBytes' | 'cacheShareBytes' | 'poolBytes', number>> {
   const limitBytes = Math.max(memoryBytes, bytesOf(MEMORY_LIMIT_ACCEPTED_MIN));
   const poolBytesMin = limitBytes < bytesOf(MEMORY_LIMIT_MIN) ? SMALL_POOL_BYTES_MIN : POOL_BYTES_MIN;
-  const dataBytesMax = Math.min(allDataBytesMax, mostDataBytesOf(limitBytes));
+  const cacheShareBytes = Math.min(cachedBytesMax, mostDataBytesOf(limitBytes));
   const garbageBytes = GARBAGE_SHARE * limitBytes;
   const runtimeBytes = PROGRAM_BYTES + 3 * semiSpaceMibOf(limitBytes) * MIB + garbageBytes + GAPS_SHARE * limitBytes;
   return {
     limitBytes,
-    dataBytesMax,
-    poolBytes: Math.floor(Math.max(poolBytesMin, limitBytes - runtimeBytes - dataBytesMax)),
+    cacheShareBytes,
+    poolBytes: Math.floor(Math.max(poolBytesMin, limitBytes - runtimeBytes - cacheShareBytes)),
   };
 }
 
@@ -123,6 +123,11 @@ export function volumeBytesMin(dataBytesMax: number): number {
   return dataBytesMax * VOLUME_BYTES_PER_DATA_BYTE + VOLUME_BYTES_FIXED;
 }
 
+/** What a member of a release up to 0.4.0 needs for its upgrade: pages that may be half full, another snapshot, and a few segments. */
+export function freeBytesForPages(dataBytes: number): number {
+  return 3 * dataBytes + 64 * MIB;
+}
+
 /** The most data that a volume has room for. */
 export function dataBytesOfVolume(volumeBytes: number): number {
   return Math.floor((volumeBytes - VOLUME_BYTES_FIXED) / VOLUME_BYTES_PER_DATA_BYTE);
@@ -144,8 +149,8 @@ const HEAP_MEMORY_FRACTION = 0.7;
 
 /** All that a member could use with the memory limit for which its heap was sized. The limit may have grown since. */
 export function heapBoundBytesOf(heapLimitBytes: number): number {
-  const { dataBytesMax, poolBytes } = sharesOf(heapLimitBytes / HEAP_MEMORY_FRACTION);
-  return dataBytesMax + poolBytes;
+  const { cacheShareBytes, poolBytes } = sharesOf(heapLimitBytes / HEAP_MEMORY_FRACTION);
+  return cacheShareBytes + poolBytes;
 }
 
 /** Young objects fill three such spaces. By default, they can take up to 192 MiB regardless of the memory limit. */

@@ -1,6 +1,5 @@
 /** `quorate serve`: a store without configuration, with the flags that users of redis-server know. */
 import { existsSync } from 'node:fs';
-import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -24,6 +23,9 @@ import type { ReadyStore, StoreSettings } from '../standalone/local-store.ts';
 import { isLoopback } from '../standalone/ports.ts';
 import { StoreFolder } from '../standalone/store-folder.ts';
 import { removeMember } from '../standalone/membership.ts';
+import { upgradeShortage } from '../standalone/upgrade-room.ts';
+import { machineMemoryBytes } from '../system/machine-memory.ts';
+import { openNodeDisk } from '../disk/node-disk.ts';
 
 const MIB = 1024 * 1024;
 const MEMBERS_MAX = 7;
@@ -144,6 +146,8 @@ async function serve(options: ServeOptions, context: CommandContext): Promise<vo
   const lock = await lockFolder(folder.path);
   if (!lock.ok) throw new Error(lock.reason.message);
   try {
+    const shortage = upgradeShortage(folder, await openNodeDisk(folder.path).space());
+    if (shortage !== null) throw new Error(shortage);
     const settings = settingsOf(options, folder, secret === '' ? undefined : secret);
     const store = await LocalStore.prepare(settings, context);
     context.stdout.write(`Quorate ${BUILD_VERSION} keeps its data in ${folder.path}\n`);
@@ -187,7 +191,8 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     );
   }
   const memoryBytes =
-    options.memory ?? Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(usableMemoryBytes() / memberCount / MIB) * MIB);
+    options.memory ??
+    Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(machineMemoryBytes(OWN_MEMORY_BYTES) / memberCount / MIB) * MIB);
   return {
     eviction: evictionOf(options),
     dataBytesMax: options.maxmemory === 0 ? undefined : options.maxmemory,
@@ -212,12 +217,6 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     reads: options.reads,
     scriptMsMax: options.scriptSecondsMax && options.scriptSecondsMax * 1000,
   };
-}
-
-/** All of a container, or half of a machine. */
-function usableMemoryBytes(): number {
-  const containerBytes = process.constrainedMemory();
-  return containerBytes > 0 && containerBytes < totalmem() ? containerBytes - OWN_MEMORY_BYTES : totalmem() / 2;
 }
 
 /** A second signal exits at once. The members then stop by themselves. */

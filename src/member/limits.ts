@@ -1,6 +1,6 @@
 /** The default limits of a storage node, and its timeouts. Bytes and milliseconds. */
 import type { NodeLimits } from '../api/node-settings.ts';
-import { cacheBytesOf, DATA_MEMORY_FRACTION } from '../api/sizing.ts';
+import { cacheBytesOf } from '../api/sizing.ts';
 
 const MIB = 1024 * 1024;
 export const MEMORY_BYTES_DEFAULT = 512 * MIB;
@@ -16,7 +16,6 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
     entryBytesMax: MIB,
     requestsMax: 65_536,
     requestBytesMax: Math.min(128 * MIB, Math.floor(memoryBytes / 8)),
-    dataBytesMax: Math.floor(memoryBytes * DATA_MEMORY_FRACTION),
     cacheBytesMax: cacheBytesOf(memoryBytes),
     segmentBytes: 16 * MIB,
     snapshotLogBytes: 32 * MIB,

@@ -1,5 +1,5 @@
 /**
- * Keeps the memory budget informed of the data and the log, and tells the other members what this one can take (rule S17). A follower
+ * Keeps the memory budget informed of the pages and the log, and tells the other members what this one can take (rule S17). A follower
  * can't refuse an entry, so the leader has to respect the limits of all.
  */
 import type { Clock } from '../base/clock.ts';
@@ -7,6 +7,7 @@ import type { MemberId } from '../base/ids.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import type { CoreStatus } from '../consensus/core.ts';
 import type { MemoryFrame } from '../net/peer/frame.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaComponent } from './replica-component.ts';
 import type { SnapshotTaker } from './snapshots/taker.ts';
@@ -45,7 +46,7 @@ export class MemoryKeeper implements ReplicaComponent {
 
   settle({ logMemoryBytes }: CoreStatus): void {
     const { budget, replica } = this.#parts;
-    budget.dataBytes = Math.min(replica.state.dataBytes, budget.dataBytesMax);
+    budget.cacheableBytes = replica.state.pages.counts.own * PAGE_BYTES;
     // The first parts of a long entry stay until its last one is applied.
     budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes));
   }
@@ -86,7 +87,7 @@ export class MemoryKeeper implements ReplicaComponent {
   /** The member has closed its data. */
   stop(): void {
     const { budget } = this.#parts;
-    budget.dataBytes = budget.cacheBytes = 0;
+    budget.cacheableBytes = budget.cacheBytes = 0;
     budget.othersSpareBytes = Infinity;
     budget.areOthersCongested = false;
     budget.writeBytesPerSecondMax = Infinity;

@@ -10,14 +10,14 @@ import { errorMessage } from '../base/error-message.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { defaultLimits } from './limits.ts';
-import { dataBytesOfVolume, mostDataBytesOf } from '../api/sizing.ts';
+import { cacheBytesOf } from '../api/sizing.ts';
 
 export type NodeConfig = Omit<NodeSettings, 'clientPasswordFile' | 'memoryLimitBytes' | 'limits'> & {
   readonly clientPasswordFile: string | null;
   readonly memoryLimitBytes?: number | null;
   readonly limits: NodeLimits;
-  /** Whether `limits.dataBytesMax` was not set. It is then what fits into memory, and the limit in force may be higher (capacity.ts). */
-  readonly hasDefaultDataLimit?: boolean;
+  /** Without `memoryLimitBytes`: the most that the member plans with. */
+  readonly machineBytes?: number;
 };
 
 const FILE = 'docs/reference/configuration.md shows a complete file';
@@ -77,7 +77,6 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
 
 function configOf({ clientPasswordFile, memoryLimitBytes, limits, ...settings }: NodeSettings): NodeConfig {
   const given = Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined));
-  const hasDefaultDataLimit = limits.dataBytesMax === undefined;
   const defaults = defaultLimits(memoryLimitBytes ?? null);
   // Without a limit for the memory, all data may be cached.
   const cacheBytesMax = Math.max(defaults.cacheBytesMax, memoryLimitBytes ? 0 : (limits.dataBytesMax ?? 0));
@@ -85,36 +84,25 @@ function configOf({ clientPasswordFile, memoryLimitBytes, limits, ...settings }:
     ...settings,
     clientPasswordFile: clientPasswordFile ?? null,
     memoryLimitBytes: memoryLimitBytes ?? null,
-    hasDefaultDataLimit,
     limits: { ...defaults, cacheBytesMax, ...given },
   };
 }
 
-/**
- * Raises the default limit for data to what both the memory and the volume have room for. Not on a member that stores objects: they would
- * lose three times as much of the volume.
- */
-export function withVolume(config: NodeConfig, volumeBytes: number): NodeConfig {
-  const { memoryLimitBytes, hasDefaultDataLimit, s3Port, chunkPort, limits } = config;
-  if (!memoryLimitBytes || !hasDefaultDataLimit || (s3Port ?? chunkPort) !== undefined) return config;
-  const dataBytesMax = Math.max(limits.dataBytesMax, Math.min(mostDataBytesOf(memoryLimitBytes), dataBytesOfVolume(volumeBytes)));
-  return { ...config, limits: { ...limits, dataBytesMax } };
+/** For a member without a memory limit. */
+export function withinMachine(config: NodeConfig, machineBytes: number): NodeConfig {
+  return {
+    ...config,
+    get peers() {
+      return config.peers;
+    },
+    machineBytes,
+    limits: { ...config.limits, cacheBytesMax: Math.min(config.limits.cacheBytesMax, cacheBytesOf(machineBytes)) },
+  };
 }
 
-/** Like `withVolume`, for a memory limit that changes while the member runs. The default limits of the cache and the data follow it. */
-export function followingMemory(config: NodeConfig, volumeBytes: number, memory: { readonly limitBytes: number }): NodeConfig {
+/** For a memory limit that changes while the member runs. The default size of the cache follows it. */
+export function followingMemory(config: NodeConfig, memory: { readonly limitBytes: number }): NodeConfig {
   const hasDefaultCache = config.limits.cacheBytesMax === defaultLimits(config.memoryLimitBytes ?? null).cacheBytesMax;
-  let fitted = withVolume(config, volumeBytes);
-  const current = (): NodeConfig => {
-    if (fitted.memoryLimitBytes === memory.limitBytes) return fitted;
-    const { dataBytesMax, cacheBytesMax } = defaultLimits(memory.limitBytes);
-    const limits = {
-      ...config.limits,
-      ...(config.hasDefaultDataLimit && { dataBytesMax }),
-      ...(hasDefaultCache && { cacheBytesMax }),
-    };
-    return (fitted = withVolume({ ...config, memoryLimitBytes: memory.limitBytes, limits }, volumeBytes));
-  };
   return {
     ...config,
     get peers() {
@@ -125,11 +113,8 @@ export function followingMemory(config: NodeConfig, volumeBytes: number, memory:
     },
     limits: {
       ...config.limits,
-      get dataBytesMax() {
-        return current().limits.dataBytesMax;
-      },
       get cacheBytesMax() {
-        return current().limits.cacheBytesMax;
+        return hasDefaultCache ? cacheBytesOf(memory.limitBytes) : config.limits.cacheBytesMax;
       },
     },
   };

@@ -662,7 +662,7 @@ export class RunningMember implements PeerHandler {
 
   #adopt(state: ReplicaParts['state']): void {
     const { config, membership } = this.#parts;
-    state.superviseBy(this.watchdog, config.limits.dataBytesMax, config.databases);
+    state.superviseBy(this.watchdog, this.#parts.capacity.baseBytes, config.databases);
     state.belongTo(membership.clusterId);
     state.workInBackground();
   }

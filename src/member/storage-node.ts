@@ -18,7 +18,7 @@ import { Admission } from './writes/admission.ts';
 import { Freeze } from './writes/freeze.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
 import type { AdminRefusalReason } from './membership/admin-handler.ts';
-import { MEMORY_BYTES_DEFAULT, RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
+import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
 import type { Log } from './log.ts';
 import type { NodeConfig } from './node-config.ts';
 import { NodeService } from './calls/node-service.ts';
@@ -33,7 +33,6 @@ import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
 import type { RunningMember, RunningMemberEvents } from './running-member.ts';
 import type { Catalog } from '../store/catalog.ts';
-import { memoryBytesFor, sharesOf } from '../api/sizing.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
 import { fenceReasonOf, fenceText } from '../disk/fence.ts';
 import { discardData, recordDamagedPages, repairPages } from './integrity/page-repair.ts';
@@ -54,6 +53,8 @@ export interface StorageNodeParts {
   readonly catalog: Catalog;
   readonly ports: NodePorts;
   readonly dataFolder: DataFolder;
+  /** Its size; by default, the member measures that later. */
+  readonly volumeBytes?: number;
   readonly log: Log;
   /**
    * Called when the process must exit because nothing may be acknowledged any more (rule S10) or an entry cannot be applied (rule
@@ -98,12 +99,11 @@ export class StorageNode {
     this.#log = parts.log;
     this.#fatal = parts.fatal;
     this.#dataFolder = parts.dataFolder;
-    const { requestsMax, requestBytesMax, dataBytesMax } = parts.config.limits;
-    const memoryBytes = parts.config.memoryLimitBytes ?? Math.max(MEMORY_BYTES_DEFAULT, memoryBytesFor(dataBytesMax));
-    this.memory = new MemoryBudget(sharesOf(memoryBytes, dataBytesMax), this.ports.clock);
-    this.subscriptions = new Subscriptions(this.memory.dataBytesMax, this.memory);
+    const { requestsMax, requestBytesMax } = parts.config.limits;
+    this.capacity = new Capacity(parts.config, parts.volumeBytes);
+    this.memory = new MemoryBudget(this.capacity.memoryShares, this.ports.clock);
+    this.subscriptions = new Subscriptions(this.memory.cacheShareBytes, this.memory);
     this.ownCatchUp = new OwnCatchUp(this.ports.clock);
-    this.capacity = new Capacity(parts.config);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();

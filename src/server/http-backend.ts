@@ -364,7 +364,7 @@ export class NodeHttpBackend implements HttpBackend {
 
   #openUpload(): Promise<RestoreUpload> {
     const { node } = this.#parts;
-    return (this.#upload ??= RestoreScratch.open(node.ports, node.memory.dataBytesMax).then(
+    return (this.#upload ??= RestoreScratch.open(node.ports, node.memory.cacheShareBytes).then(
       (scratch) => new RestoreUpload(scratch),
       (error: unknown) => {
         this.#upload = null;

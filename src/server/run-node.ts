@@ -19,13 +19,14 @@ import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';
 import { migrateWhileProbed } from './migration.ts';
-import { followingMemory } from '../member/node-config.ts';
+import { withinMachine, followingMemory } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
 import { readPeerSecret, readSecret, secretReader } from '../member/secrets.ts';
 import { StorageNode } from '../member/storage-node.ts';
 import { systemClock } from '../system/clock.ts';
 import { ChargedMemory } from '../system/charged-memory.ts';
+import { machineMemoryBytes } from '../system/machine-memory.ts';
 import { MemoryMeter } from '../system/memory-meter.ts';
 import { processHeap } from '../system/garbage.ts';
 import { systemRandom } from '../system/random.ts';
@@ -38,7 +39,7 @@ import { S3Interface } from '../s3/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { EtcdInterface } from '../etcd/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
-import { heapBoundBytesOf, sharesOf } from '../api/sizing.ts';
+import { heapBoundBytesOf } from '../api/sizing.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -111,12 +112,19 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const { totalBytes } = await disk.space();
-  const fitted = charged ? followingMemory(config, totalBytes, charged) : config;
-  const node = new StorageNode({ config: fitted, catalog: CATALOG, ports, dataFolder: opened.value, log, fatal });
-  node.capacity.measured(totalBytes, totalBytes, 0);
+  const fitted = charged ? followingMemory(config, charged) : withinMachine(config, machineMemoryBytes());
+  const node = new StorageNode({
+    config: fitted,
+    catalog: CATALOG,
+    ports,
+    dataFolder: opened.value,
+    volumeBytes: totalBytes,
+    log,
+    fatal,
+  });
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
   if (charged) node.memory.heapBoundBytes = heapBoundBytesOf(getHeapStatistics().heap_size_limit);
-  meter?.reportTo(node.memory, (limitBytes) => sharesOf(limitBytes, fitted.limits.dataBytesMax));
+  meter?.reportTo(node.memory, () => node.capacity.memoryShares);
   parts.created?.(node);
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });

@@ -18,6 +18,7 @@ import type { Leader, SeenMember } from './membership.ts';
 import { availablePorts, derivedPort } from './ports.ts';
 import type { ChosenPorts } from './ports.ts';
 import type { MemberAddress, StoreFolder } from './store-folder.ts';
+import { CONFIG_HEADING } from './upgrade-room.ts';
 
 const STARTING_ROUND_MS = 50;
 const ROUND_MS = 1000;
@@ -287,7 +288,7 @@ export class LocalStore {
         ...this.#settings.tls,
         ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };
-      folder.write(`${name}.yaml`, `# Written by quorate serve at every start.\n${JSON.stringify(config, null, 2)}\n`);
+      folder.write(`${name}.yaml`, `${CONFIG_HEADING}${JSON.stringify(config, null, 2)}\n`);
     }
   }
 

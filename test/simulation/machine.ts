@@ -29,7 +29,6 @@ export type Death = 'killed' | 'power-lost' | 'power-lost-tearing';
 export interface MachineWorld {
   readonly network: Network;
   readonly limits: NodeConfig['limits'];
-  readonly hasDefaultDataLimit?: boolean;
   readonly eviction?: NodeConfig['eviction'];
   readonly protocol: NodeConfig['protocol'];
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
@@ -330,7 +329,7 @@ export class Machine {
 
 function nodeConfig(
   { name, shard }: Machine,
-  { limits, hasDefaultDataLimit = false, eviction, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
+  { limits, eviction, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
   random: Random,
 ): NodeConfig {
   return {
@@ -352,7 +351,6 @@ function nodeConfig(
     reads: leaseShare > 0 && random.fraction() < leaseShare ? 'Lease' : 'Quorum',
     stopDelayMs: 0,
     eviction,
-    hasDefaultDataLimit,
     limits,
   };
 }

@@ -4,6 +4,7 @@
  */
 import { openDataFolder } from '../../src/disk/data-folder.ts';
 import type { CommandService, Outcome } from '../../src/member/calls/command-service.ts';
+import { dataBytesMaxOfMemory } from '../../src/api/sizing.ts';
 import { defaultLimits } from '../../src/member/limits.ts';
 import type { LogEvent, LogFields } from '../../src/member/log.ts';
 import type { NodeLimits } from '../../src/api/node-settings.ts';
@@ -82,7 +83,13 @@ export class NodeGroup {
     protocol: ProtocolName = 'Raft',
   ) {
     this.protocol = protocol;
-    this.#limits = { ...defaultLimits(null), segmentBytes: 64 * 1024, cacheBytesMax: SMALL_CACHE_BYTES, ...limits };
+    this.#limits = {
+      ...defaultLimits(null),
+      dataBytesMax: dataBytesMaxOfMemory('512Mi'),
+      segmentBytes: 64 * 1024,
+      cacheBytesMax: SMALL_CACHE_BYTES,
+      ...limits,
+    };
     this.members = Array.from({ length: size }, (_, position) => ({
       name: `node-${position + 1}`,
       disk: new SimulatedDisk(diskOptions(position)),

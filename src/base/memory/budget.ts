@@ -1,7 +1,7 @@
 /**
- * The only authority for the memory of a member (rule S17). Apart from the runtime, it has two shares: one for data, and a pool for
- * everything else that can grow. Whatever needs memory asks here first, and counts what it holds. The pool may borrow what the data
- * doesn't use.
+ * The only authority for the memory of a member (rule S17). Apart from the runtime, it has two shares: one for the cache, and a pool for
+ * everything else that can grow. Whatever needs memory asks here first, and counts what it holds. The pool may borrow what the cache
+ * doesn't need.
  */
 import type { Clock } from '../clock.ts';
 import { Claims } from './claims.ts';
@@ -22,11 +22,12 @@ export type MemoryPart = (typeof MEMORY_PARTS)[number];
 export type MemoryState = 'normal' | 'short' | 'critical';
 
 export interface MemoryShares {
-  readonly dataBytesMax: number;
+  readonly cacheShareBytes: number;
   readonly poolBytes: number;
 }
 
-export type MemoryReport = MemoryShares & Readonly<Record<MemoryPart | 'data' | 'copies' | 'free', number>>;
+/** For the status, where the cache has the name `data`. */
+export type MemoryReport = Readonly<Record<MemoryPart | 'dataBytesMax' | 'poolBytes' | 'data' | 'copies' | 'free', number>>;
 
 /** What the kernel charges (system/memory-meter.ts). */
 export interface Measurement {
@@ -52,8 +53,8 @@ export class MemoryBudget implements MemoryShares {
   measured: Measurement = { headroomBytes: Infinity, socketBytes: 0 };
   /** The most for the pool, with what it borrows. Much of it may be on the heap, whose limit is fixed at the start. */
   heapBoundBytes = Infinity;
-  /** What the data needs of its share. */
-  dataBytes = 0;
+  /** The most that the cache could fill. */
+  cacheableBytes = 0;
   /** The size of the cache now. */
   cacheBytes = 0;
   /** The least that another member could spare for a write. It has to apply each one, too. */
@@ -75,11 +76,11 @@ export class MemoryBudget implements MemoryShares {
 
   /** For a server that belongs to no member. */
   static unlimited(clock: Clock): MemoryBudget {
-    return new MemoryBudget({ dataBytesMax: 0, poolBytes: Number.MAX_SAFE_INTEGER }, clock);
+    return new MemoryBudget({ cacheShareBytes: 0, poolBytes: Number.MAX_SAFE_INTEGER }, clock);
   }
 
-  get dataBytesMax(): number {
-    return this.shares.dataBytesMax;
+  get cacheShareBytes(): number {
+    return this.shares.cacheShareBytes;
   }
 
   get poolBytes(): number {
@@ -108,20 +109,28 @@ export class MemoryBudget implements MemoryShares {
     this.#heldBytes += (1 + COPIES_PER_REQUEST) * bytes;
   }
 
-  /** The pool with all that the data leaves. */
-  get capacityBytes(): number {
-    return Math.min(this.heapBoundBytes, this.poolBytes + Math.max(0, this.dataBytesMax - this.dataBytes));
+  /** What the cache doesn't need of its share. */
+  get lentBytes(): number {
+    return Math.max(0, this.cacheShareBytes - this.cacheableBytes);
   }
 
-  /** The size that the cache may have now. It gives up the data's share only if the process needs more than was planned. */
+  /** The pool with what it may borrow. */
+  get capacityBytes(): number {
+    return Math.min(this.heapBoundBytes, this.poolBytes + this.lentBytes);
+  }
+
+  /** The size that the cache may have now. It gives up its share only if the process needs more than was planned. */
   get cacheBytesMax(): number {
-    const plannedBytes = Math.max(this.dataBytes, this.dataBytesMax + this.shares.poolBytes - this.#heldBytes);
-    return Math.max(LEAST_SHARE * this.dataBytesMax, Math.min(plannedBytes, this.cacheBytes + this.measured.headroomBytes));
+    const plannedBytes = Math.max(
+      this.cacheShareBytes - this.lentBytes,
+      this.cacheShareBytes + this.shares.poolBytes - this.#heldBytes,
+    );
+    return Math.max(LEAST_SHARE * this.cacheShareBytes, Math.min(plannedBytes, this.cacheBytes + this.measured.headroomBytes));
   }
 
   /** How far the process has to shrink after the cache has. A cache that fails to shrink must not hide that for long. */
   get overrunBytes(): number {
-    const ofCache = Math.min(this.cacheBytes - LEAST_SHARE * this.dataBytesMax, this.poolBytes / 2);
+    const ofCache = Math.min(this.cacheBytes - LEAST_SHARE * this.cacheShareBytes, this.poolBytes / 2);
     return Math.max(0, -this.measured.headroomBytes - Math.max(0, ofCache));
   }
 
@@ -170,7 +179,7 @@ export class MemoryBudget implements MemoryShares {
 
   /** What the command that runs now may use for its work, its changes and its reply. The cache can't shrink meanwhile. */
   get commandBytes(): number {
-    const besideCache = this.poolBytes + Math.max(0, this.dataBytesMax - this.cacheBytes);
+    const besideCache = this.poolBytes + Math.max(0, this.cacheShareBytes - this.cacheBytes);
     return Math.max(this.grantedBytes, Math.min(this.freeBytes, besideCache, this.othersSpareBytes));
   }
 
@@ -180,10 +189,17 @@ export class MemoryBudget implements MemoryShares {
   }
 
   report(): MemoryReport {
-    const { dataBytesMax, poolBytes, dataBytes } = this;
+    const { cacheShareBytes, poolBytes, lentBytes } = this;
     const parts = { ...this.#parts };
     for (const part of MEMORY_PARTS) parts[part] = Math.ceil(parts[part]);
     // Replaced data is kept on disk, so `copies` only remains for those who read it.
-    return { dataBytesMax, poolBytes, data: dataBytes, ...parts, copies: 0, free: Math.floor(Math.max(0, this.freeBytes)) };
+    return {
+      dataBytesMax: cacheShareBytes,
+      poolBytes,
+      data: cacheShareBytes - lentBytes,
+      ...parts,
+      copies: 0,
+      free: Math.floor(Math.max(0, this.freeBytes)),
+    };
   }
 }

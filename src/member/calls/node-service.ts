@@ -141,7 +141,7 @@ export class NodeService implements RequestTarget, LocalNode {
       evictableBytes: state.evictableBytes,
       dataBytesMax: serving.commands.dataBytesMax,
       memberDataBytesMax: this.#node.capacity.ceilingAt(state.featureLevel),
-      evictionBytes: config.limits.dataBytesMax,
+      evictionBytes: this.#node.capacity.baseBytes,
       evictionPolicy: state.eviction.policy,
       ...state.counts,
       volume: serving.volume,

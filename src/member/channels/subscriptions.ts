@@ -72,10 +72,10 @@ export class Subscriptions {
   /** Set by the server that has the connections. */
   answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
 
-  /** @param dataBytesMax the member's limit for keys and values; subscriptions may take an eighth of that in addition */
-  constructor(dataBytesMax = 0, memory?: MemoryBudget) {
+  /** @param cacheShareBytes the member's memory for pages; subscriptions may take an eighth of that in addition */
+  constructor(cacheShareBytes = 0, memory?: MemoryBudget) {
     this.#memory = memory;
-    this.bytesMax = Math.max(SMALLEST_LIMIT_BYTES, Math.floor(dataBytesMax / 8));
+    this.bytesMax = Math.max(SMALLEST_LIMIT_BYTES, Math.floor(cacheShareBytes / 8));
   }
 
   /** Whether one more subscriber for each of these names fits into `bytesMax` and the budget (rule S17). */

@@ -135,12 +135,9 @@ export class SnapshotTaker implements ReplicaComponent {
     this.#laterBytes += payload.length + ENTRY_MEMORY_BYTES;
     this.#trailing.add(index, payload.length);
     const { replica, limits, memory } = this.#parts;
-    // A member that lacks more than this catches up faster with a snapshot. Near the limit, the data needs the memory (rule S17).
+    // A member that lacks more than this catches up faster with a snapshot. The cache comes first (rule S17).
     const { dataBytes } = replica.state;
-    const windowBytes = Math.max(
-      limits.trailingBytesMax,
-      Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, memory.dataBytesMax - dataBytes),
-    );
+    const windowBytes = Math.max(limits.trailingBytesMax, Math.min(dataBytes * SNAPSHOT_SHARE_OF_DATA, memory.lentBytes));
     const through = this.#window.add(index, payload.length + ENTRY_MEMORY_BYTES, windowBytes);
     if (through !== null) this.#dropUnneeded(through);
   }

@@ -401,7 +401,7 @@ export class Leader implements ReplicaComponent {
     const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
     const dataBytesMax = this.#parts.capacity.ceilingAt(state.featureLevel);
-    const evictionBytes = this.#parts.limits.dataBytesMax;
+    const evictionBytes = this.#parts.capacity.baseBytes;
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();

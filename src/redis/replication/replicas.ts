@@ -125,7 +125,7 @@ export class Replicas {
   }
 
   get #bytesMax(): number {
-    return backlogBytesMax(this.#node.memory.dataBytesMax);
+    return backlogBytesMax(this.#node.memory.cacheShareBytes);
   }
 
   #feedOf(member: RunningMember): Feed {

@@ -13,6 +13,7 @@ const KIB = 1024;
 /** Small enough that the chunks of one move cause snapshots, and that a member that missed them needs one. */
 const LIMITS = {
   ...defaultLimits(null),
+  dataBytesMax: 200 * 1024 * 1024,
   segmentBytes: 128 * KIB,
   snapshotLogBytes: 256 * KIB,
   logMemoryBytesMax: 64 * KIB,

@@ -1,5 +1,6 @@
 /** Simulated members on small volumes, with the proportions of a pod that has 512Mi of memory and a volume of 1Gi. */
 import type { NodeLimits } from '../../../src/api/node-settings.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM, VOLUME_LEVEL } from '../../../src/api/sizing.ts';
 import { assert, present } from '../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
@@ -25,7 +26,6 @@ export interface Shape {
 
 export class VolumeCluster extends ScriptedCluster implements Target {
   readonly limits: NodeLimits;
-  readonly hasDefaultDataLimit: boolean;
   readonly names: readonly string[];
   step = 'start';
   readonly #shape: Shape;
@@ -37,11 +37,10 @@ export class VolumeCluster extends ScriptedCluster implements Target {
     const { volumeBytes, members, isRoomy } = shape;
     this.#shape = shape;
     this.names = Array.from({ length: members }, (_, at) => `m${at}`);
-    this.hasDefaultDataLimit = !isRoomy;
     this.limits = {
       ...defaultLimits(null),
-      // As a default, it only applies below feature level 4.
-      dataBytesMax: volumeBytes / 4,
+      // As by default.
+      dataBytesMax: Math.floor(volumeBytes * (isRoomy || shape.featureLevel < VOLUME_LEVEL ? 1 / 4 : DATA_SHARE_OF_FILE_SYSTEM)),
       cacheBytesMax: volumeBytes / (this.random.below(2) === 0 ? 4 : 16),
       segmentBytes: volumeBytes / 64,
       snapshotLogBytes: volumeBytes / 32,

@@ -14,20 +14,23 @@ import {
   volumeBytesMin,
 } from '../../../src/api/sizing.ts';
 import { defaultSpec } from '../../../src/api/storage-cluster.ts';
+import { Capacity } from '../../../src/member/capacity.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
 
 const MIB = 1024 * 1024;
 
 describe('S17: volumes fit the memory limit', () => {
   test.each(['512Mi', '1Gi', '3G'])('S17: with a memory limit of %s, node and resource compute the same data limit', (memory) => {
-    expect(defaultLimits(quantityToInteger(memory)).dataBytesMax).toBe(dataBytesMaxOfMemory(memory));
+    expect(new Capacity({ memoryLimitBytes: quantityToInteger(memory), limits: {} } as never).baseBytes).toBe(
+      dataBytesMaxOfMemory(memory),
+    );
   });
 
   test('S17: a volume has room for two snapshots, the log between them, and two segments', () => {
     const limits = defaultLimits(quantityToInteger('2Gi'));
-    const snapshot = limits.dataBytesMax;
-    const log = Math.max(limits.snapshotLogBytes, limits.dataBytesMax) + limits.segmentBytes;
-    expect(volumeBytesMin(limits.dataBytesMax)).toBeGreaterThanOrEqual(snapshot + log + snapshot + 2 * limits.segmentBytes);
+    const snapshot = dataBytesMaxOfMemory('2Gi');
+    const log = Math.max(limits.snapshotLogBytes, snapshot) + limits.segmentBytes;
+    expect(volumeBytesMin(snapshot)).toBeGreaterThanOrEqual(snapshot + log + snapshot + 2 * limits.segmentBytes);
   });
 
   test('S17: the minimum volume fits the default memory limit', () => {

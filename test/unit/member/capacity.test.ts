@@ -11,17 +11,11 @@ const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const VALUE = 'v'.repeat(32 * 1024);
 
 /** One member whose memory has room for 1 MiB. */
-async function start(featureLevel = 4, hasDefaultDataLimit = true) {
+async function start(featureLevel = 4, dataBytesMax?: number) {
   const volume = { capacityBytes: 12 * MIB };
-  const group = await NodeGroup.create(
-    1,
-    { dataBytesMax: MIB, snapshotLogBytes: MIB / 2 },
-    () => volume,
-    undefined,
-    featureLevel,
-  );
+  const group = await NodeGroup.create(1, { dataBytesMax, snapshotLogBytes: MIB / 2 }, () => volume, undefined, featureLevel);
   const member = present(group.leader(), 'a leader');
-  Object.assign(present(member.node, 'it runs').config, { hasDefaultDataLimit });
+  Object.assign(present(member.node, 'it runs').config, { memoryLimitBytes: 2.5 * MIB });
   await group.time.advance(1100);
   let keys = 0;
   /** Writes this many MiB, and returns how many the member then holds. */
@@ -44,7 +38,7 @@ test('the data takes 40% of the volume, and more once that has grown', async () 
 });
 
 test('a limit that was set stays', async () => {
-  expect(await (await start(4, false)).write(2)).toBe(1);
+  expect(await (await start(4, MIB)).write(2)).toBe(1);
 });
 
 test('a cluster gets that room when its feature level is raised', async () => {
@@ -73,7 +67,7 @@ test('choosing a policy evicts nothing of data that already exceeds the memory',
 });
 
 test('objects and keys share the volume', () => {
-  const capacity = new Capacity({ hasDefaultDataLimit: true, limits: defaultLimits(null) } as never);
+  const capacity = new Capacity({ limits: defaultLimits(null) } as never);
   const state = { featureLevel: 4, dataBytes: 0, eviction: EvictionSettings.none };
   // The file system of a volume of 10Gi.
   capacity.measured(9.7 * GIB, 9.2 * GIB, 0);

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_SETTINGS } from '../../../src/api/node-settings.ts';
-import { followingMemory, nodeConfigFromEnvironment, parseNodeConfig, withVolume } from '../../../src/member/node-config.ts';
+import { Capacity } from '../../../src/member/capacity.ts';
+import { followingMemory, nodeConfigFromEnvironment, parseNodeConfig, withinMachine } from '../../../src/member/node-config.ts';
 import { ALL_ADDRESSES } from '../../../src/base/address-book.ts';
 
 function linesOf(parsed: ReturnType<typeof parseNodeConfig>): readonly string[] {
@@ -23,9 +24,7 @@ test.each([
   ['objects', 's3Port: 9000\nchunkPort: 7947', 100, 819],
 ])('S17: the limit for data with 2Gi of memory and %s', (_name, more, volumeGib, dataMib) => {
   const parsed = parseNodeConfig(`${whole.replace('7946}', '7946, chunkPort: 7947}')}memoryLimitBytes: ${2 ** 31}\n${more}`);
-  expect(parsed.ok ? Math.round(withVolume(parsed.value, volumeGib * 2 ** 30).limits.dataBytesMax / 2 ** 20) : parsed).toBe(
-    dataMib,
-  );
+  expect(parsed.ok ? Math.round(new Capacity(parsed.value, volumeGib * 2 ** 30).baseBytes / 2 ** 20) : parsed).toBe(dataMib);
 });
 
 test.each([
@@ -35,11 +34,24 @@ test.each([
   const parsed = parseNodeConfig(`${whole}memoryLimitBytes: ${2 ** 29}\n${more}`);
   if (!parsed.ok) throw new Error(parsed.reason);
   const memory = { limitBytes: 2 ** 29 };
-  const config = followingMemory(parsed.value, 100 * 2 ** 30, memory);
+  const config = followingMemory(parsed.value, memory);
+  const capacity = new Capacity(config, 100 * 2 ** 30);
   const { limits } = config;
   memory.limitBytes = 2 ** 31;
-  expect([limits.dataBytesMax, limits.cacheBytesMax].map((bytes) => Math.round(bytes / 2 ** 20))).toEqual(mib);
+  expect([capacity.baseBytes, limits.cacheBytesMax].map((bytes) => Math.round(bytes / 2 ** 20))).toEqual(mib);
   expect(config.memoryLimitBytes).toBe(2 ** 31);
+});
+
+test.each([
+  [1, 1],
+  [100, 3],
+])('S17: without a memory limit, on a machine with 4 GiB for it, %i GiB of data get a cache of %i', (dataGib, cacheGib) => {
+  const parsed = parseNodeConfig(`${whole}limits: {dataBytesMax: ${dataGib * 2 ** 30}}`);
+  if (!parsed.ok) throw new Error(parsed.reason);
+  const config = withinMachine(parsed.value, 4 * 2 ** 30);
+  const { cacheShareBytes, poolBytes } = new Capacity(config).memoryShares;
+  expect(config.limits).toMatchObject({ dataBytesMax: dataGib * 2 ** 30, cacheBytesMax: cacheGib * 2 ** 30 });
+  expect(cacheShareBytes + poolBytes).toBeLessThan(4 * 2 ** 30);
 });
 
 describe('the configuration file', () => {
@@ -122,7 +134,7 @@ describe('the configuration file', () => {
 
   test('S17: the data limit depends on the memory limit', () => {
     const parsed = parseNodeConfig(`${whole}memoryLimitBytes: 1000000000`);
-    expect(parsed.ok && parsed.value.limits.dataBytesMax).toBe(400_000_000);
+    expect(parsed.ok && new Capacity(parsed.value).baseBytes).toBe(400_000_000);
   });
 });
 
@@ -143,7 +155,7 @@ describe('the environment of a pod', () => {
         name: 'orders-shard-0-1',
         host: ALL_ADDRESSES,
         peers: '{name}.orders-members.default.svc',
-        limits: { dataBytesMax: Math.floor(536870912 * 0.4) },
+        limits: { cacheBytesMax: 536870912 / 2 },
       },
     });
   });

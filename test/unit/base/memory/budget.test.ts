@@ -9,8 +9,8 @@ const MIB = 1024 * 1024;
 
 function fullMember() {
   const time = new VirtualTime();
-  const budget = new MemoryBudget({ dataBytesMax: 200 * MIB, poolBytes: 120 * MIB }, time);
-  budget.dataBytes = 200 * MIB;
+  const budget = new MemoryBudget({ cacheShareBytes: 200 * MIB, poolBytes: 120 * MIB }, time);
+  budget.cacheableBytes = 200 * MIB;
   const decided: string[] = [];
   const ask = (name: string, mib: number) => {
     const claim: Claim = new Claim(3, () => decided.push(`${name} ${budget.claims.grow(claim, mib * MIB)}`));
@@ -23,7 +23,7 @@ describe('S17: the pool', () => {
   test('borrows what the data does not use', () => {
     const { budget } = fullMember();
     expect(budget.freeBytes).toBe(120 * MIB);
-    budget.dataBytes = 0;
+    budget.cacheableBytes = 0;
     expect(budget.freeBytes).toBe(320 * MIB);
   });
 

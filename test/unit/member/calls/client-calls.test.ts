@@ -27,7 +27,7 @@ class Scene implements RequestTarget {
   readonly time = new VirtualTime();
   readonly clock = this.time;
   readonly admission = new Admission(1000, 1_000_000);
-  readonly memory = new MemoryBudget({ dataBytesMax: 0, poolBytes: 8 * MIB }, this.time);
+  readonly memory = new MemoryBudget({ cacheShareBytes: 0, poolBytes: 8 * MIB }, this.time);
   readonly writeGaps = new WriteGaps(this.time);
   term: number | null = 1;
   /** Commands sent and still without an outcome, by key. */

@@ -119,7 +119,7 @@ test('after a read that has to wait, later reads of its client wait, too, and ru
 
 test.each(['GET a', 'MGET a b'])('while memory is short, a pipeline of %s stops once its client is behind', (command) => {
   const time = new VirtualTime();
-  const memory = new MemoryBudget({ dataBytesMax: 0, poolBytes: 100 * MIB }, time);
+  const memory = new MemoryBudget({ cacheShareBytes: 0, poolBytes: 100 * MIB }, time);
   memory.set('log', 90 * MIB);
   const client = new Conversation({ registry: new ClientRegistry(time, 64 * MIB, 0, memory) });
   client.warmUp();
