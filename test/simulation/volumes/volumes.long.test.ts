@@ -34,3 +34,7 @@ test('a seed always leads to the same run', async () => {
   const { traceHash, counts } = await runSeed(10, { CYCLES: '1' });
   expect(await runSeed(10, { CYCLES: '1' })).toMatchObject({ traceHash, counts });
 });
+
+test.each([1, 2, 3, 4, 5, 7, 10, 12])('S17: deleting leads out of full volumes, and space comes back (seed %d)', async (seed) => {
+  expect((await runSeed(seed)).failure).toBeNull();
+});
