@@ -37,6 +37,8 @@ export const ADMIN_PATHS = {
   restoreReplayBytes: '/admin/restore-replay-bytes',
   restore: '/admin/restore',
   freeze: '/admin/freeze',
+  check: '/admin/check',
+  giveUp: '/admin/give-up-damaged-keys',
   emptyShard: '/admin/empty-shard',
   /** These three are described in shards.ts. */
   directory: '/admin/directory',

@@ -164,6 +164,28 @@ const cache = z.object({
   memoryLimitBytes: count,
 });
 
+const checkReport = z.object({
+  /** False on a standby and below feature level 5, where each member only checks its own pages. */
+  compares: z.boolean(),
+  /** Of the running pass, or else of the last one. */
+  startedAt: z.iso.datetime().nullable(),
+  endedAt: z.iso.datetime().nullable(),
+  /** The end of the last pass in which all voters had the same content. */
+  comparedAt: z.iso.datetime().nullable(),
+  running: z.object({ doneBytes: count, totalBytes: count }).nullable(),
+});
+export type CheckReport = Readonly<z.output<typeof checkReport>>;
+
+const damageReport = z.object({
+  /** Names the pages, and what they hold once that is known. */
+  message: printableText,
+  /** `waiting`: for its turn, or for a quorum without it. With `no-intact-member`, a person has to act. */
+  step: z.enum(['waiting', 'repairing', 'no-intact-member']),
+  /** It serves nothing, because its pages are missing or the next entry needs a damaged one. */
+  isStopped: z.boolean(),
+});
+export type DamageReport = Readonly<z.output<typeof damageReport>>;
+
 const nodeStatus = z.object({
   formatVersion: z.literal(1),
   name: printableText,
@@ -235,6 +257,10 @@ const nodeStatus = z.object({
   divergence: printableText.nullable().optional(),
   /** Results of disk scrubs (S11): completed passes since the start, and damage that is not repaired yet. */
   scrub: z.object({ passes: count, damagesFound: count, damaged: printableText.nullable() }).nullable().optional(),
+  /** The passes through all data (S33). Absent up to 0.5.0. */
+  check: checkReport.optional(),
+  /** Set while it has damaged pages (S32). */
+  damage: damageReport.optional(),
   /** Set while a damaged log is restored from other members; until then, the member does not vote (S11). */
   healing: printableText.nullable().optional(),
   /** It rejects the writes of clients, and all earlier ones have ended (S29). */

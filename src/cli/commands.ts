@@ -30,6 +30,7 @@ import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import { addViewCommands } from './plugin/view-commands.ts';
 import { addLinkCommand } from './backup/link-command.ts';
 import { addSnapshotCommands } from './backup/snapshot-commands.ts';
+import { addCheckCommand } from './check-command.ts';
 
 /** As `kubectl quorate`, the program has the same commands, but lists only those for a cluster in Kubernetes. */
 export type ProgramName = 'quorate' | 'kubectl quorate';
@@ -53,6 +54,7 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addRestoreCommand(program, context);
   addRestoreInPlaceCommand(program, context);
   addExportCommand(program, context);
+  addCheckCommand(program, context);
   addRecoverCommand(program, context);
   addAdviseCommand(program, context);
 

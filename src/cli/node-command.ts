@@ -8,6 +8,7 @@ import { EXIT_DONE, EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
 import { configFromFile } from './config-file.ts';
 import { openLog, stopOnSignal } from './process.ts';
+import { PageDamagedError } from '../pages/page-file.ts';
 
 export function addNodeCommand(program: CommandUnknownOpts, context: CommandContext): void {
   program
@@ -28,6 +29,12 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
       // `quorate serve` closes this channel to stop its members.
       if (process.send && !process.connected) requestStop();
       process.once('disconnect', () => requestStop());
+      process.on('uncaughtException', (error) => {
+        // Changes handle damage themselves, so this was a read in the background. The cache has reported it (rule S32).
+        if (error instanceof PageDamagedError) return;
+        process.stderr.write(`${error.stack ?? String(error)}\n`);
+        process.exit(EXIT_FAILED);
+      });
       const running = await runNode({
         config,
         log,
@@ -35,13 +42,6 @@ docs/reference/configuration.md lists them all; \`quorate serve\` needs no confi
           log.fatal({ event: 'fatal', reason }, 'fatal error; exiting');
           process.exit(EXIT_FAILED);
         },
-        created: (node) =>
-          process.on('uncaughtException', (error) => {
-            // The member first notes that its pages are damaged.
-            if (node.isExiting) return;
-            process.stderr.write(`${error.stack ?? String(error)}\n`);
-            process.exit(EXIT_FAILED);
-          }),
         stopRequested: () => requestStop(),
         addresses: addressesFrom(context.env),
       });

@@ -21,6 +21,8 @@ import type { SnapshotHeader } from './types.ts';
 import { whileNeeded } from './scrub.ts';
 
 const SUFFIX = '.snapshot';
+/** A spare has the same content as the file without this in its name, and sorts just before it. */
+const SPARE_MARK = '.again';
 /** Small chunks are combined into writes of this size. */
 const WRITE_BYTES = 256 * 1024;
 /** While nothing else needs the thread or the disk. */
@@ -114,19 +116,31 @@ export class SnapshotFiles {
     return this.#write(header, (file) => writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes)));
   }
 
+  /** Like `write`, and then again as a spare, which `newest` returns if the first file is damaged. The spare may fail unnoticed. */
+  async writeTwice(header: SnapshotHeader, chunks: Iterable<Uint8Array>): Promise<StoredSnapshot> {
+    await this.#disk.remove(pathIn(this.#folder, this.#nameOf(header, SPARE_MARK)));
+    const stored = await this.write(header, chunks);
+    try {
+      await this.#write(header, (file) => writeAll(file, header, this.chunks(stored), () => undefined), SPARE_MARK);
+    } catch (error) {
+      if (!(error instanceof DiskError || error instanceof SnapshotDamagedError)) throw error;
+    }
+    return stored;
+  }
+
   /** Like `write`, as fast as possible: for a member that has no log and no clients yet. */
   async writeFirst(header: SnapshotHeader, chunks: Iterable<Uint8Array>): Promise<StoredSnapshot> {
     return this.#write(header, (file) => writeOverlapping(file, encodeSnapshot(header, chunks)));
   }
 
   /** @param fill returns the size of the file */
-  async #write(header: SnapshotHeader, fill: (file: DiskFile) => Promise<number>): Promise<StoredSnapshot> {
+  async #write(header: SnapshotHeader, fill: (file: DiskFile) => Promise<number>, mark = ''): Promise<StoredSnapshot> {
     const temporaryName = this.#temporaryName();
     const file = await this.#create(temporaryName);
     try {
       const fileBytes = await fill(file);
       await file.datasync();
-      return await this.#publish(temporaryName, header, fileBytes);
+      return await this.#publish(temporaryName, header, fileBytes, mark);
     } catch (error) {
       await this.#disk.remove(pathIn(this.#folder, temporaryName));
       throw error;
@@ -155,7 +169,8 @@ export class SnapshotFiles {
     for (const name of [...this.#verified.keys()]) if (!names.includes(name)) this.#verified.delete(name);
     for (const name of [...names].reverse()) {
       if (name === this.#lost?.name) continue;
-      const snapshot = this.#verified.get(name) ?? (await this.#verifyOrReport(name));
+      const hasSpare = names.includes(name.replace(this.#suffix, SPARE_MARK + this.#suffix));
+      const snapshot = this.#verified.get(name) ?? (await this.#verifyOrReport(name, hasSpare));
       if (snapshot) return snapshot;
     }
     return null;
@@ -248,7 +263,7 @@ export class SnapshotFiles {
   }
 
   /**
-   * Deletes all snapshots except the newest valid one, including damaged ones. The log may depend on the newest one, even if
+   * Deletes all snapshots except the newest valid one and its spare, including damaged ones. The log may depend on the newest one, even if
    * another member wrote it: this member may finish its own snapshot after a newer one has arrived from the leader. @throws
    * DiskError
    */
@@ -256,7 +271,7 @@ export class SnapshotFiles {
     const names = await this.#names();
     const newest = await this.#newestOf(names);
     for (const name of newest ? names : []) {
-      if (name === newest?.file) continue;
+      if (name === newest?.file || name.replace(SPARE_MARK, '') === newest?.file) continue;
       this.#verified.delete(name);
       this.#reported.delete(name);
       await this.#disk.remove(pathIn(this.#folder, name));
@@ -284,9 +299,12 @@ export class SnapshotFiles {
     return this.#disk.open(pathIn(this.#folder, name), { create: true });
   }
 
-  async #publish(temporaryName: string, header: SnapshotHeader, fileBytes: number): Promise<StoredSnapshot> {
-    const { index, term } = header.base;
-    const file = `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${this.#suffix}`;
+  #nameOf({ base: { index, term } }: SnapshotHeader, mark: string): string {
+    return `${String(index).padStart(16, '0')}-${String(term).padStart(16, '0')}${mark}${this.#suffix}`;
+  }
+
+  async #publish(temporaryName: string, header: SnapshotHeader, fileBytes: number, mark = ''): Promise<StoredSnapshot> {
+    const file = this.#nameOf(header, mark);
     await publish(this.#disk, this.#folder, temporaryName, file);
     const stored: StoredSnapshot = { header, fileBytes, file };
     this.#trust(stored);
@@ -301,7 +319,7 @@ export class SnapshotFiles {
     if (this.#needed === null || file > this.#needed) this.#needed = file;
   }
 
-  async #verifyOrReport(name: string): Promise<StoredSnapshot | null> {
+  async #verifyOrReport(name: string, hasSpare: boolean): Promise<StoredSnapshot | null> {
     const file = await this.#disk.open(pathIn(this.#folder, name));
     try {
       const header = await verifyFile(file);
@@ -309,7 +327,8 @@ export class SnapshotFiles {
       this.#trust(stored);
       return stored;
     } catch (error) {
-      if (!(error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)) throw error;
+      const isUnreadable = hasSpare && error instanceof DiskError && error.code === 'EIO';
+      if (!(isUnreadable || error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)) throw error;
       if (!this.#reported.has(name)) this.#damaged(name, error.message);
       this.#reported.add(name);
       return null;

@@ -63,6 +63,23 @@ export class PodProxy {
     return answer.ok ? succeed(null) : answer;
   }
 
+  /** Starts a pass through all data. @throws MissingPermissionError */
+  async check(pod: string, token: string): Promise<Result<unknown, NodeFailure>> {
+    return this.#call(pod, {
+      method: 'POST',
+      path: ADMIN_PATHS.check,
+      headers: headersOf(token),
+      body: {},
+      deadlineMs: PROXY_LIMITS.adminMs,
+    });
+  }
+
+  /** @param pod the leader's pod. @throws MissingPermissionError */
+  async giveUp(pod: string, token: string): Promise<Result<{ readonly lostKeys: number }, NodeFailure>> {
+    const call = { method: 'POST', path: ADMIN_PATHS.giveUp, headers: headersOf(token), body: { acceptsLoss: true } } as const;
+    return read(z.object({ lostKeys: z.int() }), await this.#call(pod, { ...call, deadlineMs: PROXY_LIMITS.adminMs }));
+  }
+
   /** What the member's data folder holds. @throws MissingPermissionError */
   async folder(pod: string, token: string): Promise<Result<FolderReport, NodeFailure>> {
     const call = { method: 'GET', path: ADMIN_PATHS.folder, headers: headersOf(token) } as const;

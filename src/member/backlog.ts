@@ -22,6 +22,10 @@ export class Backlog {
     return this.#payloadBytes;
   }
 
+  get memoryBytes(): number {
+    return this.#payloadBytes + this.#entries.length * ENTRY_MEMORY_BYTES;
+  }
+
   /** Memory of the entries that arrived after the start. The replayed log is in memory anyway. */
   get newMemoryBytes(): number {
     return this.#newMemoryBytes;

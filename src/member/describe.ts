@@ -1,5 +1,5 @@
 /** Builds the node's status document (src/api/node-status.ts). */
-import type { NodeConfiguration, NodeReplication, NodeStatus } from '../api/node-status.ts';
+import type { DamageReport, NodeConfiguration, NodeReplication, NodeStatus } from '../api/node-status.ts';
 import type { Configuration } from '../consensus/core.ts';
 import { underLease } from '../consensus/guarantees.ts';
 import { PROTOCOLS } from '../consensus/protocols.ts';
@@ -54,6 +54,8 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
       damagesFound: serving.scrubber.damagesFound,
       damaged: serving.scrubber.damaged,
     },
+    check: serving?.check.report,
+    damage: describeDamage(node),
     healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
     ...(node.freeze.isInEffect && { isFrozen: true, logTimeMs: serving?.replica.timeMs() }),
     writeGaps: node.writeGaps.latest,
@@ -61,6 +63,13 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     shard: serving?.shards.report() ?? null,
     startedAt: new Date(node.startedAtMs).toISOString(),
   };
+}
+
+function describeDamage({ damage, serving }: StorageNode): DamageReport | undefined {
+  const { text: message, isRepairing, arePagesMissing } = damage;
+  if (message === null) return undefined;
+  const step = isRepairing ? 'repairing' : (serving?.damageKeeper.step ?? 'waiting');
+  return { message, step, isStopped: arePagesMissing || (serving?.damageKeeper.isStopped ?? true) };
 }
 
 function describeReplication(serving: RunningMember): NodeReplication {

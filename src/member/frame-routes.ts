@@ -19,6 +19,9 @@ import type { MemoryKeeper } from './memory-keeper.ts';
 import { NO_SNAPSHOT } from './integrity/page-repair.ts';
 import type { OwnCatchUp } from './snapshots/catch-up.ts';
 import type { PeerVolumes } from './volume/peer-volumes.ts';
+import type { DamageKeeper } from './integrity/damage-keeper.ts';
+import type { DigestVotes } from './integrity/digest-votes.ts';
+import type { Damage } from './integrity/damage.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -36,6 +39,9 @@ export interface FrameTargets {
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
   readonly volumes: PeerVolumes;
+  readonly damage: Damage;
+  readonly damageKeeper: DamageKeeper;
+  readonly votes: DigestVotes;
 }
 
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
@@ -80,6 +86,12 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
     case 'standby-script':
       targets.scripts.onScript(frame);
       return;
+    case 'health':
+      targets.damageKeeper.onReport(from, frame);
+      return;
+    case 'digest':
+      targets.votes.onReport(from.id, frame);
+      return;
     case 'volume':
       targets.volumes.onReport(from.id, frame);
       return;
@@ -113,7 +125,7 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
   }
 }
 
-async function sendForRepair({ sender, replica }: FrameTargets, to: PeerAddress, indexMin: number): Promise<void> {
-  await sender.send({ to: { ...to, role: 'learner' }, term: replica.status.term, indexMin });
+async function sendForRepair({ sender, replica, damage }: FrameTargets, to: PeerAddress, indexMin: number): Promise<void> {
+  if (!damage.isKnown) await sender.send({ to: { ...to, role: 'learner' }, term: replica.status.term, indexMin });
   if (!sender.isSendingTo(to.id)) replica.network.send(to, 'control', NO_SNAPSHOT);
 }

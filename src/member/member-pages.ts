@@ -113,7 +113,7 @@ export class MemberPages {
       const release = (): void => [earlier, pin].forEach((each) => each?.release());
       this.checkpointPin = { stamp: pin.stamp, hasEnded: false, release };
       this.#attemptedIndex = Math.max(this.#attemptedIndex, base.index);
-      const stored = await checkpoints.write({ base, featureLevel }, checkpoint.chunks());
+      const stored = await checkpoints.writeTwice({ base, featureLevel }, checkpoint.chunks());
       this.#durableIndex = base.index;
       await checkpoints.retainNewest();
       await snapshots.removeThrough(base.index);

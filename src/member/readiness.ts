@@ -14,11 +14,13 @@ export interface Readiness {
 }
 
 /** A member stays ready during an election; learners are not ready. */
-export function readinessOf({ state, halt, serving, dataFolder, ownCatchUp: { progress } }: StorageNode): Readiness {
+export function readinessOf({ state, halt, serving, damage, dataFolder, ownCatchUp: { progress } }: StorageNode): Readiness {
   if (state === 'stopping') return { ready: false, reason: 'stopping' };
   if (halt) return { ready: false, reason: `halted: ${halt.message}` };
   if (progress?.source === 'log' || (progress && serving?.needsSnapshot !== false))
     return { ready: false, reason: catchUpText(progress) };
+  if (damage.isRepairing) return { ready: false, reason: 'replacing its damaged pages' };
+  if (damage.arePagesMissing || serving?.damageKeeper.isStopped) return { ready: false, reason: `cannot serve: ${damage.text}` };
   if (!serving) {
     const isMember = dataFolder.identity.membership !== null;
     return { ready: false, reason: isMember ? 'opening its data' : 'waiting to create or join a cluster' };

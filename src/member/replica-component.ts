@@ -5,14 +5,12 @@ import type { PeerAddress } from './ports.ts';
 
 /** Events that the rest of the node must handle. Called during a turn; handlers must not throw. */
 export interface ReplicaEvents {
-  /** The pages of this entry fit neither the disk nor the cache. The state has half of it, and must be opened again. */
-  overflowed(index: number): void;
   roleChanged(status: CoreStatus): void;
   configurationChanged(status: CoreStatus): void;
   /** An entry could not be applied (rule S15). The replica applies nothing more. */
   poisoned(index: number, error: unknown): void;
-  /** The same because of the pages, which says nothing about the entry (rule S32). */
-  pagesFailed(error: Error): void;
+  /** The pages have interrupted a change, so the state must be opened again (rule S32). @param index null unless an entry was being applied */
+  pagesFailed(error: Error, index: number | null): void;
   featureLevelRaised(level: number): void;
   /** A member needs a snapshot. */
   snapshotWanted(wanted: SnapshotToSend): void;

@@ -28,7 +28,7 @@ import { phasesOf } from './replica-component.ts';
 import type { ReplicaComponent, ReplicaEvents } from './replica-component.ts';
 import type { ReceivedSnapshot } from './snapshots/receiver.ts';
 import { ColdEntries } from './cold-entries.ts';
-import { isPageError, PagesUnwritableError } from '../pages/page-file.ts';
+import { isPageError } from '../pages/page-file.ts';
 
 /** A leader's entries take no time when they are applied, but they do after a restart. This is the rate for short values. */
 const REPLAYED_BYTES_PER_MS = 40 * 1024;
@@ -71,8 +71,10 @@ export class Replica {
   /** Where the next protocol starts; null until the entry that ends the current one is applied (rule S23). */
   #protocolEnd: ProtocolEnd | null = null;
   readonly #cold = new ColdEntries(() => this.wake());
-  /** Whether the disk has room for the next entry of another leader (rule S17). */
+  /** Whether the pages allow the next entry of another leader (rules S17, S32). */
   mayApply: () => boolean = () => true;
+  /** See `onPagesFailed`. */
+  isBroken = false;
   #turnScheduled = false;
   /** The components take part in the next turn. */
   #hasWork = false;
@@ -160,6 +162,10 @@ export class Replica {
   /** Size of the committed entries that are not applied yet. They may still increase the size of the state. */
   get unappliedBytes(): number {
     return this.#backlog.payloadBytes;
+  }
+
+  get unappliedMemoryBytes(): number {
+    return this.#backlog.memoryBytes;
   }
 
   get network(): PeerNetwork {
@@ -339,6 +345,15 @@ export class Replica {
   }
 
   readonly #turn = (): void => {
+    try {
+      this.#runTurn();
+    } catch (error) {
+      if (!isPageError(error)) throw error;
+      this.onPagesFailed(error);
+    }
+  };
+
+  #runTurn(): void {
     this.#turnScheduled = false;
     if (this.#stopped || this.#log === null || this.#host.isReplacing) return;
     this.#inTurn = true;
@@ -350,12 +365,13 @@ export class Replica {
       for (const propose of this.#phases.propose) propose(this.#status);
       if (this.isStopped) return;
       this.#applyCommitted();
+      if (this.isBroken) return;
       this.#status = this.#host.status();
       for (const settle of this.#phases.settle) settle(this.#status, this.#appliedIndex);
     }
     this.#announce(before);
     this.#inTurn = false;
-  };
+  }
 
   #stepQueued(): void {
     const host = this.#host;
@@ -397,9 +413,11 @@ export class Replica {
   }
 
   /** A change has ended halfway because of the pages, so nothing may use the state any more (rule S32). */
-  onPagesFailed(error: Error): void {
+  onPagesFailed(error: Error, index: number | null = null): void {
+    if (this.isBroken) return;
+    this.isBroken = true;
     this.stop();
-    this.#events.pagesFailed(error);
+    this.#events.pagesFailed(error, index);
   }
 
   #rollBack(): void {
@@ -456,8 +474,7 @@ export class Replica {
         this.#checkFeatureLevel();
       } catch (error) {
         this.stop();
-        if (error instanceof PagesUnwritableError) this.#events.overflowed(entry.index);
-        else if (isPageError(error)) this.onPagesFailed(error);
+        if (isPageError(error)) this.onPagesFailed(error, entry.index);
         else this.#events.poisoned(entry.index, error);
         return;
       }

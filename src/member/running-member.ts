@@ -45,7 +45,7 @@ import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
 import type { Subscriptions } from './channels/subscriptions.ts';
 import type { CoreInForce } from './core-host.ts';
-import type { Divergence } from './integrity/state-hashes.ts';
+import type { Divergence, StateHashEvents } from './integrity/state-hashes.ts';
 import type { Log } from './log.ts';
 import type { CreateCore, ProtocolEvents } from './membership/protocol-switch.ts';
 import type { NodeConfig } from './node-config.ts';
@@ -60,11 +60,10 @@ import type { FrameTargets } from './frame-routes.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import { MemoryKeeper } from './memory-keeper.ts';
 import type { SavedStates } from '../disk/saved-states.ts';
-import type { PageDamagedError } from '../pages/page-file.ts';
+import { PageDamagedError, PagesUnwritableError } from '../pages/page-file.ts';
 import type { MemberPages } from './member-pages.ts';
 import { PageKeeper } from './page-keeper.ts';
 import { Checkpointer } from './snapshots/checkpointer.ts';
-import { REPAIR_RETRY_MS } from './integrity/page-repair.ts';
 import { CatchUp } from './snapshots/catch-up.ts';
 import type { OwnCatchUp } from './snapshots/catch-up.ts';
 import { LogKeeper } from './snapshots/log-keeper.ts';
@@ -77,6 +76,19 @@ import { VolumeKeeper } from './volume/volume-keeper.ts';
 import type { Overflow } from './volume/volume-keeper.ts';
 import { CHECKPOINT_LEVEL } from '../disk/saved-states.ts';
 import { UNCLAIMED_SECONDS_MIN } from '../pages/leases.ts';
+import { ContentCheck } from './integrity/content-check.ts';
+import { DamageKeeper } from './integrity/damage-keeper.ts';
+import { DigestVotes } from './integrity/digest-votes.ts';
+import { RangeWalker } from './integrity/range-walker.ts';
+import type { Damage } from './integrity/damage.ts';
+import { GiveUp } from './integrity/give-up.ts';
+
+export interface Reopening {
+  readonly reason: string;
+  /** Whether another member has to send the pages. Otherwise they come from the checkpoint and the log. */
+  readonly needsCopy?: boolean;
+  readonly overflow?: Overflow;
+}
 
 /** Events that the storage node must handle immediately. */
 export interface RunningMemberEvents extends ProtocolEvents {
@@ -93,12 +105,10 @@ export interface RunningMemberEvents extends ProtocolEvents {
   rolledBack(): void;
   /** It must be opened again, to start from a snapshot. If that has yet to arrive, its data must make room first. */
   needsReopening(discardsData: boolean): void;
-  /** It has applied half of an entry, and must be opened again. */
-  overflowed(overflow: Overflow): void;
-  /** The pages can't be synced, or a change has ended halfway, so the process must exit (rules S10, S32). */
+  /** It has stopped, and its pages must be opened again (rule S32). */
+  needsOtherPages(reopening: Reopening): void;
+  /** The pages can't be synced or written, so the process must exit (rules S10, S32). */
   pagesFailed(error: Error): void;
-  /** A page isn't what was written, and the next start can repair that. The process must exit (rule S32). */
-  pagesDamaged(error: PageDamagedError): void;
 }
 
 export interface RunningMemberParts {
@@ -118,8 +128,7 @@ export interface RunningMemberParts {
   readonly target: LocalNode;
   /** The level that a new cluster starts with, if this process has helped to create it; otherwise 1 (rule S16). */
   readonly firstFeatureLevel: number;
-  /** This start has tried in vain to replace damaged pages. */
-  readonly isUnrepaired: boolean;
+  readonly damage: Damage;
   /** Why the data is being opened again, if that is the reason. */
   readonly overflow: Overflow | null;
   readonly log: Log;
@@ -158,6 +167,9 @@ export class RunningMember implements PeerHandler {
   readonly volume: VolumeAccount;
   readonly volumeKeeper: VolumeKeeper;
   readonly scrubber: Scrubber;
+  readonly giveUp: GiveUp;
+  readonly check: ContentCheck;
+  readonly damageKeeper: DamageKeeper;
   readonly memory: MemoryKeeper;
   readonly pageKeeper: PageKeeper;
   /** Number of rejected peer connections since the start. */
@@ -205,8 +217,7 @@ export class RunningMember implements PeerHandler {
       configurationChanged: () => this.#keepConnections(),
       poisoned: (index: number, error: unknown) => parts.events.poisoned(index, error),
       featureLevelRaised: (level: number) => parts.log.info({ event: 'feature-level-raised', level }, 'feature level raised'),
-      pagesFailed: (error: Error) => parts.events.pagesFailed(error),
-      overflowed: (index: number) => parts.events.overflowed({ index, roomBytes: this.volumeKeeper.roomBeforeBytes }),
+      pagesFailed: (error: Error, index: number | null) => this.#onPagesFailed(error, index),
       rolledBack: () => parts.events.rolledBack(),
       snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
       entriesWanted: (wanted: EntriesToRead) => void this.#logKeeper.read(wanted),
@@ -237,7 +248,22 @@ export class RunningMember implements PeerHandler {
       report: parts.log,
       endCopies: () => this.#endCopies(),
     });
-    replica.mayApply = () => this.volumeKeeper.mayApply();
+    this.admin = new AdminHandler(this.replica, numbers);
+    const { damage } = parts;
+    const walker = new RangeWalker({
+      ...{ replica, clock, holders: memory.holders, bytesPerSecond: limits.scrubBytesPerSecond },
+      onGap: (gap) => damage.onGap(gap),
+    });
+    this.damageKeeper = new DamageKeeper({
+      ...{ replica, damage, pages, admin: this.admin, walker, clock, backlogBytesMax: limits.logMemoryBytesMax / 2 },
+      isCatchingUp: () => this.needsSnapshot || parts.ownCatchUp.progress !== null || replica.status.healing,
+      save: () => void this.#taker.takeNew(),
+      reopen: (source) => {
+        replica.stop();
+        parts.events.needsOtherPages({ reason: damage.text ?? '', needsCopy: source === 'copy' });
+      },
+    });
+    replica.mayApply = () => !this.damageKeeper.isStopped && this.volumeKeeper.mayApply();
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = {
       ...parts,
@@ -247,6 +273,7 @@ export class RunningMember implements PeerHandler {
       eviction,
       watchdog: this.watchdog,
       volume: this.volumeKeeper,
+      damageKeeper: this.damageKeeper,
     };
     this.leader = new Leader(leaderParts);
     this.#tidier = new Tidier({
@@ -262,9 +289,8 @@ export class RunningMember implements PeerHandler {
     this.commitTimes = new CommitTimes(clock);
     this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
-    this.reads = new ReadHandler(this.leader, leaderParts, () => this.commands.write({ type: 'tick' }, () => undefined));
+    this.reads = new ReadHandler(this.leader, leaderParts, this.commands);
     this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock, parts.memory);
-    this.admin = new AdminHandler(this.replica, numbers);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
     this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target), this.watchdog);
@@ -278,12 +304,32 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
-    this.#hashes = new StateHashes(this.replica, {
+    const differences: StateHashEvents = {
       diverged: (divergence) => parts.events.diverged(divergence),
       otherDiffers: (id, index) =>
         parts.log.error({ event: 'state-differs', id, index }, 'the data of another member differs from the majority'),
+    };
+    this.#hashes = new StateHashes(replica, differences);
+    const votes = new DigestVotes(replica, clock, differences);
+    this.giveUp = new GiveUp({
+      replica,
+      leader: this.leader,
+      damageKeeper: this.damageKeeper,
+      holders: parts.memory.holders,
+      clock,
+      log: parts.log,
     });
-    this.replica.register(this.#hashes);
+    this.check = new ContentCheck({
+      replica,
+      commands,
+      walker,
+      votes,
+      freeze: parts.freeze,
+      disk: parts.ports.disk,
+      clock,
+      log: parts.log,
+    });
+    this.replica.register(this.#hashes, this.check);
     this.membership = new MembershipWatch(this.replica, this.admin, (id, removedAt) => parts.events.removed(id, removedAt));
     this.#sender = new SnapshotSender({
       open: (indexMin) => this.#taker.open(indexMin),
@@ -306,7 +352,7 @@ export class RunningMember implements PeerHandler {
     this.pageKeeper = new PageKeeper({
       ...{ replica, store: pages.store, clock, memory, limits, watchdog: this.watchdog },
       log: parts.log,
-      damaged: (error) => this.#onDamagedPage(error),
+      damaged: (error) => damage.onPage(error),
     });
     const isLimited = Boolean(parts.config.memoryLimitBytes);
     this.memory = new MemoryKeeper({ replica, budget: memory, clock, taker: this.#taker, isLimited });
@@ -326,8 +372,7 @@ export class RunningMember implements PeerHandler {
       bytesPerSecond: limits.scrubBytesPerSecond,
       report: parts.log,
       replace: () => this.#taker.takeNew(),
-      pages: pages.store,
-      pageDamaged: (error) => this.#onDamagedPage(error),
+      damage,
     });
     this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
     this.replica.register(checkpointer, this.#taker, this.tail, this.memory);
@@ -345,7 +390,15 @@ export class RunningMember implements PeerHandler {
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
-    const others = { memory: this.memory, volumes: this.#peerVolumes, scripts: this.#scripts, ownCatchUp: parts.ownCatchUp };
+    const others = {
+      memory: this.memory,
+      volumes: this.#peerVolumes,
+      damage,
+      damageKeeper: this.damageKeeper,
+      votes,
+      scripts: this.#scripts,
+      ownCatchUp: parts.ownCatchUp,
+    };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
     this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
     const copying = { replica, sender: this.#sender, volume: this.volume, limits, log: parts.log };
@@ -363,6 +416,8 @@ export class RunningMember implements PeerHandler {
 
   async start(): Promise<void> {
     await this.volume.measure();
+    await this.check.start();
+    await this.#parts.damage.onOpened(this.replica.state, this.#pages.checkpointPin !== null);
     const network = await this.#parts.ports.openNetwork(this);
     this.replica.start(this.#log, network);
     this.#keepConnections();
@@ -532,6 +587,7 @@ export class RunningMember implements PeerHandler {
     this.#sender.stop();
     await this.#receiver.stop();
     await this.scrubber.stop();
+    await this.check.stop();
     await this.#taker.stop();
     await this.replica.network.close();
     await this.#log.close();
@@ -548,18 +604,21 @@ export class RunningMember implements PeerHandler {
     void (keepsFiles ? this.saver.cancelOlderThan(this.#taker.newestFileIndex) : this.saver.cancelOldest());
   }
 
-  /** If a start hasn't helped, the member continues with its intact pages, and tries again later. */
-  #onDamagedPage(error: PageDamagedError): void {
-    this.scrubber.onDamagedPage(error);
-    const mayRetry = this.#ticks * TICK_MS >= REPAIR_RETRY_MS && this.replica.status.configuration.members.length > 1;
-    if (this.#stopped || (this.#parts.isUnrepaired && !mayRetry)) return;
-    this.replica.stop();
-    this.#parts.events.pagesDamaged(error);
+  /** The next replay stops before the entry, until it can be applied. */
+  #onPagesFailed(error: Error, index: number | null): void {
+    const { damage, events } = this.#parts;
+    const reason = error.message;
+    if (error instanceof PageDamagedError) {
+      damage.stoppedAtIndex = index;
+      events.needsOtherPages({ reason });
+    } else if (error instanceof PagesUnwritableError && index !== null)
+      events.needsOtherPages({ reason, overflow: { index, roomBytes: this.volumeKeeper.roomBeforeBytes } });
+    else events.pagesFailed(error);
   }
 
   #scheduleTick(): void {
     this.#cancelTick = this.#parts.ports.clock.schedule(TICK_MS, () => {
-      if (this.#stopped) return;
+      if (this.#stopped || this.replica.isBroken) return;
       this.#scheduleTick();
       this.#onTick();
     });
@@ -589,6 +648,7 @@ export class RunningMember implements PeerHandler {
     this.reads.expire(nowMs);
     this.replicas.expire(nowMs);
     this.shards.onTick(nowMs);
+    if (!this.replica.isStopped) this.damageKeeper.onTick(nowMs);
     shareUses(this.replica);
     if (this.#ticks % (CHANGES_CHECK_MS / TICK_MS) === 0) {
       this.#changes.check();
@@ -601,6 +661,7 @@ export class RunningMember implements PeerHandler {
     this.#sender.expire(nowMs);
     this.#receiver.expire(nowMs);
     this.scrubber.check(nowMs);
+    this.check.onSecond(nowMs);
     this.pageKeeper.onSecond();
     this.#tidier.onSecond(nowMs);
     void this.#checkDisk();

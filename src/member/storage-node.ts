@@ -31,14 +31,14 @@ import { canRepair, openMember } from './open-member.ts';
 import { keepEvidence } from './integrity/evidence.ts';
 import { describeDivergence } from './integrity/state-hashes.ts';
 import type { Divergence } from './integrity/state-hashes.ts';
-import type { RunningMember, RunningMemberEvents } from './running-member.ts';
+import type { Reopening, RunningMember, RunningMemberEvents } from './running-member.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { MemoryBudget } from '../base/memory/budget.ts';
 import { fenceReasonOf, fenceText } from '../disk/fence.ts';
-import { discardData, recordDamagedPages, repairPages } from './integrity/page-repair.ts';
+import { discardData, repairPages } from './integrity/page-repair.ts';
 import { OwnCatchUp } from './snapshots/catch-up.ts';
 import { Capacity } from './capacity.ts';
-import type { Overflow } from './volume/volume-keeper.ts';
+import { Damage } from './integrity/damage.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -77,6 +77,7 @@ export class StorageNode {
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
   readonly freeze = new Freeze();
+  readonly damage: Damage;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -104,6 +105,7 @@ export class StorageNode {
     this.memory = new MemoryBudget(this.capacity.memoryShares, this.ports.clock);
     this.subscriptions = new Subscriptions(this.memory.cacheShareBytes, this.memory);
     this.ownCatchUp = new OwnCatchUp(this.ports.clock);
+    this.damage = new Damage(this.ports.disk, parts.log);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
@@ -319,7 +321,7 @@ export class StorageNode {
     await this.#runExclusively(async () => this.#close());
   }
 
-  async #open(overflow: Overflow | null = null): Promise<void> {
+  async #open(reopening?: Reopening): Promise<void> {
     const { membership } = this.#dataFolder.identity;
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
@@ -327,17 +329,12 @@ export class StorageNode {
     const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp, capacity } = this;
     const isStopping = (): boolean => this.#stopping;
     const failed = (error: Error): void => this.#events().pagesFailed(error);
-    const isRepaired = await repairPages({
-      config,
-      catalog,
-      identity,
-      membership,
-      ports,
-      ownCatchUp,
-      log: this.#log,
-      isStopping,
-      failed,
-    });
+    const { damage } = this;
+    const repairParts = { config, catalog, identity, membership, ports, ownCatchUp, log: this.#log, isStopping, failed };
+    const isRepaired = await repairPages(repairParts, damage.isRepairing);
+    if (isRepaired) await damage.clear();
+    else if (damage.isRepairing) damage.failedAtMs = ports.clock.monotonicMs();
+    damage.isRepairing = false;
     // Without its data, the log would count as damaged.
     if (!isRepaired && isStopping()) return;
     const target = new NodeService(this, 0);
@@ -351,8 +348,8 @@ export class StorageNode {
       ...clients,
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
-      isUnrepaired: !isRepaired,
-      overflow,
+      damage,
+      overflow: reopening?.overflow ?? null,
     };
     let opened = await openMember({ ...parts, identity, events: this.#events() });
     if (!opened.ok && canRepair(opened.reason)) {
@@ -413,9 +410,8 @@ export class StorageNode {
         const serving = this.#serving;
         this.#begin(async () => (serving === this.#serving ? this.#reload(discardsData) : undefined));
       },
-      overflowed: (overflow) => this.#reopenBefore(overflow),
-      pagesFailed: (error) => this.#exitFor(error, async () => undefined),
-      pagesDamaged: (error) => this.#exitFor(error, () => recordDamagedPages(this.ports.disk, error.message)),
+      needsOtherPages: (reopening) => this.#openPagesAgain(reopening),
+      pagesFailed: (error) => this.#exitFor(error),
       logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
     };
   }
@@ -438,6 +434,7 @@ export class StorageNode {
     await this.#close();
     const outcome = await this.#dataFolder.setAside(reserveBytes);
     this.#dataFolder = outcome.fresh;
+    await this.damage.clear();
     const { memberId } = outcome.fresh.identity;
     this.#log.info(
       { event: 'data-folder-replaced', memberId, asideFolder: outcome.asideFolder, oldBytes: outcome.oldBytes },
@@ -459,18 +456,18 @@ export class StorageNode {
     this.subscriptions.publishedThrough = Math.min(appliedIndex, this.serving?.replica.status.lastIndex ?? 0);
   }
 
-  /** The state has half of an entry, so nothing gets to see it any more (rule S32). */
-  #reopenBefore(overflow: Overflow): void {
+  /** The state may have half of a change, so nothing gets to see it any more (rule S32). */
+  #openPagesAgain(reopening: Reopening): void {
     const serving = this.#serving;
+    if (!serving) return;
     this.#serving = null;
-    this.#log.error(
-      { event: 'entry-overflowed', index: overflow.index },
-      'the disk has no room for an entry; opening the data again',
-    );
+    this.damage.isRepairing = reopening.needsCopy === true;
+    this.#log.warn({ event: 'pages-reopening', reason: reopening.reason }, 'opening the data again');
     this.#begin(async () => {
-      await serving?.stop();
-      if (!this.#stopping) await this.#open(overflow);
-      this.subscriptions.publishedThrough = overflow.index - 1;
+      await serving.stop();
+      await this.damage.save();
+      if (!this.#stopping && !this.#halt) await this.#open(reopening);
+      this.subscriptions.publishedThrough = Math.max(this.subscriptions.publishedThrough, serving.replica.appliedIndex);
     });
   }
 
@@ -517,17 +514,11 @@ export class StorageNode {
   }
 
   /** The state may be half changed, so nothing gets to see it any more (rule S32). */
-  #exitFor(error: Error, prepare: () => Promise<void>): void {
+  #exitFor(error: Error): void {
     if (this.#isExiting) return;
     this.#isExiting = true;
     this.#serving = null;
-    const exit = (): void => this.#fatal(`cannot use the pages: ${error.message}`);
-    prepare().then(exit, exit);
-  }
-
-  /** Whether `fatal` is about to be called because of the pages. Their errors needn't end the process before that. */
-  get isExiting(): boolean {
-    return this.#isExiting;
+    this.#fatal(`cannot use the pages: ${error.message}`);
   }
 
   /** Starts an operation without waiting for it. */

@@ -104,6 +104,19 @@ export class Allocator {
     if (this.#countIn(extentOf(number)) === 0) this.#extents.delete(extentOf(number));
   }
 
+  /** Like `take` or `free` for each, a word at a time. The last call for a word brings the summaries up to date. */
+  changeAll(change: 'take' | 'free', pages: Bitmap): void {
+    const { numbers } = this.#pages;
+    for (let at = 0, { end } = pages; 32 * at < end; at += 1) {
+      const word = pages.wordAt(at);
+      if (word === 0) continue;
+      const [others, before] = [word & (word - 1), numbers.wordAt(at)];
+      assert((before & others) === (change === 'take' ? 0 : others), 'a page has one owner');
+      numbers.setWord(at, before ^ others);
+      this[change](32 * at + lowestBit(word));
+    }
+  }
+
   #mayFill(extent: number): boolean {
     return (extent + 1) * EXTENT_PAGES <= this.extentsEnd && this.#countIn(extent) < EXTENT_PAGES;
   }

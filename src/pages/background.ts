@@ -2,9 +2,10 @@
 import { RUN_PAGES_MAX } from './cache.ts';
 import type { Cache } from './cache.ts';
 import { DIRTY, NO_FRAME, RETIRED } from './frames.ts';
-import { PAGE_BYTES } from './layout.ts';
+import { damageOf, holdsLaterVersion, PAGE_BYTES } from './layout.ts';
 import type { Reference } from './layout.ts';
 import { PagesClosedError } from './page-file.ts';
+import { errorMessage } from '../base/error-message.ts';
 
 /** The log shares the threads for the disk, and must not wait behind these. */
 const WRITES_AT_ONCE = 2;
@@ -22,6 +23,7 @@ export class Background {
   /** By stamp. */
   readonly #reads = new Map<number, Promise<void>>();
   readonly #writes = new Set<Promise<void>>();
+  readonly #uncachedReads = new Set<Promise<void>>();
   #isCleaning = false;
   #cleanedAtHand = 0;
 
@@ -43,7 +45,8 @@ export class Background {
     for (const page of pages) {
       const open = this.#reads.get(page.stamp);
       if (open) waits.push(open);
-      if (open || this.#cache.isClosed || this.#cache.has(page.number, page.stamp)) continue;
+      if (open || this.#cache.isClosed || this.#cache.damaged.has(page.number) || this.#cache.has(page.number, page.stamp))
+        continue;
       if (run.length === RUN_PAGES_MAX || (run.at(-1)?.number ?? page.number - 1) !== page.number - 1) {
         waits.push(this.#read(run, isPassing));
         run = [];
@@ -70,6 +73,22 @@ export class Background {
     const read = cache.file.readLater(run[0]?.number ?? 0, run.length, offerAll).then(end, end);
     for (const { stamp } of run) this.#reads.set(stamp, read);
     return read;
+  }
+
+  /** Reads consecutive pages past the cache. @throws if the disk fails */
+  async readInto(first: number, target: Buffer): Promise<void> {
+    if (this.#cache.isClosed) throw new PagesClosedError();
+    const read = this.#cache.file.readLater(first, target.length / PAGE_BYTES, (bytes) => target.set(bytes));
+    this.#uncachedReads.add(read);
+    await read.finally(() => this.#uncachedReads.delete(read));
+  }
+
+  /** What is wrong with a page on disk; null if nothing. @param mayBeReplaced a later version in its place is no damage */
+  async probe({ number, stamp }: Reference, mayBeReplaced = false): Promise<string | null> {
+    const page = Buffer.alloc(PAGE_BYTES);
+    const check = (): string | null =>
+      mayBeReplaced && holdsLaterVersion(page, number, stamp) ? null : damageOf(page, number, stamp);
+    return this.readInto(number, page).then(check, errorMessage);
   }
 
   get #cleanedFrames(): number {
@@ -133,7 +152,7 @@ export class Background {
 
   /** Resolves once nothing uses the file any more. The cache must be closed. */
   async drain(): Promise<void> {
-    await Promise.all([...this.#writes, ...this.#reads.values()]);
+    await Promise.allSettled([...this.#writes, ...this.#reads.values(), ...this.#uncachedReads]);
   }
 
   /** In the order of the file. Frames may get other pages meanwhile, so each one is checked when its turn comes. */

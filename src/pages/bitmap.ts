@@ -41,17 +41,26 @@ export class Bitmap {
   /** False if it was there already. */
   add(number: number): boolean {
     const at = number >>> 5;
-    if (at >= this.#words.length) {
-      const grown = new Uint32Array(Math.max(WORDS_MIN, at + (at >>> 2) + 1));
-      grown.set(this.#words);
-      this.#words = grown;
-    }
+    if (at >= this.#words.length) this.#growFor(at);
     const word = this.#words[at] ?? 0;
     if ((word & (1 << number)) !== 0) return false;
     this.#words[at] = word | (1 << number);
     this.#count += 1;
     if (at > this.#lastWord) this.#lastWord = at;
     return true;
+  }
+
+  #growFor(at: number): void {
+    const grown = new Uint32Array(Math.max(WORDS_MIN, at + (at >>> 2) + 1));
+    grown.set(this.#words);
+    this.#words = grown;
+  }
+
+  setWord(at: number, word: number): void {
+    if (at >= this.#words.length) this.#growFor(at);
+    this.#count += bitsIn(word) - bitsIn(this.wordAt(at));
+    this.#words[at] = word;
+    if (at > this.#lastWord) this.#lastWord = at;
   }
 
   /** False if it wasn't there. */

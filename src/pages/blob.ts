@@ -32,7 +32,7 @@ export function indexSlotAt({ base }: Page, at: number): number {
 }
 
 /** How many pages of data the root has room for. */
-function spanOf(length: number): number {
+export function spanOf(length: number): number {
   let span = 1;
   while (span * BLOB_PAGE_BYTES < length) span *= INDEX_WIDTH;
   return span;

@@ -23,6 +23,7 @@ const PASSING_FRAMES_MAX = 1024;
 /** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
 const OVERDRAFT_SHARE = 1 / 8;
 const OVERDRAFT_FRAMES = 1024;
+const DAMAGED_PAGES_MAX = 4096;
 /** What a frame holds once it is free, if `poisonsFrames` is set. */
 const POISON = 0xdb;
 
@@ -69,6 +70,10 @@ export class Cache {
   readonly awaited = { misses: 0, readAhead: 0 };
   /** The pages that are being written in the background. Their numbers aren't written again meanwhile (rule S31). */
   readonly writing = new Set<number>();
+  /** By number. They aren't read again until they are removed from here, because a failing disk can take seconds for each. */
+  readonly damaged = new Map<number, PageDamagedError>();
+  /** Counts the reads that have met any of them. */
+  damageCount = 0;
   /** Why the last write failed; null if it succeeded. */
   writeError: Error | null = null;
   /** One more than the highest page that the file has. */
@@ -260,6 +265,11 @@ export class Cache {
   }
 
   #abandonAttempt(number: number, stamp: number): void {
+    const known = this.damaged.get(number);
+    if (known?.stamp === stamp) {
+      this.damageCount += 1;
+      throw known;
+    }
     if (!this.wanted) return;
     this.wanted.push({ number, stamp });
     throw ABANDONED;
@@ -291,9 +301,29 @@ export class Cache {
     this.events.blocking(false);
     if (this.#isCounting) this.events.missing(false);
     if (damage === null) return;
-    const error = new PageDamagedError(number, damage);
-    this.events.damaged(error);
+    const error = new PageDamagedError(number, stamp, damage);
+    this.damageCount += 1;
+    this.#note(error);
     throw error;
+  }
+
+  /** For a page that someone else has read from the disk. If the cache has it, that is written again instead. */
+  onDamage(number: number, stamp: number, reason: string): void {
+    const error = new PageDamagedError(number, stamp, reason);
+    if (!this.has(number, stamp)) {
+      this.#note(error);
+      return;
+    }
+    const frame = this.frames.find(number);
+    const flags = this.frames.flagsOf(frame);
+    if ((flags & DIRTY) === 0) this.dirtyFrames += 1;
+    this.frames.setFlags(frame, flags | DIRTY);
+    this.events.damaged(error);
+  }
+
+  #note(error: PageDamagedError): void {
+    if (this.damaged.size < DAMAGED_PAGES_MAX) this.damaged.set(error.page, error);
+    this.events.damaged(error);
   }
 
   #assign(number: number, stamp: number, flags: number, isPassing: boolean): number {

@@ -76,8 +76,15 @@ export function damageOf(page: Buffer, number: number, stamp: number): string | 
   return ownDamageOf(page, number) ?? (page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version');
 }
 
-/** The same for any version of the page. */
-export function ownDamageOf(page: Buffer, number: number): string | null {
+/** Whether the number has been given to a later page. */
+export function holdsLaterVersion(page: Buffer, number: number, stamp: number): boolean {
+  return ownDamageOf(page, number) === null && page.readDoubleLE(STAMP_AT) > stamp;
+}
+
+function ownDamageOf(page: Buffer, number: number): string | null {
   if (page.readUInt32LE(0) !== crc32(page.subarray(NUMBER_AT))) return 'its checksum does not match';
   return page.readUInt32LE(NUMBER_AT) === number ? null : `it holds page ${page.readUInt32LE(NUMBER_AT)}`;
 }
+
+/** The number of a page has 32 bits. */
+export const FILE_BYTES_MAX = 2 ** 32 * PAGE_BYTES;

@@ -22,10 +22,22 @@ export class PageDamagedError extends Error {
   override readonly name = 'PageDamagedError';
   readonly code = 'PAGE_DAMAGED';
   readonly page: number;
+  readonly stamp: number;
+  readonly reason: string;
 
-  constructor(page: number, reason: string, options?: ErrorOptions) {
-    super(`page ${page} is damaged: ${reason}`, options);
-    this.page = page;
+  constructor(page: number, stamp: number, reason: string) {
+    super(`page ${page} is damaged: ${reason}`);
+    [this.page, this.stamp, this.reason] = [page, stamp, reason];
+  }
+}
+
+/** For work that can do without a damaged page. The cache has reported that. */
+export function unlessDamaged<Value>(otherwise: Value, act: () => Value): Value {
+  try {
+    return act();
+  } catch (error) {
+    if (error instanceof PageDamagedError) return otherwise;
+    throw error;
   }
 }
 

@@ -3,9 +3,11 @@ import { Allocator } from './allocator.ts';
 import { Background } from './background.ts';
 import { Cache } from './cache.ts';
 import type { CacheOptions } from './cache.ts';
-import { NO_PAGE, PAGE_BYTES } from './layout.ts';
+import { PAGE_BYTES } from './layout.ts';
 import { Leases } from './leases.ts';
 import type { PageFile } from './page-file.ts';
+import { Bitmap } from './bitmap.ts';
+import type { FewPages } from './bitmap.ts';
 
 export interface PageStoreOptions extends CacheOptions {
   /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
@@ -23,8 +25,6 @@ export class PageStore {
   lastStamp = 1;
   /** How many replaced pages have had to wait for a pin so far. */
   retiredCount = 0;
-  /** One that its owner has found damaged, until it is free. */
-  damagedPage = NO_PAGE;
   readonly #skippedStamps: number;
 
   constructor(file: PageFile, options: PageStoreOptions) {
@@ -57,8 +57,20 @@ export class PageStore {
   readonly free = (number: number): void => {
     this.allocator.free(number);
     this.cache.drop(number);
-    if (number === this.damagedPage) this.damagedPage = NO_PAGE;
+    if (this.cache.damaged.size > 0) this.cache.damaged.delete(number);
   };
+
+  freeAll(pages: Bitmap | FewPages): void {
+    const { cache } = this;
+    if (!(pages instanceof Bitmap) || pages.count < cache.frames.count) {
+      pages.forEach(this.free);
+      return;
+    }
+    this.allocator.changeAll('free', pages);
+    for (let frame = 0; frame < cache.frames.count; frame += 1)
+      if (pages.has(cache.frames.numberOf(frame))) cache.drop(cache.frames.numberOf(frame));
+    for (const number of cache.damaged.keys()) if (pages.has(number)) cache.damaged.delete(number);
+  }
 
   /** Gives the free end of the file back to the volume, if it has this size. @throws if the disk fails */
   trimFile(bytesMin = PAGE_BYTES): void {

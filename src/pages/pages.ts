@@ -85,7 +85,7 @@ export class Pages {
   static open(store: PageStore, { stamp, used, garbage }: PagesImage): { readonly pages: Pages; readonly pin: Pin } {
     const pages = new Pages(store);
     pages.#own = used;
-    used.forEach((number) => store.allocator.take(number));
+    store.allocator.changeAll('take', used);
     for (const { number, stamp: own } of garbage) pages.garbage.add(number, own);
     store.continueAfter(stamp);
     return { pages, pin: pages.pin('checkpoint') };
@@ -315,7 +315,7 @@ export class Pages {
     if (!this.#isClosed || this.#hasEnded || this.#pins.stamp > 0) return;
     this.#hasEnded = true;
     this.garbage.clear();
-    this.#own.forEach(this.store.free);
+    this.store.freeAll(this.#own);
     this.#own = new Bitmap();
     this.#base?.release();
   }

@@ -27,10 +27,11 @@ export class Path {
   depth = -1;
   isFound = false;
   readonly sought = new Sought();
-  /** Null once the path is outdated. */
+  /** Null once the path is outdated, or if a page has interrupted the search. */
   tree: Rooted | null = null;
   /** After `seekRank`: the rank within the last child that it has chosen. */
   rankBelow = 0;
+  #searched: Pages | null = null;
 
   at(depth: number): Page {
     return this.pages[depth] as Page;
@@ -54,7 +55,8 @@ export class Path {
     const { cache } = pages;
     const { sought, steps } = this;
     let { number, stamp } = tree;
-    this.tree = tree;
+    this.tree = null;
+    this.#searched = pages;
     this.depth = -1;
     this.isFound = false;
     for (let depth = 0; number !== NO_PAGE; depth += 1) {
@@ -71,11 +73,12 @@ export class Path {
       number = childNumberAt(page, step);
       stamp = childStampAt(page, step);
     }
+    this.tree = tree;
     return this.isFound;
   }
 
   readonly #isFirstAbove = (branch: Page, at: number): boolean => {
-    const { pages } = this.tree as Rooted;
+    const pages = this.#searched as Pages;
     pages.cache.peek(childNumberAt(branch, at), childStampAt(branch, at), first, spare);
     while (heightOf(first) > 0) pages.cache.peek(childNumberAt(first, 0), childStampAt(first, 0), first, spare);
     return compareAt(pages, first, 0, this.sought) > 0;
@@ -92,7 +95,7 @@ export class Path {
     let { number, stamp, size } = tree;
     let left = rank;
     this.sought.set(0, NO_KEY, 0, 0);
-    this.tree = tree;
+    this.tree = null;
     this.depth = -1;
     for (let depth = 0, height = LEVELS_MAX; number !== NO_PAGE; depth += 1) {
       const page = this.at(depth);
@@ -112,6 +115,7 @@ export class Path {
       stamp = childStampAt(page, step);
       size = childSizeAt(page, step);
     }
+    this.tree = tree;
     this.rankBelow = left;
     return (this.isFound = rank < tree.size);
   }
@@ -146,7 +150,7 @@ export class Path {
 
   /** Otherwise it would keep a long input in memory. */
   forget(): void {
-    this.tree = null;
+    this.tree = this.#searched = null;
     this.sought.key = NO_KEY;
   }
 }

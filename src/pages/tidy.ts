@@ -9,7 +9,7 @@ import { Page } from './frames.ts';
 import { isBare, KIND, KIND_AT, NO_PAGE, referenceAt, writeReference } from './layout.ts';
 import type { Reference } from './layout.ts';
 import { forEachLeafReference, leafOrderAt } from './leaf.ts';
-import { PageDamagedError } from './page-file.ts';
+import { unlessDamaged } from './page-file.ts';
 import type { Pages } from './pages.ts';
 import { path } from './path.ts';
 import { joinBranches, repackLeaves, storeCopy } from './repack.ts';
@@ -212,14 +212,4 @@ function placesIn(page: Page): Readonly<Record<'offsets' | 'orders', readonly nu
 
 function childOf(branch: Page, at: number): Reference {
   return { number: childNumberAt(branch, at), stamp: childStampAt(branch, at) };
-}
-
-/** A damaged page stays where it is. The cache has reported it. */
-function unlessDamaged<Value>(otherwise: Value, act: () => Value): Value {
-  try {
-    return act();
-  } catch (error) {
-    if (error instanceof PageDamagedError) return otherwise;
-    throw error;
-  }
 }

@@ -96,6 +96,10 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
     'a member does not support this feature level or is not connected, or this site is a standby (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
   'clocks-differ': `nowMs is more than ${CALLER_OFFSET_MS_MAX} ms from the members' clocks; correct the clocks first (S13)`,
+  'no-lasting-damage': 'the leader knows of no damaged page, or can still be repaired',
+  'cannot-give-up':
+    'only ranges of Redis keys can be given up: at feature level 5, without a slot move, on a primary that serves, and with up to 2 MiB of ' +
+    'names that have deadlines. If the status names one key, delete that. Otherwise restore a backup, or save the rest with `quorate check`',
   'time-not-settable': `setting the time back needs feature level ${TIME_BACK_LEVEL}, the primary site, and a shard whose slots are not moving (S13)`,
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',
@@ -407,6 +411,20 @@ export class NodeHttpBackend implements HttpBackend {
       return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
     const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state, scratch);
     return (await node.restore(request.memberId, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
+  }
+
+  async check(): Promise<AdminOutcome> {
+    return this.#ask(
+      async ({ check }) => (check.request() ? succeed(null) : refuse('not-leader')),
+      () => ({}),
+    );
+  }
+
+  async giveUp(): Promise<AdminOutcome> {
+    return this.#ask(
+      ({ giveUp }) => giveUp.request(),
+      (lostKeys) => ({ lostKeys }),
+    );
   }
 
   async freeze({ isFrozen }: FreezeRequest): Promise<AdminOutcome> {

@@ -118,6 +118,8 @@ export interface HttpBackend {
   siteChunk(request: SiteChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   chunk(request: ChunkRequest): Promise<AdminOutcome>;
   keepGarbage(request: KeepGarbageRequest): Promise<AdminOutcome>;
+  check(): Promise<AdminOutcome>;
+  giveUp(): Promise<AdminOutcome>;
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   /** @param bytes as text, in base64 */
@@ -296,6 +298,8 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.restoreReplay, replayRequest, (body) => backend.restoreReplay(body));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));
   call(ADMIN_PATHS.restore, restoreRequest, (body) => backend.restore(body));
+  call(ADMIN_PATHS.check, z.object({}), () => backend.check());
+  call(ADMIN_PATHS.giveUp, z.object({ acceptsLoss: z.literal(true) }), () => backend.giveUp());
   call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {
     backend.stop();

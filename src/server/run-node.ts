@@ -40,6 +40,7 @@ import type { Interface } from '../member/interface.ts';
 import { EtcdInterface } from '../etcd/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { heapBoundBytesOf } from '../api/sizing.ts';
+import { FILE_BYTES_MAX } from '../pages/layout.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -60,8 +61,6 @@ export interface RunNodeParts {
   readonly fatal: (reason: string) => void;
   /** Called when a shutdown was requested over HTTP. */
   readonly stopRequested: () => void;
-  /** Called before the node starts. */
-  readonly created?: (node: StorageNode) => void;
   /** Maps addresses to addresses on this machine; by default they are used unchanged. */
   readonly addresses?: ResolveAddress | undefined;
 }
@@ -112,6 +111,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const { totalBytes } = await disk.space();
+  if (totalBytes > FILE_BYTES_MAX)
+    log.warn({ event: 'volume-too-large', totalBytes }, 'keys and values can use only 16 TiB of this volume; add shards for more');
   const fitted = charged ? followingMemory(config, charged) : withinMachine(config, machineMemoryBytes());
   const node = new StorageNode({
     config: fitted,
@@ -125,7 +126,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
   if (charged) node.memory.heapBoundBytes = heapBoundBytesOf(getHeapStatistics().heap_size_limit);
   meter?.reportTo(node.memory, () => node.capacity.memoryShares);
-  parts.created?.(node);
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });
   const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };

@@ -18,6 +18,8 @@ import type { Pace } from './pace.ts';
 import { NO_TOMBSTONES, Tombstones } from './tombstones.ts';
 import type { TombstoneRoots } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
+import { NO_PAGE } from '../pages/layout.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
 interface PrefixFilter {
@@ -46,9 +48,14 @@ const EMPTY: DatabaseRoots = {
 };
 
 /** Its place in `fieldDeadlines`. */
-function listedMsOf(record: KeyRecord | undefined): number | null {
+export function listedMsOf(record: KeyRecord | undefined): number | null {
   const deadlineMs = record?.fieldDeadlineMs ?? null;
   return deadlineMs !== null && record?.type === 'hash' ? Math.min(deadlineMs, SWEEP_LISTED_MS - 1) : deadlineMs;
+}
+
+function bytesIfMatching(entry: Entry, filter: KeyFilter): number {
+  const hasDeadline = entry.deadlineMs !== null;
+  return filter.matches(entry, hasDeadline) ? entryBytes(entry.keyLength, entry.length, hasDeadline) : 0;
 }
 
 export class Database {
@@ -105,8 +112,13 @@ export class Database {
     return this.records.size === 0 && this.tombstones.isEmpty;
   }
 
-  /** Gives a key another record, or none. The caller looks after the pages of both values. Returns the accounted bytes that this adds. */
-  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): number {
+  /**
+   * Gives a key another record, or none. The caller looks after the pages of both values. Returns the accounted bytes that this adds. The
+   * deadlines change last, so that an undo is possible after any damaged page.
+   *
+   * @param damagedPage for such an undo
+   */
+  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined, damagedPage = NO_PAGE): number {
     const { records, dataBytes } = this;
     const place = records.locateAgain(key.position, key.bytes);
     if (after) {
@@ -115,10 +127,18 @@ export class Database {
       copyBytes(after.bytes, after.payloadStart, bytes, payloadStart, length);
     } else if (place) records.remove();
     const [beforeMs, afterMs] = [before?.deadlineMs ?? null, after?.deadlineMs ?? null];
-    this.deadlines.move(beforeMs, afterMs, key.bytes);
     if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);
     if (after) this.#account(key, entryBytes(key.bytes.length, after.length, afterMs !== null), afterMs !== null);
-    this.#listHash(key, listedMsOf(before), listedMsOf(after));
+    const [listedBeforeMs, listedAfterMs] = [listedMsOf(before), listedMsOf(after)];
+    const listed = Number(listedAfterMs !== null) - Number(listedBeforeMs !== null);
+    if (listed !== 0) this.#add(key, listed * entryBytes(key.bytes.length, 0, false));
+    if (damagedPage === NO_PAGE) {
+      this.deadlines.move(beforeMs, afterMs, key.bytes);
+      this.fieldDeadlines.move(listedBeforeMs, listedAfterMs, key.bytes);
+    } else {
+      this.deadlines.moveBack(beforeMs, afterMs, key.bytes, damagedPage);
+      this.fieldDeadlines.moveBack(listedBeforeMs, listedAfterMs, key.bytes, damagedPage);
+    }
     return this.dataBytes - dataBytes;
   }
 
@@ -133,20 +153,13 @@ export class Database {
     writeInteger(page, payloadStart, revision);
     if (hasDeadline) writeInteger(page, payloadStart + INTEGER_BYTES, deadlineMs);
     copyBytes(value, start, page, payloadStart + valueAt, length);
+    const { dataBytes } = this;
+    if (!exists || length !== lengthBefore || hasDeadline !== (beforeMs !== null)) {
+      if (exists) this.#account(key, -entryBytes(keyEnd - keyStart, lengthBefore, beforeMs !== null), beforeMs !== null);
+      this.#account(key, entryBytes(keyEnd - keyStart, length, hasDeadline), hasDeadline);
+    }
     this.deadlines.move(beforeMs, deadlineMs, keyBytes, keyStart, keyEnd);
-    if (exists && length === lengthBefore && hasDeadline === (beforeMs !== null)) return 0;
-    const bytesBefore = exists ? entryBytes(keyEnd - keyStart, lengthBefore, beforeMs !== null) : 0;
-    const bytes = entryBytes(keyEnd - keyStart, length, hasDeadline);
-    this.#account(key, -bytesBefore, beforeMs !== null);
-    this.#account(key, bytes, hasDeadline);
-    return bytes - bytesBefore;
-  }
-
-  /** For the earliest deadline of a key's fields. */
-  #listHash(key: Key, beforeMs: number | null, afterMs: number | null): void {
-    if (beforeMs === afterMs) return;
-    this.fieldDeadlines.move(beforeMs, afterMs, key.bytes);
-    this.#add(key, (Number(afterMs !== null) - Number(beforeMs !== null)) * entryBytes(key.bytes.length, 0, false));
+    return this.dataBytes - dataBytes;
   }
 
   /** @param bytes negative if the key has become smaller */
@@ -176,10 +189,9 @@ export class Database {
     if (this.#matching?.filter.text === filter.text) return this.#matching.bytes;
     pace.count(this.records.size >>> 3);
     let bytes = 0;
-    for (const entry of this.entries()) {
-      const hasDeadline = entry.deadlineMs !== null;
-      if (filter.matches(entry, hasDeadline)) bytes += entryBytes(entry.keyLength, entry.length, hasDeadline);
-    }
+    // Keys in damaged pages can't be evicted.
+    for (const cursor = new Cursor(this.records, 0); cursor.rank < this.records.size;)
+      bytes += unlessDamaged(0, () => (cursor.next() ? bytesIfMatching(new Entry(cursor, this.records.pages), filter) : 0));
     this.#matching = { filter, bytes };
     return bytes;
   }

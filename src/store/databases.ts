@@ -7,6 +7,7 @@ import { Database } from './database.ts';
 import type { DatabaseRoots } from './database.ts';
 import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { Tombstones } from './tombstones.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 /** It may run on the databases of a fork. */
 export type DatabasesInverse = (databases: Databases) => void;
@@ -45,18 +46,30 @@ export class Databases {
     this.all[number] = database;
   }
 
+  /** After a change that was interrupted. */
+  recount(): void {
+    this.dataBytes = this.all.reduce((sum, { dataBytes }) => sum + dataBytes, 0);
+  }
+
   /** Call this before the tombstones of a database change. */
   inverseForTombstones(number: number): DatabasesInverse {
     const { roots } = this.at(number).tombstones;
     return (databases) => void (databases.at(number).tombstones = new Tombstones(databases.#pages, roots));
   }
 
-  /** As in Redis, watched keys that don't exist don't count as changed. If there are too many keys for tombstones, all keys do. */
-  flush(number: number, revision: number): DatabasesInverse {
+  /**
+   * As in Redis, watched keys that don't exist don't count as changed. If there are too many keys for tombstones, all keys do.
+   * @param mayDiffer the same then holds if this member can't read them
+   */
+  flush(number: number, revision: number, mayDiffer: boolean): DatabasesInverse {
     const database = this.at(number);
     const { records, tombstones, roots } = database;
-    if (records.size > FLUSH_TOMBSTONES_MAX) tombstones.raiseFloor(revision);
-    else for (const { order } of placesFrom(records, 0)) tombstones.add(order, revision);
+    const markEach = (): boolean => {
+      for (const { order } of placesFrom(records, 0)) tombstones.add(order, revision);
+      return true;
+    };
+    if (records.size > FLUSH_TOMBSTONES_MAX || !(mayDiffer ? unlessDamaged(false, markEach) : markEach()))
+      tombstones.raiseFloor(revision);
     this.dataBytes -= database.dataBytes;
     database.clear();
     return (databases) => databases.open(number, roots);

@@ -7,6 +7,7 @@ import { SORT_KEYS } from '../pages/slots.ts';
 import { NO_KEY, Tree } from '../pages/tree.ts';
 import type { TreeKind, TreeRoot } from '../pages/tree.ts';
 import { slotOf } from './key.ts';
+import { PageDamagedError } from '../pages/page-file.ts';
 
 /** The undo log restores the records of keys, and with them their deadlines. */
 export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
@@ -21,6 +22,8 @@ export function orderOf(deadlineMs: number): number {
 
 export class Deadlines {
   readonly tree: Tree;
+  /** Keys up to here have expired, but their pages are damaged, so they can't be removed. Null if there is none. */
+  #skipped: { readonly order: number; readonly key: Buffer } | null = null;
 
   constructor(pages: Pages, root: TreeRoot) {
     this.tree = new Tree(pages, UNDONE_BY_RECORD, root);
@@ -39,13 +42,47 @@ export class Deadlines {
     this.tree.put(0, 0);
   }
 
+  /** Undoes a `move` that this page may have interrupted, or prevented. What needs that page hasn't happened. */
+  moveBack(beforeMs: number | null, afterMs: number | null, key: Buffer, damagedPage: number): void {
+    for (const [fromMs, toMs] of beforeMs === afterMs
+      ? []
+      : ([
+          [beforeMs, null],
+          [null, afterMs],
+        ] as const)) {
+      try {
+        this.move(fromMs, toMs, key);
+      } catch (error) {
+        if (!(error instanceof PageDamagedError && error.page === damagedPage)) throw error;
+      }
+    }
+  }
+
+  get hasSkipped(): boolean {
+    return this.#skipped !== null;
+  }
+
+  /** From now on, `after` and `expiredAt` leave out the key that would be their first. */
+  skipFirst(): void {
+    const place = this.tree.locateRank(this.#skippedCount);
+    if (place) this.#skipped = { order: place.order, key: Buffer.concat([place.key(this.tree.pages), Buffer.of(0)]) };
+  }
+
+  skipNone(): void {
+    this.#skipped = null;
+  }
+
+  get #skippedCount(): number {
+    return this.#skipped ? this.tree.rankOf(this.#skipped.order, this.#skipped.key) : 0;
+  }
+
   /** The first deadline after a time; null if there is none. */
   after(momentMs: number): number | null {
     return this.tree.locateRank(this.#countUntil(momentMs))?.order ?? null;
   }
 
   #countUntil(momentMs: number): number {
-    if (momentMs < 0) return 0;
+    if (momentMs < 0) return this.#skippedCount;
     return momentMs >= SORT_KEYS - 1 ? this.size : this.tree.rankOf(momentMs + 1, NO_KEY);
   }
 
@@ -64,9 +101,10 @@ export class Deadlines {
   /** The keys whose deadline is at or before a time, the earliest first. */
   expiredAt(momentMs: number, countMax: number): Buffer[] {
     const due: Buffer[] = [];
+    const first = this.#skippedCount;
     // Every entry asks, and mostly nothing is due.
-    if ((this.tree.locateRank(0)?.order ?? Infinity) > momentMs) return due;
-    for (const cursor = new Cursor(this.tree, 0); due.length < countMax && cursor.next() && cursor.order <= momentMs;)
+    if ((this.tree.locateRank(first)?.order ?? Infinity) > momentMs) return due;
+    for (const cursor = new Cursor(this.tree, first); due.length < countMax && cursor.next() && cursor.order <= momentMs;)
       due.push(cursor.key(this.tree.pages));
     return due;
   }

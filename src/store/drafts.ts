@@ -33,6 +33,7 @@ import type { DirectCall } from './direct.ts';
 import type { Journal } from '../pages/journal.ts';
 import { ANY_ROOM } from './entry-space.ts';
 import type { EntryRoom } from './entry-space.ts';
+import { NO_PAGE } from '../pages/layout.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -274,8 +275,8 @@ export class Drafts {
     }
   }
 
-  /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
-  undo(sealedCount = this.#sealed.length): void {
+  /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. @param damagedPage has interrupted the open one */
+  undo(sealedCount = this.#sealed.length, damagedPage = NO_PAGE): void {
     const keyspace = this.#keyspace;
     keyspace.endRecording(true);
     this.#earlierBytes = this.recordedBytes;
@@ -286,7 +287,7 @@ export class Drafts {
     // The pin of a checkpoint that waits for them would make the undo copy their pages.
     for (const { onEnded } of undone) onEnded?.(null);
     for (const { undo } of undone.reverse()) {
-      undo.revert(keyspace);
+      undo.revert(keyspace, 0, damagedPage);
       keyspace.pages.rollBack(undo.journal);
     }
     this.#forgetIfNone();

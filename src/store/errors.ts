@@ -70,6 +70,10 @@ export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${P
 /** A transaction or script that gets one of these can't do what it was meant to. */
 export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, NO_ROOM_FOR_ARGUMENT, REPLY_TOO_LONG]);
 
+export function damagedDisk(cause: Error): Reply {
+  return errorReply(`ERR the disk of this member is damaged: ${cause.message}`);
+}
+
 export function wrongNumberOfArguments(name: string): Reply {
   return errorReply(`ERR wrong number of arguments for '${name}' command`);
 }

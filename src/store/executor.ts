@@ -9,6 +9,7 @@ import { CommandBudget } from './budget.ts';
 import { BLOCKED, isLongName, sentBytesMax, waitOf } from './command.ts';
 import type { Command, CommandArguments, ReadAction, ScanAction, ScriptAccess } from './command.ts';
 import {
+  damagedDisk,
   DISK_FULL,
   LIMIT_ERRORS,
   NO_DISK_FOR_CHANGE,
@@ -45,6 +46,7 @@ import { sweepNext } from './sweeps.ts';
 import type { EntryStart } from './drafts.ts';
 import type { QueuedCommands } from './queued-commands.ts';
 import { NoSpaceForEntry } from './entry-space.ts';
+import { PageDamagedError, unlessDamaged } from '../pages/page-file.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -130,6 +132,7 @@ export abstract class Executor {
       case 'transaction':
         return this.#runTransaction(operation);
       case 'tick':
+        if (operation.check !== undefined) keyspace.announce({ type: 'check', text: operation.check });
         return OK;
       case 'forget-history':
         keyspace.forgetHistory();
@@ -299,8 +302,8 @@ export class LeaderExecutor extends Executor {
   protected override readonly allowance = new WakeAllowance();
   #memberBytesMax = 0;
   #evictionBytes: number | undefined;
-  /** Blocked commands that have exceeded the disk space of an entry. */
-  readonly #tooLarge = new WeakSet<Command>();
+  /** Blocked commands that have exceeded the disk space of an entry, or met damage. */
+  readonly #failed = new WeakMap<Command, Reply>();
 
   /** The keyspace must record its changes and their inverses from now on. Without a configuration for eviction, its settings stay as they are. */
   beginEntry({ timeMs, dataBytesMax, hasTick, eviction: configured, evictionBytes }: EntryStart): void {
@@ -312,9 +315,13 @@ export class LeaderExecutor extends Executor {
     this.beginOperation(false);
     this.expire(timeMs, hasTick);
     for (const key of keyspace.waiters.takePostponed(keyspace.nowMs))
-      keyspace.waiters.keyChanged(key, keyspace.find(key)?.type ?? null);
-    if (hasTick) sweepNext(keyspace);
-    if (hasTick && keyspace.eviction.isEnabled) this.#evictor.onTick();
+      keyspace.waiters.keyChanged(
+        key,
+        unlessDamaged(null, () => keyspace.find(key)?.type ?? null),
+      );
+    if (!hasTick || keyspace.expiry.isPaused) return;
+    sweepNext(keyspace);
+    if (keyspace.eviction.isEnabled) this.#evictor.onTick();
   }
 
   #limitOf(settings: EvictionSettings): number {
@@ -401,10 +408,11 @@ export class LeaderExecutor extends Executor {
   /** The operation that has woken it isn't to blame. That runs again, and the blocked command then gets the error. */
   protected override runWaiter(waiter: Waiter): Reply {
     try {
-      return this.#tooLarge.has(waiter.command) ? NO_DISK_FOR_CHANGE : super.runWaiter(waiter);
+      return this.#failed.get(waiter.command) ?? super.runWaiter(waiter);
     } catch (error) {
+      if (error instanceof PageDamagedError) this.#failed.set(waiter.command, damagedDisk(error));
       if (!(error instanceof NoSpaceForEntry && error.isTooLarge)) throw error;
-      this.#tooLarge.add(waiter.command);
+      this.#failed.set(waiter.command, NO_DISK_FOR_CHANGE);
       throw new NoSpaceForEntry(false);
     }
   }

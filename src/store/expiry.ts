@@ -4,6 +4,7 @@ import { Key, slotAt } from './key.ts';
 import type { Keyspace } from './keyspace.ts';
 import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_SLICE, EXPIRIES_PER_TICK_MAX } from './limits.ts';
 import type { ScanBudget } from './walk.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 /** A tick waits for the pages of this many keys, so that it makes progress with any cache. */
 const COLD_KEYS_PER_TICK = 8;
@@ -13,6 +14,8 @@ export class Expiry {
   mayBeBehind = false;
   /** Whether a member sends further ticks while keys are due, and reads their pages ahead. */
   isSliced = false;
+  /** The upkeep of the leader has met damage, so entries only remove the expired keys that they name. */
+  isPaused = false;
   /** Since the last tick, or the last entry that left no expired key. */
   #newDeadlines = 0;
   readonly #keyspace: Keyspace;
@@ -48,7 +51,17 @@ export class Expiry {
 
   /** No key that exists now expires before this time. Every read asks for it. */
   get nextDeadlineMs(): number {
-    return (this.#nextDeadlineMs ??= this.deadlineAfter(this.#keyspace.nowMs) ?? Infinity);
+    return (this.#nextDeadlineMs ??= this.#findNextDeadline());
+  }
+
+  #findNextDeadline(): number {
+    const { nowMs } = this.#keyspace;
+    return unlessDamaged(nowMs + 1, () => this.deadlineAfter(nowMs) ?? Infinity);
+  }
+
+  /** The deadline that the next tick is for, which may be in the past; null if there is none. */
+  get dueMs(): number | null {
+    return this.isPaused ? null : unlessDamaged(null, () => this.deadlineAfter(-1));
   }
 
   /** No key or field that exists at a time expires before the result; null if none expires. */
@@ -100,7 +113,8 @@ export class Expiry {
   /** Removes the share of one entry. If every member runs the entry, that must not depend on its cache. */
   removeForEntry(hasTick: boolean): void {
     const isSliced = this.isSliced && !this.#keyspace.budget.isFormat2;
-    if (!hasTick) this.removeExpired(EXPIRIES_PER_ENTRY_MAX, isSliced ? 0 : Infinity);
+    if (isSliced && this.isPaused) this.mayBeBehind = true;
+    else if (!hasTick) this.removeExpired(EXPIRIES_PER_ENTRY_MAX, isSliced ? 0 : Infinity);
     else if (isSliced) this.removeExpired(this.sliceCount, COLD_KEYS_PER_TICK);
     else this.removeExpired(EXPIRIES_PER_TICK_MAX);
     if (hasTick || !this.mayBeBehind) this.#newDeadlines = 0;
@@ -120,16 +134,19 @@ export class Expiry {
       const due = deadlines.expiredAt(keyspace.nowMs, countMax);
       const hasRemovedAll = this.#removeAll(number, due, keyspace.pages.isCached ? Infinity : coldMax);
       const hasMoreFields = fieldDeadlines.size > 0 && removeExpiredFieldsIn(keyspace, number, countMax);
-      this.mayBeBehind ||= due.length === countMax || !hasRemovedAll || hasMoreFields;
+      this.mayBeBehind ||= due.length === countMax || !hasRemovedAll || hasMoreFields || deadlines.hasSkipped;
     }
   }
 
   #removeAll(database: number, names: readonly Buffer[], coldMax: number): boolean {
-    const { records } = this.#keyspace.databaseAt(database);
+    const { pages, budget } = this.#keyspace;
+    const { records, deadlines } = this.#keyspace.databaseAt(database);
+    const maySkip = pages.cache.damaged.size > 0 && this.isSliced && !budget.isFormat2;
     for (const [at, name] of names.entries()) {
       const key = new Key(name, database);
       if (at >= coldMax && records.missingFor(key.position, name)) return false;
-      this.#keyspace.expire(key);
+      if (maySkip && !unlessDamaged(null, () => records.locate(key.position, name))) deadlines.skipFirst();
+      else this.#keyspace.expire(key);
     }
     return true;
   }

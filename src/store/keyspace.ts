@@ -44,6 +44,7 @@ import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
 import { ANY_ROOM, EntrySpace } from './entry-space.ts';
+import { NO_PAGE } from '../pages/layout.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -105,6 +106,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   expiredKeys = 0;
   evictedKeys = 0;
   #usage: KeyUsage | null = null;
+  /** Set if unreadable keys were cut out (content/salvage.ts): whether one of them may have had this position. */
+  mayLack: ((position: number) => boolean) | null = null;
   /** Only called while eviction is enabled. */
   onStored: (key: Key, hasDeadline: boolean) => void = () => undefined;
   #undo: UndoLog | null = null;
@@ -563,8 +566,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.changes?.out.number(count);
   }
 
-  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): void {
-    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after);
+  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined, damagedPage = NO_PAGE): void {
+    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after, damagedPage);
     if (!after) return;
     const { deadlineMs, fieldDeadlineMs } = after;
     if (deadlineMs !== null) this.expiry.expect(deadlineMs);
@@ -576,9 +579,10 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return (this.#undo?.memoryBytes ?? 0) + (this.changes?.out.length ?? 0);
   }
 
-  /** Undoes a change of a key. The journal looks after the pages of its values. */
-  revertRecord(key: Key, earlier: KeyRecord | undefined): void {
-    this.#replace(key, this.held(key), earlier);
+  /** Undoes a change of a key. The journal looks after the pages of its values. @param damagedPage see `Database.replace` */
+  revertRecord(key: Key, earlier: KeyRecord | undefined, damagedPage: number): void {
+    if (damagedPage !== NO_PAGE) this.#databases.recount();
+    this.#replace(key, this.held(key), earlier, damagedPage);
   }
 
   remove(key: Key): boolean {
@@ -622,7 +626,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     if (shard?.incoming && this.databaseAt(number).keysIn(shard.incoming.slots) > 0)
       this.setShardUnrecorded(shard.with({ incoming: null }));
     this.#tombstonesForChange(number);
-    this.#addInverse(this.#databases.flush(number, this.revision));
+    this.#addInverse(this.#databases.flush(number, this.revision, !this.hashesChanges));
     this.changedKeys?.addAll();
     if (this.hashesChanges) this.hash.add(FLUSHED + 8 * number);
     for (const key of this.#awaitedIn(number)) this.#waiters.keyChanged(key, null);

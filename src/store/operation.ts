@@ -69,7 +69,11 @@ export type Operation =
   /** Only in entries that were migrated from data format 1 (src/backup/recovery/format-1). */
   | { readonly type: 'forget-history' }
   /** Only advances log time, so that keys expire (rule S13). */
-  | { readonly type: 'tick' }
+  | {
+      readonly type: 'tick';
+      /** Only from the leader itself: it is announced. */
+      readonly check?: string;
+    }
   /** Raises the feature level. Levels that are not higher than the current one change nothing (rule S16). */
   | { readonly type: 'raise-feature-level'; readonly level: number };
 

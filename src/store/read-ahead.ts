@@ -23,6 +23,7 @@ import { rehearse } from './rehearsal.ts';
 import type { Rehearsed } from './rehearsal.ts';
 import { nextToSweep } from './sweeps.ts';
 import { SortedSetValue } from './values/sorted-set.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 /** A round reads one level of each tree: that of the keys, and those of a value. */
 const ROUNDS_MAX = 12;
@@ -98,7 +99,7 @@ export class ReadAhead {
 
   #search(search: () => void): readonly Reference[] {
     const missing: Reference[] = (this.#missing = []);
-    if (this.#keyspace.pages.isOpen) this.#keyspace.pages.cache.uncounted(search);
+    if (this.#keyspace.pages.isOpen) unlessDamaged(undefined, () => this.#keyspace.pages.cache.uncounted(search));
     if (missing.length > 0) this.#rehearsed = [];
     return missing;
   }

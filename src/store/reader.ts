@@ -4,7 +4,7 @@ import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { CommandBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
-import { COPYING, READ_ONLY, WRONG_TYPE } from './errors.ts';
+import { COPYING, damagedDisk, READ_ONLY, WRONG_TYPE } from './errors.ts';
 import type { PausedScript } from './executor.ts';
 import type { Keyspace } from './keyspace.ts';
 import { REPLY_BYTES_MAX, STREAMED } from './limits.ts';
@@ -102,7 +102,7 @@ export class Reader {
       return this.#keyspace.haveType(keys, definition.valueType) ? action.run(this.view) : WRONG_TYPE;
     } catch (error) {
       // A read changes nothing, so all other keys stay usable (rule S32).
-      if (error instanceof PageDamagedError) return errorReply(`ERR the disk of this member is damaged: ${error.message}`);
+      if (error instanceof PageDamagedError) return damagedDisk(error);
       throw error;
     } finally {
       this.#keyspace.settle();

@@ -44,6 +44,7 @@ import type { Pages } from '../pages/pages.ts';
 import { Checkpoint, checkpointBytesMaxOf, rootsOf } from './checkpoint.ts';
 import { nextToSweep } from './sweeps.ts';
 import type { Tree } from '../pages/tree.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -103,7 +104,20 @@ export class StateMachine {
 
   /** Whether the last tick has left expired keys, or the leftovers of a sorted set. */
   get hasBacklog(): boolean {
-    return (this.#keyspace.expiry.deadlineAfter(-1) ?? Infinity) <= this.#keyspace.nowMs || nextToSweep(this.#keyspace) !== null;
+    const { expiry, nowMs } = this.#keyspace;
+    return (
+      (expiry.dueMs ?? Infinity) <= nowMs || (!expiry.isPaused && unlessDamaged(null, () => nextToSweep(this.#keyspace)) !== null)
+    );
+  }
+
+  /** Expiry, sweeps and eviction have met a damaged page. They would stop every entry. */
+  pauseUpkeep(): void {
+    this.#keyspace.expiry.isPaused = true;
+  }
+
+  resumeUpkeep(): void {
+    this.#keyspace.expiry.isPaused = false;
+    for (const { deadlines } of this.#keyspace.allDatabases) deadlines.skipNone();
   }
 
   /** Tells the state whose it is, which decides whether it is a standby's. */
@@ -185,7 +199,7 @@ export class StateMachine {
 
   /** See `Reader.repeated`. */
   repeated(command: Command): Command {
-    return this.#reader.repeated(command);
+    return unlessDamaged(command, () => this.#reader.repeated(command));
   }
 
   get pages(): Pages {
@@ -412,14 +426,14 @@ export class StateMachine {
   }
 
   isStream(key: Key): boolean {
-    return this.#keyspace.find(key)?.type === 'stream';
+    return unlessDamaged(true, () => this.#keyspace.find(key)?.type === 'stream');
   }
 
   /** For a new leader, which can't know whether the last one has postponed blocked commands. The next tick runs those whose keys exist. */
   recheckWaiters(): void {
     const { waiters } = this.#keyspace;
     for (const { command } of this.featureLevel > 1 ? waiters.all() : [])
-      for (const key of command.keys) if (this.#keyspace.find(key)) waiters.postpone(key, 0);
+      for (const key of command.keys) if (unlessDamaged(undefined, () => this.#keyspace.find(key))) waiters.postpone(key, 0);
   }
 
   /** Whether a blocked command is still waiting. */
@@ -443,7 +457,7 @@ export class StateMachine {
     if (this.#keyspace.expiry.nextDeadlineMs > nowMs || action.type !== 'read' || this.isStandby) return false;
     // A script, or SORT with a pattern, can read keys that it doesn't name.
     if (action.wholeKeyspace || definition.isScript || definition.patternOptionOf?.(words)) return true;
-    return keys.some((key) => this.#keyspace.expiry.expiresBefore(key, nowMs));
+    return keys.some((key) => unlessDamaged(false, () => this.#keyspace.expiry.expiresBefore(key, nowMs)));
   }
 
   /**
@@ -451,7 +465,7 @@ export class StateMachine {
    * revisions. Otherwise its later removal would count as a change.
    */
   mustTickBeforeWatch(keys: readonly Key[], nowMs: number): boolean {
-    return !this.isStandby && keys.some((key) => this.#keyspace.expiry.containsExpired(key, nowMs));
+    return !this.isStandby && keys.some((key) => unlessDamaged(false, () => this.#keyspace.expiry.containsExpired(key, nowMs)));
   }
 
   /** Whether EVALSHA can run this script like EVALSHA_RO. */
@@ -462,19 +476,19 @@ export class StateMachine {
 
   /** The earliest deadline of all keys and blocked commands, which may be in the past. */
   nextDeadlineMs(): number | null {
-    const [key, waiter] = [this.#keyspace.expiry.deadlineAfter(-1), this.#keyspace.waiters.nextDeadlineMs()];
+    const [key, waiter] = [this.#keyspace.expiry.dueMs, this.#keyspace.waiters.nextDeadlineMs()];
     return key === null || waiter === null ? (key ?? waiter) : Math.min(key, waiter);
   }
 
-  /** For WATCH: the revision of the key's last write, deletion, expiry or flush, whether or not the key exists (rule S14). */
+  /** For WATCH: the revision of the key's last write, deletion, expiry or flush, whether or not the key exists (rule S14). If its page is damaged, one that no key has. */
   modRevision(key: Key): number {
-    return this.#keyspace.modRevision(key);
+    return unlessDamaged(Number.MAX_SAFE_INTEGER, () => this.#keyspace.modRevision(key));
   }
 
   /** Whether keys of slots that have moved away are still to be deleted. */
   get needsSweep(): boolean {
     const { shard } = this.#keyspace;
-    return shard !== null && keysIn(this.#keyspace, shard.abandoned, 1).length > 0;
+    return shard !== null && unlessDamaged(false, () => keysIn(this.#keyspace, shard.abandoned, 1).length > 0);
   }
 
   loadOf(slots: readonly SlotRange[], nowMs: number): readonly LoadPart[] {

@@ -11,13 +11,16 @@ export const EXIT_NOT_FOUND = 3;
 export const EXIT_FORBIDDEN = 4;
 /** The API server or the member cannot be reached. */
 export const EXIT_UNREACHABLE = 5;
+/** A check has found damage, or members that differ. */
+export const EXIT_DAMAGED = 6;
 export type ExitCode =
   | typeof EXIT_DONE
   | typeof EXIT_FAILED
   | typeof EXIT_USAGE
   | typeof EXIT_NOT_FOUND
   | typeof EXIT_FORBIDDEN
-  | typeof EXIT_UNREACHABLE;
+  | typeof EXIT_UNREACHABLE
+  | typeof EXIT_DAMAGED;
 
 /** Only the entry points read the process itself; tests pass their own streams, environment and clock. */
 export interface CommandContext {

@@ -372,6 +372,7 @@ describe('after all faults', () => {
     status: statusOf({ id, role: id === A ? 'leader' : 'follower' }),
     appliedIndex: 10,
     stateHash: 'same',
+    digest: 'same',
     openCalls: 0,
     ...changes,
   });
@@ -390,6 +391,7 @@ describe('after all faults', () => {
     ['ends at entry 9', { status: statusOf({ lastIndex: 9, durableIndex: 9, commitIndex: 9 }), appliedIndex: 9 }],
     ['ends at entry 10 in term 1', { status: statusOf({ term: 1 }) }],
     ['has a different state', { stateHash: 'other' }],
+    ['has other content', { digest: 'other' }],
     ['has 1 unanswered commands', { openCalls: 1 }],
   ])('a member that %s is a violation', (sentence, changes) => {
     expect(() => checkRest(INITIAL, 3, [memberOf(A), memberOf(B, changes), memberOf(C)])).toThrow(sentence);

@@ -3,6 +3,9 @@
  */
 import type { Configuration, CoreStatus } from '../../src/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
+import { readOwned } from '../../src/pages/ownership.ts';
+import { describeGap, walkContent } from '../../src/store/content/walk.ts';
+import type { StateMachine } from '../../src/store/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
 
 /** A member of the committed configuration in the final state. */
@@ -15,6 +18,8 @@ export interface FinalMember {
   readonly status: CoreStatus | null;
   readonly appliedIndex: number;
   readonly stateHash: string;
+  /** Of a walk through its pages. */
+  readonly digest: string | null;
   /** Commands that were accepted but not answered. */
   readonly openCalls: number;
 }
@@ -47,7 +52,21 @@ function checkMember({ name, halt, status, ...member }: FinalMember, leader: Fin
     `final state: ${name} ends at entry ${lastIndex} in term ${term}, and the leader at ${leader?.status?.lastIndex ?? 0}`,
   );
   hold(member.stateHash === leader.stateHash, `S15: final state: ${name} has a different state than the leader`);
+  hold(member.digest === leader.digest, `S33: final state: ${name} has other content than the leader`);
   hold(status.uncommittedBytes === 0, `final state: ${name} counts ${status.uncommittedBytes} bytes as uncommitted`);
   hold(status.transferTarget === null, `final state: ${name} still has a leadership transfer in progress`);
   hold(member.openCalls === 0, `final state: ${name} has ${member.openCalls} unanswered commands`);
+}
+
+/** Returns the digest of the content. @throws if a page is bad, or doesn't have exactly one owner */
+export function checkPages(name: string, { offlineKeyspace: keyspace }: StateMachine): string | null {
+  keyspace.settle();
+  const gaps: string[] = [];
+  const { value, unreached, problems } = readOwned(
+    keyspace.pages,
+    walkContent(keyspace, { gap: (gap) => gaps.push(`${describeGap(gap)}: ${gap.reason}`) }),
+  );
+  hold(gaps.length + problems.length === 0, `S33: final state: ${name} has bad pages: ${[...gaps, ...problems].join('; ')}`);
+  hold(unreached === 0, `S31: final state: ${name} has leaked ${unreached} pages`);
+  return value;
 }

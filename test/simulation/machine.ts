@@ -5,6 +5,7 @@
  */
 import { MEMBERS_MAX } from '../../src/consensus/core.ts';
 import type { Log, LogFields } from '../../src/member/log.ts';
+import { PageDamagedError } from '../../src/pages/page-file.ts';
 import type { NodeConfig } from '../../src/member/node-config.ts';
 import type { NodePorts, PeerNetwork } from '../../src/member/ports.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
@@ -98,7 +99,8 @@ export class NodeProcess implements Endpoint {
       act();
     } catch (error) {
       // As in a real process (src/cli/node-command.ts).
-      if (this.node?.isExiting !== true) this.#machine.world.failed(this.#machine, error);
+      if (this.#machine.process === this && !(error instanceof PageDamagedError))
+        this.#machine.world.failed(this.#machine, error);
     }
   }
 

@@ -33,6 +33,7 @@ export const MUST_BE_SEEN: readonly string[] = [
   'verb: raise feature level to 2',
   'verb: raise feature level to 3',
   'verb: raise feature level to 4',
+  'verb: raise feature level to 5',
   'checkpoints checked',
   'entries: with changes',
   'entries: in parts',

@@ -19,7 +19,7 @@ import { AsynchronousChecker } from './asynchronous-checker.ts';
 import type { Machine, NodeProcess } from './machine.ts';
 import { BootstrapChecker } from './bootstrap-checker.ts';
 import { PromiseChecker } from './promise-checker.ts';
-import { checkRest } from './final-state-checker.ts';
+import { checkPages, checkRest } from './final-state-checker.ts';
 import { LeadershipChecker } from './leadership-checker.ts';
 import { ReplayChecker } from './replay-checker.ts';
 import { readNewestSnapshot } from './snapshot-checker.ts';
@@ -343,6 +343,7 @@ export class Watcher {
         status: serving?.replica.status ?? null,
         appliedIndex: serving?.replica.appliedIndex ?? 0,
         stateHash: serving?.replica.state.stateHash ?? '',
+        digest: serving ? checkPages(name, serving.replica.state) : null,
         openCalls: machine?.node?.admission.calls ?? 0,
       };
     });

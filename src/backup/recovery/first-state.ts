@@ -63,7 +63,7 @@ async function writeCheckpoint(files: SnapshotFiles, header: SnapshotHeader, sta
   try {
     const error = await state.pages.store.background.flush(checkpoint.pin.stamp, (number) => checkpoint.needs(number));
     if (error) throw error;
-    await files.write(header, checkpoint.chunks());
+    await files.writeTwice(header, checkpoint.chunks());
   } finally {
     checkpoint.pin.release();
   }

@@ -148,7 +148,7 @@ export async function replayState(content: FolderContent): Promise<Result<StateM
 }
 
 /** Changes of the state never reach the folder's own files. */
-async function savedState({ disk, files, snapshot, isCheckpoint }: FolderContent): Promise<StateMachine> {
+export async function savedState({ disk, files, snapshot, isCheckpoint }: FolderContent): Promise<StateMachine> {
   const cache = { bytesMax: scratchCacheBytes() };
   if (snapshot && isCheckpoint) {
     const store = new PageStore(overlay(await disk.openPages(PAGES_FILE), disk.scratchPages()), cache);

@@ -1,14 +1,13 @@
 /**
- * Rule S32: a member whose checkpoint has a damaged page notes that, and exits. The next start gets a snapshot from another member before it
- * opens the log. The vote and the log stay, and so does the checkpoint until that snapshot is durable.
+ * Rule S32: a member with damaged pages closes its log, and gets a snapshot from another member. The vote and the log stay, and so does the
+ * checkpoint until that snapshot is durable. Without room for both, the checkpoint goes once a whole snapshot has arrived on trial.
  *
  * A member that has discarded its outdated data to make room for a snapshot (rule S17) gets that in the same way.
  */
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import type { LogBase, Member } from '../../consensus/core.ts';
-import { CURRENT_FOLDER, PAGES_FILE } from '../../disk/data-folder.ts';
+import { PAGES_FILE } from '../../disk/data-folder.ts';
 import type { Disk } from '../../disk/disk.ts';
-import { pathIn, writeDurably } from '../../disk/durable-file.ts';
 import { CHECKPOINT_LEVEL, SavedStates } from '../../disk/saved-states.ts';
 import type { Identity, Membership } from '../../disk/types.ts';
 import type { Log } from '../log.ts';
@@ -21,13 +20,9 @@ import { MemberPages } from '../member-pages.ts';
 import type { MemberPagesParts } from '../member-pages.ts';
 import type { NodeConfig } from '../node-config.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
-import { acceptSnapshot } from '../snapshots/incoming.ts';
-import type { IncomingParts } from '../snapshots/incoming.ts';
-
-const FILE = 'pages-damaged';
-
-/** How long a member runs with damaged pages before they make it exit for another attempt. */
-export const REPAIR_RETRY_MS = 600_000;
+import { acceptSnapshot, trySnapshot } from '../snapshots/incoming.ts';
+import type { IncomingParts, IncomingSnapshot } from '../snapshots/incoming.ts';
+import type { SnapshotOffer } from '../../net/peer/frame.ts';
 
 /** The answer to a request that no offer follows. No transfer has this number. */
 export const NO_SNAPSHOT = { type: 'snapshot-receipt', transfer: 0, receivedBytes: 0, state: 'refused' } as const;
@@ -40,6 +35,8 @@ const LOADING_CACHE_BYTES = 8 * 1024 * 1024;
 /** A member that can't be reached within this time is skipped. */
 const CONNECT_MS_MAX = 5000;
 const OFFER_MS_MAX = 10_000;
+/** A member that starts its snapshot over this often is skipped. */
+const OFFERS_MAX = 3;
 /** After this long without a snapshot, a member without data opens its log, which then counts as damaged (rule S11). */
 const DISCARDED_WAIT_MS = 60_000;
 
@@ -57,11 +54,6 @@ export async function discardData(disk: Disk): Promise<void> {
   await disk.remove(PAGES_FILE);
 }
 
-/** @throws DiskError */
-export async function recordDamagedPages(disk: Disk, message: string): Promise<void> {
-  await writeDurably(disk, CURRENT_FOLDER, FILE, Buffer.from(message));
-}
-
 export interface PageRepairParts {
   readonly config: NodeConfig;
   readonly catalog: Catalog;
@@ -74,26 +66,30 @@ export interface PageRepairParts {
   readonly isStopping: () => boolean;
 }
 
-/** False if no member has sent a snapshot. The checkpoint may still be intact, because the page may have been a newer one. @throws DiskError */
-export async function repairPages(parts: PageRepairParts): Promise<boolean> {
+/** Replaces the pages if they are damaged or were discarded. False if the member has to continue with those that it has. @throws DiskError */
+export async function repairPages(parts: PageRepairParts, isDamaged: boolean): Promise<boolean> {
   const { ports, log } = parts;
-  const marker = pathIn(CURRENT_FOLDER, FILE);
-  const isDamaged = await ports.disk.exists(marker);
-  if (!isDamaged && !(await new SavedStates(ports.disk, () => undefined).discarded.hasAny())) return true;
+  if (!isDamaged && !(await new SavedStates(ports.disk, () => undefined).discarded.hasAny())) return false;
   const saved = await SavedStates.open(ports.disk, () => undefined);
   const { source, isCheckpoint } = await saved.newest();
   const unusable = source ? isDamaged && isCheckpoint && source : await saved.discarded.newest();
-  const isRepaired = !unusable || (await fetchSnapshot(parts, saved, unusable.header.base));
-  if (parts.isStopping()) return isRepaired;
-  await ports.disk.remove(marker);
+  const fetched = unusable ? await fetchSnapshot(parts, saved, unusable.header.base) : null;
+  if (parts.isStopping()) return fetched === 'stored';
+  if (fetched === 'on-trial') {
+    await discardData(ports.disk);
+    return repairPages(parts, true);
+  }
   await saved.discarded.removeThrough(Infinity);
-  if (!isDamaged) return true;
-  if (isRepaired) log.info({ event: 'pages-repaired' }, 'replacing the damaged pages with a snapshot');
-  else log.warn({ event: 'pages-not-repaired' }, 'no other member has sent a snapshot; continuing with the own checkpoint');
-  return isRepaired;
+  if (isDamaged && fetched) log.info({ event: 'pages-repaired' }, 'replaced the damaged pages with a snapshot');
+  else if (isDamaged)
+    log.warn({ event: 'pages-not-repaired' }, 'no other member has sent a snapshot; continuing with the own pages');
+  return fetched !== null;
 }
 
-async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: LogBase): Promise<boolean> {
+/** Null if no member has sent a whole snapshot. */
+type Fetched = 'stored' | 'on-trial' | null;
+
+async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: LogBase): Promise<Fetched> {
   const { ports, catalog, config, failed } = parts;
   const cache = { bytesMax: Math.min(config.limits.cacheBytesMax, LOADING_CACHE_BYTES) };
   const { pages, state, source } = await MemberPages.open({ ...ports, catalog, saved, cache, failed });
@@ -112,7 +108,11 @@ async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: L
 class SnapshotFetch {
   readonly #parts: PageRepairParts;
   readonly #base: LogBase;
-  readonly #receiver: SnapshotReceiver;
+  readonly #target: IncomingParts;
+  #receiver: SnapshotReceiver;
+  /** The member that is being asked, and how many snapshots it has begun. */
+  #asked: { readonly id: MemberId; offers: number } | null = null;
+  #isTrial = false;
   #network: PeerNetwork | null = null;
   #isDone = false;
   readonly #refusers = new Set<MemberId>();
@@ -124,8 +124,24 @@ class SnapshotFetch {
     this.#parts = parts;
     this.#base = base;
     this.#waitingSinceMs = target.clock.monotonicMs();
-    this.#receiver = new SnapshotReceiver({
-      accept: (offer) => acceptSnapshot(target, offer),
+    this.#target = target;
+    this.#receiver = this.#newReceiver();
+  }
+
+  async #accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
+    const target = this.#target;
+    const hasOldPages = target.pages.store.usedBytes > 0 && offer.totalBytes === 0;
+    if (this.#asked) this.#asked.offers += 1;
+    this.#isTrial = hasOldPages && (this.#isTrial || (offer.pageBytes ?? 0) > target.roomBytes());
+    return this.#isTrial
+      ? trySnapshot(target)
+      : acceptSnapshot({ ...target, filledDisk: () => (this.#isTrial = hasOldPages) }, offer);
+  }
+
+  #newReceiver(): SnapshotReceiver {
+    const [parts, base] = [this.#parts, this.#base];
+    return new SnapshotReceiver({
+      accept: (offer) => this.#accept(offer),
       clock: parts.ports.clock,
       reply: (to, receipt) => void this.#network?.send(to, 'control', receipt),
       received: async (snapshot, from) => {
@@ -141,10 +157,9 @@ class SnapshotFetch {
   }
 
   /** Asks every member, and again until none has sent anything for `waitMs`. */
-  async run(waitMs: number): Promise<boolean> {
+  async run(waitMs: number): Promise<Fetched> {
     const { ports, identity, isStopping } = this.#parts;
     const known = this.#base.configuration.members.filter(({ id }) => id !== identity.memberId);
-    if (known.length === 0 && waitMs === 0) return false;
     const network = (this.#network = await ports.openNetwork(this.#handler()));
     network.setPeers(known);
     try {
@@ -161,24 +176,28 @@ class SnapshotFetch {
       network.flush();
       await network.close();
     }
-    return this.#isDone;
+    return this.#isDone ? (this.#isTrial ? 'on-trial' : 'stored') : null;
   }
 
   async #ask(network: PeerNetwork, peer: Member): Promise<void> {
     const { clock } = this.#parts.ports;
     this.#parts.log.warn({ event: 'pages-repairing', from: peer.name }, 'asking for a snapshot to replace the pages');
     const request = { type: 'snapshot-request', indexMin: this.#base.index } as const;
+    await this.#receiver.stop();
+    this.#receiver = this.#newReceiver();
+    const asked = (this.#asked = { id: peer.id, offers: 0 });
     let [isAsked, deadlineMs] = [false, clock.monotonicMs() + CONNECT_MS_MAX];
     while (!this.#isDone && !this.#parts.isStopping() && (clock.monotonicMs() < deadlineMs || this.#receiver.isNeeded)) {
       if (!isAsked && network.supportedLevels(peer.id) && network.send(peer, 'control', request))
         [isAsked, deadlineMs] = [true, clock.monotonicMs() + OFFER_MS_MAX];
       const isGone = isAsked && network.isConnected?.(peer.id) === false;
-      if ((isGone || this.#refusers.has(peer.id)) && !this.#receiver.isNeeded) return;
+      const hasFailed = this.#refusers.has(peer.id) || asked.offers > OFFERS_MAX;
+      if ((hasFailed && !this.#receiver.isWorking) || (isGone && !this.#receiver.isNeeded)) return;
+      // If the transfer was interrupted, this resumes it.
+      if (this.#receiver.active || (this.#receiver.isNeeded && !this.#receiver.isWorking)) network.send(peer, 'control', request);
       await new Promise<void>((resolve) => clock.schedule(POLL_MS, resolve));
       this.#receiver.expire(clock.monotonicMs());
       if (this.#receiver.isNeeded) this.#waitingSinceMs = clock.monotonicMs();
-      // If the transfer was interrupted, this resumes it.
-      if (this.#receiver.active) network.send(peer, 'control', request);
     }
   }
 
@@ -192,7 +211,11 @@ class SnapshotFetch {
       identity: () => ({ clusterId, generation, id: identity.memberId, name: config.name, ...levels }),
       remembered: () => null,
       onFrame: (from, frame) => {
-        if (frame.type === 'snapshot-offer' || frame.type === 'snapshot-chunk') this.#receiver.onFrame(from, frame);
+        if (frame.type === 'snapshot-offer' || frame.type === 'snapshot-chunk') {
+          if (from.id === this.#asked?.id) this.#receiver.onFrame(from, frame);
+          else this.#network?.send(from, 'control', { ...NO_SNAPSHOT, transfer: frame.transfer });
+        } else if (frame.type === 'health' && frame.health !== 'intact' && frame.health !== 'repairing')
+          this.#network?.send(from, 'control', { type: 'health', health: 'repairing', wantsRepair: false });
         else if (frame.type === 'protocol') this.#caller = { id: from.id, name: from.name, role: 'voter' };
         else if (frame.type === 'catch-up') ownCatchUp.onReport(frame.progress);
         else if (frame.type === 'snapshot-receipt') this.#refusers.add(from.id);

@@ -1,7 +1,7 @@
 /**
- * Slowly re-reads full segments, the newest snapshot or checkpoint, and the pages in the background (rule S11), to find damaged data
+ * Slowly re-reads full segments and the newest snapshot or checkpoint in the background (rule S11), to find damaged data
  * before it is needed. A new snapshot or checkpoint replaces the damaged files and the log before it. If the process
- * exits before that, the next start finds the damage and repairs it from the other members. So it does with a damaged page (rule S32).
+ * exits before that, the next start finds the damage and repairs it from the other members.
  */
 import type { Clock } from '../../base/clock.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
@@ -13,10 +13,7 @@ import type { SavedStates } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { Log } from '../log.ts';
-import type { PageStore } from '../../pages/page-store.ts';
-import type { PageDamagedError } from '../../pages/page-file.ts';
-import { scrubPages } from '../../pages/scrub.ts';
-import { NO_PAGE } from '../../pages/layout.ts';
+import type { Damage } from './damage.ts';
 
 /** Delay of the first pass after the start. */
 export const SCRUB_FIRST_MS = 60_000;
@@ -33,8 +30,7 @@ export interface ScrubberParts {
   readonly report: Log;
   /** Takes a snapshot of the state in memory, and deletes the log before it. */
   readonly replace: () => Promise<void>;
-  readonly pages: PageStore;
-  readonly pageDamaged: (error: PageDamagedError) => void;
+  readonly damage: Pick<Damage, 'foundCount' | 'text'>;
 }
 
 export class Scrubber {
@@ -48,7 +44,6 @@ export class Scrubber {
   #passes = 0;
   #damagesFound = 0;
   #damaged: string | null = null;
-  #pageDamage = '';
 
   constructor(parts: ScrubberParts) {
     this.#parts = parts;
@@ -62,21 +57,12 @@ export class Scrubber {
   }
 
   get damagesFound(): number {
-    return this.#damagesFound;
+    return this.#damagesFound + this.#parts.damage.foundCount;
   }
 
   /** Damage that is not repaired yet; null if the last pass found none. */
   get damaged(): string | null {
-    return this.#damaged ?? (this.#parts.pages.damagedPage === NO_PAGE ? null : this.#pageDamage);
-  }
-
-  /** Wherever it was found. It is reported until the member starts again, or the page is no longer in use. */
-  onDamagedPage(error: PageDamagedError): void {
-    if (this.#parts.pages.damagedPage !== NO_PAGE) return;
-    this.#parts.pages.damagedPage = error.page;
-    this.#pageDamage = error.message;
-    this.#damagesFound += 1;
-    this.#parts.report.error({ event: 'disk-damaged', found: error.message }, 'found a damaged page');
+    return this.#damaged ?? this.#parts.damage.text;
   }
 
   /** Call this once a second. */
@@ -111,7 +97,6 @@ export class Scrubber {
   async #pass(): Promise<void> {
     await this.#unlessDiskFails(async () => {
       const found = await this.#read();
-      if (found === null) await this.#readPages();
       if (this.#stopped) return;
       this.#passes += 1;
       if (found !== null) await this.#heal(found);
@@ -149,15 +134,6 @@ export class Scrubber {
       }
     }
     return this.#readSnapshot(pace);
-  }
-
-  async #readPages(): Promise<void> {
-    const { pages, pageDamaged } = this.#parts;
-    const damage = await scrubPages(pages, async (bytes) => {
-      if (!this.#stopped) await this.#rate.take(bytes);
-      return !this.#stopped;
-    });
-    if (damage && !this.#stopped) pageDamaged(damage);
   }
 
   async #readSnapshot(pace: Throttle): Promise<string | null> {

@@ -24,8 +24,10 @@ interface Report {
 export interface Divergence {
   readonly index: number;
   readonly featureLevel: number;
-  readonly verdict: 'minority' | 'undecided';
-  readonly hashes: readonly { readonly id: MemberId; readonly hash: string }[];
+  readonly verdict: 'minority' | 'undecided' | 'unlike-primary';
+  readonly hashes: readonly { readonly id: MemberId; readonly hash: string; readonly name?: string | undefined }[];
+  /** Set if the hashes are digests of a range (rule S33). */
+  readonly content?: { readonly part: string; readonly keys: readonly string[] };
 }
 
 export interface StateHashEvents {
@@ -94,15 +96,13 @@ export class StateHashes implements ReplicaComponent {
     const comparable = [...reports].filter(([, { featureLevel }]) => featureLevel === own.featureLevel);
     const differing = comparable.filter(([, { hash }]) => hash !== own.hash).map(([id]) => id);
     if (differing.length === 0) return;
-    const votes = new Map<string, number>();
-    for (const [id, { hash }] of comparable) if (voters.includes(id)) votes.set(hash, (votes.get(hash) ?? 0) + 1);
-    const isMajority = (hash: string): boolean => (votes.get(hash) ?? 0) >= quorumSize(voters.length);
     const hashes = comparable.map(([id, { hash }]) => ({ id, hash }));
+    const majority = majorityAmong(voters, hashes);
     const report = (verdict: Divergence['verdict']): void =>
       this.#once(verdict, () => this.#events.diverged({ index, featureLevel: own.featureLevel, verdict, hashes }));
-    if (isMajority(own.hash)) {
+    if (majority === own.hash) {
       for (const id of differing) this.#once(`${id} at ${index}`, () => this.#events.otherDiffers(id, index));
-    } else if ([...votes.keys()].some(isMajority)) report('minority');
+    } else if (majority !== null) report('minority');
     else if (voters.every((id) => reports.has(id))) report('undecided');
   }
 
@@ -113,10 +113,21 @@ export class StateHashes implements ReplicaComponent {
   }
 }
 
+/** The hash that a majority of the voters has; null if there is none. */
+export function majorityAmong(voters: readonly MemberId[], hashes: Divergence['hashes']): string | null {
+  const votes = hashes.filter(({ id }) => voters.includes(id)).map(({ hash }) => hash);
+  return votes.find((hash) => votes.filter((each) => each === hash).length >= quorumSize(voters.length)) ?? null;
+}
+
+const MEANINGS: Readonly<Record<Divergence['verdict'], string>> = {
+  minority: 'a majority of the voters has a different state',
+  undecided: 'no majority of the voters has the same state',
+  'unlike-primary': 'the primary site has a different state',
+};
+
 /** For status, logs and the evidence on disk. */
-export function describeDivergence({ index, featureLevel, verdict, hashes }: Divergence): string {
-  const said = hashes.map(({ id, hash }) => `${id}: ${hash}`).join(', ');
-  const meaning =
-    verdict === 'minority' ? 'a majority of the voters has a different state' : 'no majority of the voters has the same state';
-  return `at entry ${index} (feature level ${featureLevel}), ${meaning}: ${said}`;
+export function describeDivergence({ index, featureLevel, verdict, hashes, content }: Divergence): string {
+  const said = hashes.map(({ id, hash, name }) => `${name ?? id}: ${hash}`).join(', ');
+  const where = content ? ` in ${content.part}${content.keys.length > 0 ? `, such as ${content.keys.join(', ')}` : ''}` : '';
+  return `at entry ${index} (feature level ${featureLevel}), ${MEANINGS[verdict]}${where}: ${said}`;
 }

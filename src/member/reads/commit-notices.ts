@@ -47,6 +47,7 @@ export class CommitNotices implements ReplicaComponent {
       case 'space':
         // The leader doesn't know which members have watchers, and notices to all would slow down every write.
         return false;
+      case 'check':
       case 'event':
       case 'message':
       case 'slots':

@@ -36,6 +36,10 @@ import type { Leader, LeaderParts } from '../writes/leader.ts';
 import { DIRECT_BYTES_MAX } from '../../store/direct.ts';
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
+import type { DamageKeeper } from '../integrity/damage-keeper.ts';
+import type { CommandHandler } from '../writes/command-handler.ts';
+import { HANDING_OVER } from '../writes/rounds.ts';
+import type { Reply } from '../../base/reply.ts';
 
 export type ReadCall = (
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
@@ -88,9 +92,6 @@ interface Requester {
   readonly term: number;
 }
 
-/** Requests an entry that advances log time (rule S13). The request may be lost. */
-export type Tick = () => void;
-
 /**
  * Number of followers' requests that may wait for the next confirmation. Further ones are rejected, and the followers ask again.
  */
@@ -107,7 +108,10 @@ export class ReadHandler implements ReplicaComponent {
   readonly #watchdog: Watchdog;
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
-  readonly #tick: Tick;
+  readonly #commands: Pick<CommandHandler, 'write'>;
+  readonly #damageKeeper: DamageKeeper;
+  /** The leader is answering a read that has met damage here. Later ones wait, to keep the order. */
+  #isForwarding = false;
   readonly #memory: MemoryBudget;
   #heldBytes = 0;
   #arrived: Read[] = [];
@@ -121,14 +125,19 @@ export class ReadHandler implements ReplicaComponent {
   /** The confirmation of the last read that timed out. */
   #missed: Confirmation | null = null;
 
-  constructor(leader: Leader, { replica, numbers, ports: { clock }, watchdog, memory }: LeaderParts, tick: Tick) {
+  constructor(
+    leader: Leader,
+    { replica, numbers, ports: { clock }, watchdog, memory, damageKeeper }: LeaderParts,
+    commands: Pick<CommandHandler, 'write'>,
+  ) {
     this.#memory = memory;
     this.#leader = leader;
     this.#watchdog = watchdog;
     this.#replica = replica;
     this.#numbers = numbers;
     this.#clock = clock;
-    this.#tick = tick;
+    this.#commands = commands;
+    this.#damageKeeper = damageKeeper;
   }
 
   /** Whether a read has timed out because this member lacked entries, and it still lacks them. */
@@ -268,7 +277,7 @@ export class ReadHandler implements ReplicaComponent {
       const left = this.#answer(head.reads, this.#replica.readTimeMs(head.confirmation), workMax);
       head.reads = left;
       this.#isExhausted = state.work >= workMax;
-      if (left.length > 0 && this.#holdsTooMuch) return;
+      if (left.length > 0 && this.#mustWait) return;
       if (left.length > 0 && !this.#isExhausted) {
         this.#advanceLogTime();
         return;
@@ -360,7 +369,7 @@ export class ReadHandler implements ReplicaComponent {
     let position = -1;
     for (const { call, done } of reads) {
       position += 1;
-      if (state.work >= workMax || this.#holdsTooMuch) return reads.slice(position);
+      if (state.work >= workMax || this.#mustWait) return reads.slice(position);
       if (call.type === 'last-touches') {
         if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);
         const outcome = {
@@ -384,7 +393,7 @@ export class ReadHandler implements ReplicaComponent {
     const { state } = this.#replica;
     const cursor = new RunCursor(run, (outcome, part) => this.#release(outcome, done, part));
     let bytesMax = 0;
-    while (cursor.next && state.work < workMax && !this.#holdsTooMuch) {
+    while (cursor.next && state.work < workMax && !this.#mustWait) {
       if (cursor.isBetweenParts) bytesMax = replyBytesMax?.() ?? REPLY_BYTES_MAX;
       const hasRoom = bytesMax >= 2 * DIRECT_BYTES_MAX;
       const call = hasRoom ? cursor.directCall() : null;
@@ -394,7 +403,13 @@ export class ReadHandler implements ReplicaComponent {
       }
       const command = cursor.command();
       if (state.mustTickFirst(command, nowMs)) break;
-      const outcome = outcomeOfRead(state.read(command, nowMs, bytesMax), bytesMax);
+      const reply = this.#readIntact(command, nowMs, bytesMax);
+      if (!reply) {
+        cursor.endPart();
+        this.#readElsewhere(command, forPart(done, run.slice(cursor.done, cursor.done + 1)));
+        return cursor.done + 1 < run.count ? run.slice(cursor.done + 1) : null;
+      }
+      const outcome = outcomeOfRead(reply, bytesMax);
       cursor.add(outcome, outcome.type === 'refused' ? run.count - cursor.done : 1);
       if (!hasRoom) cursor.endPart();
     }
@@ -405,14 +420,39 @@ export class ReadHandler implements ReplicaComponent {
   #read(command: Command, nowMs: number, replyBytesMax: number, done: OutcomeCallback): void {
     const { state } = this.#replica;
     const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
-    const reply = isQuick ? state.read(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
-    if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
+    const reply = isQuick ? this.#readIntact(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
+    if (!reply) this.#readElsewhere(command, done);
+    else if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
     else {
       const paused = state.startRead(command, nowMs);
       this.#release({ type: 'replied', reply }, (outcome) => {
         this.#watchdog.continueRead(paused, outcome.type === 'replied' ? null : outcome, done);
       });
     }
+  }
+
+  /** Null if it has met damage, and another member may have the answer (rule S32). */
+  #readIntact(command: Command, nowMs: number, replyBytesMax: number): Reply | null {
+    const { state, status } = this.#replica;
+    const { damageCount } = state.pages.cache;
+    const reply = state.read(command, nowMs, replyBytesMax);
+    if (state.pages.cache.damageCount === damageCount || reply.type !== 'error' || mayWait(command)) return reply;
+    return status.role !== 'leader' || this.#damageKeeper.expectsHandover ? null : reply;
+  }
+
+  #readElsewhere(command: Command, done: OutcomeCallback): void {
+    if (this.#replica.status.role === 'leader') {
+      this.#release(HANDING_OVER, done);
+      return;
+    }
+    this.#isForwarding = true;
+    this.#commands.write({ type: 'read-after-write', command }, (outcome) => {
+      this.#isForwarding = false;
+      // They must not see an earlier state than it has.
+      for (const group of this.#queue) group.confirmation = group.question = null;
+      this.#replica.wake();
+      done(outcome.type === 'unknown' ? { type: 'refused', code: 'LOADING', message: outcome.message } : outcome);
+    });
   }
 
   /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
@@ -424,7 +464,7 @@ export class ReadHandler implements ReplicaComponent {
     const bytes = outcome.type === 'replied' ? replyBytes(outcome.reply) : 0;
     this.#hold(bytes);
     this.#leader.whenCommitted((failure) => {
-      if (this.#holdsTooMuch) this.#replica.wake();
+      if (this.#mustWait) this.#replica.wake();
       this.#hold(-bytes);
       done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome, part);
     });
@@ -435,8 +475,8 @@ export class ReadHandler implements ReplicaComponent {
     this.#memory.add('replies', bytes);
   }
 
-  get #holdsTooMuch(): boolean {
-    return this.#heldBytes > HELD_SHARE * this.#memory.poolBytes;
+  get #mustWait(): boolean {
+    return this.#isForwarding || this.#heldBytes > HELD_SHARE * this.#memory.poolBytes;
   }
 
   /**
@@ -448,7 +488,7 @@ export class ReadHandler implements ReplicaComponent {
     const nowMs = this.#clock.monotonicMs();
     if (this.#tickedAtMs !== null && nowMs - this.#tickedAtMs < READ_INDEX_RETRY_MS) return;
     this.#tickedAtMs = nowMs;
-    this.#tick();
+    this.#commands.write({ type: 'tick' }, () => undefined);
   }
 }
 

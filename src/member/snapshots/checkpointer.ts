@@ -35,6 +35,11 @@ export class Checkpointer implements ReplicaComponent {
     const [resolve, { drafts }] = [this.#wanted, replica.state];
     if (!resolve || drafts.isOpen) return;
     this.#wanted = null;
+    // Its state may have half of an entry.
+    if (replica.isBroken) {
+      resolve(null);
+      return;
+    }
     const checkpoint = replica.state.checkpoint();
     if (drafts.isEmpty) {
       resolve({ checkpoint, index: replica.appliedIndex });

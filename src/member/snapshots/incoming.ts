@@ -9,9 +9,10 @@ import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts
 import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import { StateMachine } from '../../store/state-machine.ts';
 import type { MemberPages } from '../member-pages.ts';
 import { restoreState } from './state.ts';
+import { Pages } from '../../pages/pages.ts';
 
 /** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets a state must end it. */
 export type DurableSnapshot = { readonly base: LogBase } & (
@@ -61,9 +62,15 @@ export async function acceptSnapshot(parts: IncomingParts, { totalBytes }: Snaps
   };
 }
 
+/** Checks a stream without storing it. Its result has an empty state. */
+export function trySnapshot(parts: IncomingParts): IncomingSnapshot {
+  return new IncomingStream({ ...parts, roomBytes: () => Infinity }, true);
+}
+
 class IncomingStream implements IncomingSnapshot {
   receivedBytes = 0;
   readonly #parts: IncomingParts;
+  readonly #isTrial: boolean;
   readonly #loading: Promise<void>;
   #loaded: { readonly base: LogBase; readonly state: StateMachine } | null = null;
   #unread: Uint8Array = Buffer.alloc(0);
@@ -72,7 +79,8 @@ class IncomingStream implements IncomingSnapshot {
   #wakeLoader: () => void = () => undefined;
   #writer: { readonly resolve: () => void; readonly reject: (error: unknown) => void } | null = null;
 
-  constructor(parts: IncomingParts) {
+  constructor(parts: IncomingParts, isTrial = false) {
+    this.#isTrial = isTrial;
     this.#parts = parts;
     this.#loading = this.#load().then(
       () => this.#writer?.resolve(),
@@ -101,7 +109,7 @@ class IncomingStream implements IncomingSnapshot {
     const loaded = present(this.#loaded, 'only a whole snapshot is completed');
     this.#loaded = null;
     try {
-      await this.#parts.pages.save(loaded.state.checkpoint(), loaded.base);
+      if (!this.#isTrial) await this.#parts.pages.save(loaded.state.checkpoint(), loaded.base);
       return loaded;
     } catch (error) {
       loaded.state.end();
@@ -125,7 +133,12 @@ class IncomingStream implements IncomingSnapshot {
     const reader = new ChecksummedReader((length) => this.#fill(bufferOf(length)), Infinity);
     const { base } = await readHeader(reader);
     reused = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
-    this.#loaded = { base, state: await restoreState(readChunks(reader), clock, catalog, pages.store) };
+    const chunks = readChunks(reader);
+    if (this.#isTrial) while (!(await chunks.next()).done);
+    const state = this.#isTrial
+      ? StateMachine.empty(catalog, new Pages(pages.store))
+      : await restoreState(chunks, clock, catalog, pages.store);
+    this.#loaded = { base, state };
   }
 
   async #fill(target: Buffer): Promise<Buffer> {

@@ -62,6 +62,10 @@ export class SnapshotReceiver {
     return this.#incoming !== null;
   }
 
+  get isWorking(): boolean {
+    return this.#working;
+  }
+
   /** Whether another member is trying to send a snapshot, even if each attempt fails. This one can't answer reads until then. */
   get isNeeded(): boolean {
     return (

@@ -284,6 +284,7 @@ export class SnapshotTaker implements ReplicaComponent {
 
   /** The applied state, once a majority has it. The caller must end the fork. */
   async #fork(): Promise<Pick<StreamParts, 'fork' | 'header' | 'stateHash'> | null> {
+    if (this.#parts.replica.isBroken) return null;
     const { state, appliedIndex } = this.#parts.replica;
     const { featureLevel, stateHash } = state;
     const fork = state.fork();

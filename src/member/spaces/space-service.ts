@@ -9,6 +9,7 @@ import type { StorageNode } from '../storage-node.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import { Attempts, readPatiently } from '../../pages/attempts.ts';
+import { PageDamagedError, unlessDamaged } from '../../pages/page-file.ts';
 
 /** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. `READONLY`: the cluster takes no writes now. */
 export interface SpaceRefusal {
@@ -73,6 +74,9 @@ export class SpaceService {
       // A member that reopens its data starts from its last snapshot.
       if (!view || confirmed !== this.node.serving) return refusal('this member is loading its data');
       return { type: 'replied', value: read(view) };
+    }).catch((error: unknown) => {
+      if (error instanceof PageDamagedError) return refusal(`the disk of this member is damaged: ${error.message}`);
+      throw error;
     });
   }
 
@@ -162,6 +166,6 @@ export class SpaceChanges implements ReplicaComponent {
   }
 
   installed(): void {
-    for (const listener of this.#listeners) listener();
+    for (const listener of this.#listeners) unlessDamaged(undefined, listener);
   }
 }

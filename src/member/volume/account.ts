@@ -5,7 +5,7 @@
 import type { Disk } from '../../disk/disk.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
+import { FILE_BYTES_MAX, PAGE_BYTES } from '../../pages/layout.ts';
 import type { MemberPages } from '../member-pages.ts';
 import type { Replica } from '../replica.ts';
 
@@ -14,6 +14,7 @@ const MIB = 1024 * KIB;
 
 /** Beside its own segments, the log needs a spare one, and a start needs another one once that is taken. */
 const EXTRA_SEGMENTS = 2;
+const CHECKPOINT_FILES = 2;
 /** The reserve for changes grows with the pages, up to a limit. */
 const RESERVE_SHARE = 1 / 16;
 const GROWING_RESERVE_BYTES_MAX = 1024 * MIB;
@@ -59,7 +60,7 @@ export class VolumeAccount {
     const { disk, pages, log, snapshots, replica } = this.#parts;
     const takenBytes = (): number =>
       (this.#occupiedBytes = pages.occupiedBytes()) + log.diskBytes + log.spareBytes + log.kept.bytes + snapshots.unfinishedBytes;
-    this.#checkpointBytes = replica.state.checkpointBytesMax;
+    this.#checkpointBytes = CHECKPOINT_FILES * replica.state.checkpointBytesMax;
     try {
       const before = takenBytes();
       const { freeBytes, totalBytes } = await disk.space();
@@ -67,6 +68,7 @@ export class VolumeAccount {
       [this.freeBytes, this.totalBytes] = [freeBytes, totalBytes];
       // Files have changed meanwhile, so the true value lies between two.
       this.#ownBytes = Math.min(
+        FILE_BYTES_MAX,
         freeBytes + Math.max(before, after),
         Math.max(freeBytes + Math.min(before, after), this.#ownBytes),
       );

@@ -38,6 +38,9 @@ import { spanOf, withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';
 import type { VolumeKeeper } from '../volume/volume-keeper.ts';
+import type { DamageKeeper } from '../integrity/damage-keeper.ts';
+import type { Reply } from '../../base/reply.ts';
+import { errorReply } from '../../base/reply.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
@@ -48,6 +51,10 @@ const FORWARDED_SHARE = 1 / 4;
 const ALWAYS_ACCEPTED_BYTES_MAX = 4096;
 /** From this feature level on, every member knows runs and tickets. */
 const RUNS_LEVEL = 4;
+
+const QUORUM_DAMAGED = errorReply(
+  'ERR a majority of the members cannot apply writes, because their disks are damaged; nothing was changed',
+);
 
 export class CommandHandler implements ReplicaComponent {
   readonly #replica: Replica;
@@ -73,6 +80,7 @@ export class CommandHandler implements ReplicaComponent {
   /** The size of the operations that each follower has forwarded, until their outcome. */
   readonly #forwardedBytes = new Map<MemberId, number>();
   readonly #volume: VolumeKeeper;
+  readonly #damageKeeper: DamageKeeper;
   #tickInFlight = false;
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
@@ -80,7 +88,7 @@ export class CommandHandler implements ReplicaComponent {
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
   constructor(
     leader: Leader,
-    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog, volume }: LeaderParts,
+    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog, volume, damageKeeper }: LeaderParts,
     firstFeatureLevel: number,
   ) {
     this.#watchdog = watchdog;
@@ -91,6 +99,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#freeze = freeze;
     this.#capacity = capacity;
     this.#volume = volume;
+    this.#damageKeeper = damageKeeper;
     this.#clock = ports.clock;
     this.#limits = limits;
     this.#firstFeatureLevel = firstFeatureLevel;
@@ -280,14 +289,14 @@ export class CommandHandler implements ReplicaComponent {
     if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster();
     if (!leader.isReady) return;
     const ahead = this.#replica.timeAhead();
-    const { rejectsWrites } = this.#freeze;
-    const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, rejectsWrites);
-    this.#mayOvertake = isComplete && !ahead && !rejectsWrites && this.#volume.fullReason === null && this.#arrived.length === 0;
+    const writeError = this.#freeze.rejectsWrites ? FROZEN : this.#damageKeeper.refusesWrites ? QUORUM_DAMAGED : null;
+    const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, writeError);
+    this.#mayOvertake = isComplete && !ahead && !writeError && this.#volume.fullReason === null && this.#arrived.length === 0;
   }
 
   /** False if some writes have to wait for a later turn. */
-  #runAll(ahead: TimeAhead | null, rejectsWrites: boolean): boolean {
-    const mayReject = rejectsWrites || ahead !== null || this.#volume.fullReason !== null;
+  #runAll(ahead: TimeAhead | null, writeError: Reply | null): boolean {
+    const mayReject = writeError !== null || ahead !== null || this.#volume.fullReason !== null;
     const waiting = shortFirst(this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived]);
     const writes = mayReject ? waiting.flatMap(singlesOf) : waiting;
     this.#writes = [];
@@ -311,7 +320,7 @@ export class CommandHandler implements ReplicaComponent {
         return false;
       }
       hasBegun = true;
-      const rejection = mayReject && this.#rejectionOf(operation, ahead, rejectsWrites);
+      const rejection = mayReject && this.#rejectionOf(operation, ahead, writeError);
       if (rejection) {
         write.done(rejection);
         continue;
@@ -325,9 +334,9 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   /** No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17). */
-  #rejectionOf(single: OrderedOperation, ahead: TimeAhead | null, rejectsWrites: boolean): Outcome | null {
+  #rejectionOf(single: OrderedOperation, ahead: TimeAhead | null, writeError: Reply | null): Outcome | null {
     const operation = single.type === 'run' ? withoutRun(single.run) : single;
-    const reply = rejectsWrites && isClientWrite(operation) ? FROZEN : ahead && earlyDeadlineError(operation, ahead);
+    const reply = writeError && isClientWrite(operation) ? writeError : ahead && earlyDeadlineError(operation, ahead);
     if (reply) return { type: 'replied', reply };
     const message = this.#volume.fullReason;
     return message !== null && addsData(operation, this.#replica.state) ? { type: 'refused', code: 'OOM', message } : null;

@@ -27,21 +27,23 @@ import { operationBytes, waitingPart } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import { ReplyGrants } from './reply-grants.ts';
 import type { RequestNumbers } from './request-numbers.ts';
-import { LOST, Orphans, Round, UNDONE } from './rounds.ts';
+import { HANDING_OVER, LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
 import { WriteThrottler } from './write-pace.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import { REPLY_TOO_LONG, REPLY_UNWANTED } from '../../store/errors.ts';
+import { isPageError, PageDamagedError } from '../../pages/page-file.ts';
+import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { NoSpaceForEntry } from '../../store/entry-space.ts';
 import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
+import { NO_PAGE } from '../../pages/layout.ts';
+import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -55,6 +57,7 @@ export interface LeaderParts {
   readonly freeze: Freeze;
   readonly capacity: Capacity;
   readonly volume: VolumeKeeper;
+  readonly damageKeeper: DamageKeeper;
   readonly watchdog: Watchdog;
   readonly log: Log;
 }
@@ -77,6 +80,9 @@ const NO_DISK_SPACE: Outcome = {
   message: 'the disk has no room to change this much at once, but smaller commands may fit',
 };
 
+/** Clients never get this. */
+const READ_ELSEWHERE = errorReply('ERR another member has to answer');
+
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
   /** Called when the state has gone back, or may be read again after a script. */
@@ -95,6 +101,7 @@ export class Leader implements ReplicaComponent {
   #term: number | null = null;
   #appliedTerm = 0;
   #isAccepting = false;
+  #isBeginning = false;
   /** Uncommitted entries that no operation may overtake: one that raises the feature level, and those of `whenAlone` and `follow`. */
   #barriers = 0;
   /** Ends the script that has paused in the open entry; null if there is none. */
@@ -104,7 +111,7 @@ export class Leader implements ReplicaComponent {
   #cursor: RunCursor | null = null;
   /** The rounds before the current one, oldest first. */
   #closed: Round[] = [];
-  /** The round that was undone for lack of disk space. It runs again once those have ended. */
+  /** The round that was undone by `#postpone`. It runs again once those have ended. */
   #unfit: { readonly round: Round; readonly relief: Relief | undefined } | null = null;
   /** See `whenDrained`. */
   #onDrained: (() => void) | null = null;
@@ -168,8 +175,8 @@ export class Leader implements ReplicaComponent {
       return { count: operation.type === 'run' ? operation.run.count : 1, replyBytes: 0 };
     }
     const count = operation.type === 'run' ? operation.run.count : 1;
-    if ((waiting.shortages ?? 0) > RELIEFS.length) {
-      this.#holdReply(waiting, NO_DISK_SPACE);
+    if (waiting.outcome) {
+      this.#holdReply(waiting, waiting.outcome);
       return { count, replyBytes: 0 };
     }
     try {
@@ -179,24 +186,41 @@ export class Leader implements ReplicaComponent {
           : this.#executeOne(waiting, operation.type === 'read-after-write' ? operation.command : operation, isArriving);
       return { count: executed, replyBytes: this.#replyBytes - before };
     } catch (error) {
-      if (!(error instanceof NoSpaceForEntry)) throw error;
+      if (!isUndoable(error)) throw error;
       this.#postpone(waiting, error);
       return { count, replyBytes: 0 };
     }
   }
 
-  /** Undoes the open entry, in which this operation has run out of disk space. All of them run again, in their order (rule S14). */
-  #postpone(waiting: WaitingOperation, { isTooLarge }: NoSpaceForEntry): void {
+  /** Undoes the open entry, in which this operation has run out of disk space or met damage. All of them run again, in their order (rule S14). */
+  #postpone(waiting: WaitingOperation, error: NoSpaceForEntry | PageDamagedError): void {
     const { operation, shortages = 0 } = waiting;
     const singles = operation.type === 'run' ? operation.run.slice(this.#cursor?.done ?? 0).singles() : [];
     const [culprit = waiting, ...later] = singles.map((run) => waitingPart(waiting, run));
-    const round = this.#undoOpen();
+    const isDamage = error instanceof PageDamagedError;
+    const relief = isDamage || error.isTooLarge ? undefined : RELIEFS[shortages];
+    const verdict = isDamage
+      ? { outcome: this.#outcomeOfDamage(error) }
+      : relief
+        ? { shortages: shortages + 1 }
+        : { outcome: NO_DISK_SPACE };
+    const round = this.#undoOpen(isDamage ? error.page : NO_PAGE);
     this.#cursor = null;
-    for (const each of [{ ...culprit, shortages: isTooLarge ? Infinity : shortages + 1 }, ...later])
+    for (const each of [{ ...culprit, ...verdict }, ...later])
       round.waiters.push((failure) => (failure === UNDONE ? this.onUndone(each) : each.done(failure ?? UNDONE)));
-    this.#unfit = { round, relief: isTooLarge ? undefined : RELIEFS[shortages] };
+    this.#unfit = { round, relief };
     this.#roomBytes = 0;
     this.#replica.wake();
+  }
+
+  /** Undefined if the upkeep at the start of the entry has met it, so that the operation can run again without that. */
+  #outcomeOfDamage(error: PageDamagedError): Outcome | undefined {
+    const { state } = this.#replica;
+    if (this.#isBeginning) state.pauseUpkeep();
+    const mayRepeat = this.#isBeginning && state.featureLevel > 1;
+    this.#isBeginning = false;
+    if (mayRepeat) return undefined;
+    return this.#parts.damageKeeper.expectsHandover ? HANDING_OVER : { type: 'replied', reply: damagedDisk(error) };
   }
 
   #executeOne(waiting: WaitingOperation, operation: Operation, isArriving: boolean): number {
@@ -238,6 +262,7 @@ export class Leader implements ReplicaComponent {
   }
 
   #outcomeOf(waiting: WaitingOperation, reply: Reply): Outcome {
+    if (reply === READ_ELSEWHERE) return HANDING_OVER;
     if (reply !== REPLY_UNWANTED) {
       this.#grants.spend(waiting, encodedBytes(reply));
       return { type: 'replied', reply };
@@ -330,7 +355,11 @@ export class Leader implements ReplicaComponent {
 
   #read(command: Command, replyBytesMax?: number): Reply {
     const { state } = this.#replica;
-    return state.read(command, this.#timeForRead(command), replyBytesMax);
+    const nowMs = this.#timeForRead(command);
+    const { damageCount } = state.pages.cache;
+    const reply = state.read(command, nowMs, replyBytesMax);
+    if (state.pages.cache.damageCount === damageCount || reply.type !== 'error') return reply;
+    return this.#parts.damageKeeper.expectsHandover ? READ_ELSEWHERE : reply;
   }
 
   /** An expired key is deleted by a log entry before any client learns that it is gone (rule S13). */
@@ -406,6 +435,7 @@ export class Leader implements ReplicaComponent {
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();
     this.#readTimeMs = null;
+    this.#isBeginning = true;
     state.drafts.begin({
       term: this.round.term,
       index: lastIndex + unproposed + 1,
@@ -416,11 +446,12 @@ export class Leader implements ReplicaComponent {
       evictionBytes,
       room: this.#parts.volume.entryRoom,
     });
+    this.#isBeginning = false;
   }
 
   /** A bug in a command must not stop the leader: the client would send the command to the next one, and stop that, too. */
   #failed(error: unknown): Reply {
-    if (error instanceof NoSpaceForEntry) throw error;
+    if (isUndoable(error)) throw error;
     const message = errorMessage(error);
     if (isPageError(error)) {
       this.#isAccepting = false;
@@ -435,14 +466,25 @@ export class Leader implements ReplicaComponent {
   }
 
   /** The caller must end the round. */
-  #undoOpen(): Round {
+  #undoOpen(damagedPage = NO_PAGE): Round {
     this.#cursor?.endPart();
     const { round } = this;
     this.#current = null;
-    this.#replica.state.drafts.undo(0);
-    this.#replica.state.recheckWaiters();
+    this.#undo(0, damagedPage);
+    if (!this.#replica.isBroken) this.#replica.state.recheckWaiters();
     this.onStateChanged();
     return round;
+  }
+
+  /** See `Drafts.undo`. */
+  #undo(sealedCount?: number, damagedPage = NO_PAGE): void {
+    try {
+      if (!this.#replica.isBroken) this.#replica.state.drafts.undo(sealedCount, damagedPage);
+    } catch (error) {
+      if (!isPageError(error)) throw error;
+      this.#isAccepting = false;
+      this.#replica.onPagesFailed(error);
+    }
   }
 
   #runSlowly(script: Command, waiting: WaitingOperation): void {
@@ -464,12 +506,12 @@ export class Leader implements ReplicaComponent {
     this.#cancelScript = watchdog.runSlowly(resume, (result, hasEnded, error) => {
       this.#cancelScript = null;
       reply = result;
-      if (error instanceof NoSpaceForEntry) {
+      if (isUndoable(error)) {
         waiters.splice(waiters.indexOf(finish), 1);
         this.#postpone(waiting, error);
       } else if (isPageError(error)) this.#failed(error);
       // The round stays, like one of reads.
-      else if (!hasEnded) state.drafts.undo(0);
+      else if (!hasEnded) this.#undo(0);
       this.onStateChanged();
       this.#replica.wake();
     });
@@ -532,7 +574,7 @@ export class Leader implements ReplicaComponent {
     const rounds = this.#takeRounds(0);
     const nowMs = this.#clock.monotonicMs();
     [this.#term, this.#isAccepting] = [null, false];
-    this.#replica.state.drafts.undo();
+    this.#undo();
     // An entry confirms the reads before it.
     let reads: Round['waiters'] = [];
     for (const round of rounds) {
@@ -621,7 +663,7 @@ export class Leader implements ReplicaComponent {
     this.#roomBytes = 0;
     if (answer?.type === 'refused' && answer.reason === 'busy') return false;
     const rounds = this.#takeRounds(position);
-    this.#replica.state.drafts.undo(rounds.filter(({ entry }) => entry).length);
+    this.#undo(rounds.filter(({ entry }) => entry).length);
     this.onStateChanged();
     for (const each of rounds) each.end(UNDONE);
     return false;
@@ -684,4 +726,8 @@ export class Leader implements ReplicaComponent {
     if (this.#term !== null) this.#resign();
     this.#orphans.endAll({ type: 'unknown', message });
   }
+}
+
+function isUndoable(error: unknown): error is NoSpaceForEntry | PageDamagedError {
+  return error instanceof NoSpaceForEntry || error instanceof PageDamagedError;
 }

@@ -1,7 +1,7 @@
 /** What waits to be run by the leader, and how much room it needs. */
 import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
-import type { OrderedRun, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
+import type { OrderedRun, Outcome, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
 import type { Command } from '../../store/command.ts';
 import type { Run } from '../../store/run.ts';
 import { forPart } from '../calls/command-service.ts';
@@ -20,8 +20,10 @@ export interface WaitingOperation {
   /** Who forwarded it to this member. */
   readonly origin?: Origin;
   readonly ticket?: Ticket | undefined;
-  /** How often it was undone for lack of disk space; infinite if waiting can't help. */
+  /** How often it was undone for lack of disk space. */
   readonly shortages?: number;
+  /** It was undone for good, and only waits to get this in its turn. */
+  readonly outcome?: Outcome | undefined;
 }
 
 /** Only for an operation with a ticket. */

@@ -27,6 +27,12 @@ export const UNDONE: Outcome & Failure = {
   message: 'the leader could not replicate the command',
 };
 
+export const HANDING_OVER: Outcome = {
+  type: 'refused',
+  code: 'LOADING',
+  message: 'the leader has found a damaged page, and hands over',
+};
+
 /** The operations of one entry, and the reads between them; or only reads. */
 export class Round {
   readonly term: number;

@@ -21,7 +21,8 @@ export async function setTimeBack(replica: Replica, leader: Leader, callerMs: nu
   if (Math.abs(callerMs - (ahead?.clockMs ?? replica.timeMs())) > CALLER_OFFSET_MS_MAX) return refuse('clocks-differ');
   if (!ahead) return succeed(0);
   if (!isSettable(replica)) return refuse('time-not-settable');
-  if (!leader.isReady) return refuse('busy');
+  // Its entry changes every deadline, so it would stop at a damaged page.
+  if (!leader.isReady || replica.state.pages.cache.damaged.size > 0) return refuse('busy');
   return new Promise((resolve) =>
     leader.whenAlone((isAlone) => (isAlone ? propose(replica, leader, resolve) : resolve(refuse('not-leader')))),
   );

@@ -202,6 +202,8 @@ export type PeerFrame =
   | SubscribersAnswer
   | MemoryFrame
   | VolumeFrame
+  | HealthFrame
+  | DigestFrame
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   | StandbyScriptFrame
@@ -230,6 +232,27 @@ export interface VolumeFrame {
   readonly isBinding: boolean;
 }
 
+/** `stopped`: it applies no entries. `congested`: it soon takes none either. The order defines their codes. */
+const healths = ['intact', 'damaged', 'stopped', 'congested', 'repairing'] as const;
+
+/** See src/member/integrity/damage-keeper.ts. Since release 0.6.0. */
+export interface HealthFrame {
+  readonly type: 'health';
+  readonly health: (typeof healths)[number];
+  readonly wantsRepair: boolean;
+}
+
+/** See src/member/integrity/digest-votes.ts. From feature level 5 on. */
+export interface DigestFrame {
+  readonly type: 'digest';
+  readonly stateHash: string;
+  /** Empty if the sender has met damage. */
+  readonly digest: string;
+  /** Only for a member with another digest: four bytes for each record, and some keys that differ. */
+  readonly checksums: Buffer;
+  readonly keys: readonly string[];
+}
+
 const NO_REQUEST = 0;
 
 const typeCodes = {
@@ -256,6 +279,8 @@ const typeCodes = {
   'standby-script': 21,
   'catch-up': 24,
   volume: 25,
+  health: 26,
+  digest: 27,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -346,6 +371,13 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'subscribers-answer':
       writer.uint53(frame.request).boolean(frame.isKnown);
+      return;
+    case 'health':
+      writer.uint8(healths.indexOf(frame.health)).boolean(frame.wantsRepair);
+      return;
+    case 'digest':
+      writer.text(frame.stateHash).text(frame.digest).bytes(frame.checksums).uint8(frame.keys.length);
+      for (const key of frame.keys) writer.text(key);
       return;
     case 'volume':
       writer.float64(frame.spareBytes).boolean(frame.isFull).boolean(frame.isBinding);
@@ -452,6 +484,10 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'key-uses', bytes: reader.raw(reader.remaining) };
     case typeCodes['standby-script']:
       return { type: 'standby-script', index: reader.uint53(), bytes: reader.raw(reader.remaining) };
+    case typeCodes.health:
+      return readHealth(reader);
+    case typeCodes.digest:
+      return readDigest(reader);
     case typeCodes.volume:
       return { type: 'volume', spareBytes: readAmount(reader), isFull: reader.boolean(), isBinding: reader.boolean() };
     case typeCodes.busy:
@@ -488,6 +524,17 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
     default:
       throw new MalformedBytesError(`peer frame type ${code} is unknown`);
   }
+}
+
+function readHealth(reader: ByteReader): HealthFrame {
+  const health = healths[reader.uint8()];
+  if (!health) throw new MalformedBytesError('unknown health of a member');
+  return { type: 'health', health, wantsRepair: reader.boolean() };
+}
+
+function readDigest(reader: ByteReader): DigestFrame {
+  const [stateHash, digest, checksums] = [reader.text(), reader.text(), Buffer.from(reader.bytes())];
+  return { type: 'digest', stateHash, digest, checksums, keys: Array.from({ length: reader.uint8() }, () => reader.text()) };
 }
 
 function readMemory(reader: ByteReader): MemoryFrame {

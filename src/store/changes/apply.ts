@@ -27,6 +27,7 @@ import { LIBRARY_ELEMENTS } from '../pace.ts';
 import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
 import { sweep } from '../sweeps.ts';
+import { applyLoss, readLoss } from '../content/loss.ts';
 
 /**
  * @param outcomes receives those of forwarded operations; null if nobody waits for them
@@ -89,6 +90,7 @@ function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeRea
   }
   const before = keyspace.held(key);
   if (kind === CHANGE.patch) {
+    if (keyspace.mayLack?.(key.position) === true) known(before);
     let value = before?.type === 'string' ? before.string : EMPTY_VALUE;
     for (let left = reader.number(); left > 0; left -= 1)
       value = writeIntoValue(value, reader.number(), reader.bytes(), keyspace.pages);
@@ -137,7 +139,7 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
     case CHANGE.remove:
     case CHANGE.expire:
     case CHANGE.evict:
-      known(keyspace.discard(readKey(reader), kind));
+      known(keyspace.discard(readKey(reader), kind) ?? keyspace.mayLack);
       if (kind === CHANGE.expire) keyspace.expiredKeys += 1;
       return;
     case CHANGE.move:
@@ -235,6 +237,9 @@ function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): voi
       if (!sweep(keyspace, readKey(reader), reader.number()))
         throw new MalformedBytesError('a change sweeps a key that is not a large sorted set');
       return;
+    case CHANGE.giveUp:
+      applyLoss(keyspace, readLoss(readDatabase(reader), reader));
+      return;
     case CHANGE.announce:
       keyspace.announce(readAnnouncement(reader));
       return;
@@ -254,6 +259,8 @@ export function readAnnouncement(reader: ChangeReader): Announcement {
       return { type, waiter: readWaiter(reader), reply: readReply(new ByteReader(reader.bytes())) };
     case 'forgotten':
       return { type, waiter: readWaiter(reader) };
+    case 'check':
+      return { type, text: reader.text() };
     case 'slots':
       return { type };
     case 'space':

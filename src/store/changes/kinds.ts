@@ -73,6 +73,8 @@ export const CHANGE = {
   setTimeBack: 44,
   /** Key, number of records: removes the leftovers among them from a sorted set (sweeps.ts). From feature level 4 on. */
   sweep: 45,
+  /** Database, and what its damaged pages held (content/loss.ts). From feature level 5 on. */
+  giveUp: 46,
 } as const;
 
 /** The edits of one tree, which end with `end`. */
@@ -93,4 +95,4 @@ export const EDIT = {
 } as const;
 
 /** The order defines their codes. */
-export const ANNOUNCEMENTS = ['event', 'message', 'served', 'forgotten', 'slots', 'space', 'stream'] as const;
+export const ANNOUNCEMENTS = ['event', 'message', 'served', 'forgotten', 'slots', 'space', 'stream', 'check'] as const;

@@ -180,6 +180,9 @@ export class ChangeRecorder {
       case 'forgotten':
         this.#waiter(announcement.waiter);
         return;
+      case 'check':
+        out.text(announcement.text);
+        return;
       case 'slots':
         return;
       case 'space':

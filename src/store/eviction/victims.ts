@@ -1,11 +1,12 @@
 /** Chooses the keys to evict: it ranks a sample of the keys that may be evicted, and takes the worst of it. */
 import type { Database } from '../database.ts';
-import { placesFrom } from '../../pages/cursor.ts';
+import { Cursor } from '../../pages/cursor.ts';
 import { Entry, entryBytes } from '../entry.ts';
 import { drawFrom, Key, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import type { Use } from './key-usage.ts';
 import type { EvictionSettings } from './settings.ts';
+import { unlessDamaged } from '../../pages/page-file.ts';
 
 const SAMPLE_KEYS = 256;
 const VICTIMS_SHARE = 1 / 8;
@@ -76,7 +77,7 @@ export class Victims {
   /** Null if the key must not be evicted. One that is on its way to or from another shard stays as it is (rule S25). */
   #candidate(key: Key): Candidate | null {
     const keyspace = this.#keyspace;
-    const entry = keyspace.held(key);
+    const entry = unlessDamaged(undefined, () => keyspace.held(key));
     if (!entry || !this.#covers(key, entry.deadlineMs !== null) || keyspace.shard?.serves(slotAt(key.position)) === false)
       return null;
     const use = keyspace.usage?.of(key, keyspace.nowMs);
@@ -96,7 +97,7 @@ export class Victims {
     if (!this.#listed) return null;
     let bytes = 0;
     for (const [name, key] of this.#listed) {
-      const entry = this.#keyspace.held(key);
+      const entry = unlessDamaged(undefined, () => this.#keyspace.held(key));
       const hasDeadline = entry?.deadlineMs !== null;
       if (entry && this.#covers(key, hasDeadline)) bytes += entryBytes(key.bytes.length, entry.length, hasDeadline);
       else this.#listed.delete(name);
@@ -128,11 +129,12 @@ export class Victims {
   /** Adds matching keys from a rank on, until there are `keysMax`. Returns how many records it has looked at. */
   #collect({ records, number }: Database, rank: number, recordsMax: number, keys: Key[], keysMax: number): number {
     let seen = 0;
-    for (const place of placesFrom(records, rank)) {
+    for (const cursor = new Cursor(records, rank); cursor.rank + 1 < records.size;) {
       if (keys.length >= keysMax || seen++ >= recordsMax) break;
       if (seen % 16 === 1) this.#keyspace.pace.count(2);
-      const entry = new Entry(place, records.pages);
-      if (this.settings.filter.matches(entry, entry.deadlineMs !== null)) keys.push(new Key(entry.key, number, entry.position));
+      const entry = unlessDamaged(null, () => (cursor.next() ? new Entry(cursor, records.pages) : null));
+      if (entry && this.settings.filter.matches(entry, entry.deadlineMs !== null))
+        keys.push(new Key(entry.key, number, entry.position));
     }
     return seen;
   }

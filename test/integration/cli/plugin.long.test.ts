@@ -137,6 +137,19 @@ describe('members', () => {
   });
 });
 
+test('check waits for a new pass each time, and gives up nothing of intact members', async () => {
+  const ends = new Set<unknown>();
+  for (const turn of [1, 2]) {
+    const { code, out } = await run(['check', 'orders']);
+    expect([code, out]).toEqual([0, 'orders: all pages are intact, and all members have the same content\n']);
+    expect(ends.add((await cluster.status(await follower()))?.check?.comparedAt).size).toBe(turn);
+  }
+  expect(await run(['check', 'orders', '--give-up-damaged-keys'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('nothing was changed'),
+  });
+});
+
 describe('promote', () => {
   test('transfers leadership, and prints the previous leader', async () => {
     const before = await cluster.leader();

@@ -5,7 +5,7 @@ import type { ShardStep } from '../../../src/store/shard/steps.ts';
 import { present } from '../../../src/base/assert.ts';
 import { countSlots, otherSlots, SLOTS, slotsText, slotsWithout } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';
-import { checkRest } from '../final-state-checker.ts';
+import { checkPages, checkRest } from '../final-state-checker.ts';
 import { digestOf } from '../replay-checker.ts';
 import type { Machine } from '../machine.ts';
 import type { Moment, ShardedCluster } from './cluster.ts';
@@ -217,6 +217,7 @@ function checkShard(cluster: ShardedCluster, shard: number): void {
       status,
       appliedIndex,
       stateHash: state.stateHash + digestOf(build.keyspaceChunks(content, true)),
+      digest: checkPages(name, state),
       openCalls: node?.admission.calls ?? 0,
     };
   });

@@ -11,6 +11,7 @@ import {
   EXIT_FORBIDDEN,
   EXIT_NOT_FOUND,
   EXIT_UNREACHABLE,
+  EXIT_DAMAGED,
   EXIT_USAGE,
 } from '../../../src/system/command.ts';
 import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
@@ -192,7 +193,7 @@ describe('docs/reference/errors.md', () => {
   });
 
   test('lists the exit codes of the command line', () => {
-    const codes = [EXIT_DONE, EXIT_FAILED, EXIT_USAGE, EXIT_NOT_FOUND, EXIT_FORBIDDEN, EXIT_UNREACHABLE];
+    const codes = [EXIT_DONE, EXIT_FAILED, EXIT_USAGE, EXIT_NOT_FOUND, EXIT_FORBIDDEN, EXIT_UNREACHABLE, EXIT_DAMAGED];
     expect(wordsUnder(page, 'Exit codes of the command line')).toEqual(codes.map(String));
   });
 });
@@ -228,6 +229,8 @@ describe('docs/reference/configuration.md, admin calls', () => {
         transferLeadership: took,
         raiseFeatureLevel: took,
         setTimeBack: took,
+        check: took,
+        giveUp: took,
         podDeleted: took,
         storeDirectory: took,
         moveSlots: took,

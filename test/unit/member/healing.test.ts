@@ -105,8 +105,7 @@ describe('S11: damage that cannot hide a vote', () => {
     void serving.takeSnapshot().then(() => (taken = true));
     await group.until('a snapshot is taken', () => taken);
     await group.stop(victim);
-    const [snapshot] = (await victim.disk.list('current/snapshots')).filter((name) => name.endsWith('.checkpoint'));
-    victim.disk.flipBit(`current/snapshots/${present(snapshot, 'a checkpoint')}`, 200, 1);
+    for (const name of await victim.disk.list('current/snapshots')) victim.disk.flipBit(`current/snapshots/${name}`, 200, 1);
     await group.start(victim);
     expect(victim.node?.halt).toBeNull();
     expect(group.servingOf(victim).replica).toMatchObject({ appliedIndex: 0, status: { healing: true } });

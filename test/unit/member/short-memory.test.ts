@@ -4,7 +4,7 @@ import { present } from '../../../src/base/assert.ts';
 import { CHECKPOINT_LEVEL } from '../../../src/disk/saved-states.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import { SMALL_CACHE_BYTES } from '../../support/memory-pages.ts';
-import { stateProblems } from '../../support/page-audit.ts';
+import { stateProblems } from '../../support/state-problems.ts';
 
 test('S17: writes keep their speed while a snapshot hangs', async () => {
   let snapshotWait = Promise.resolve();

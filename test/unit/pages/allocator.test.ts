@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Allocator, EXTENT_PAGES } from '../../../src/pages/allocator.ts';
+import { Bitmap } from '../../../src/pages/bitmap.ts';
 
 test('new pages fill a free extent before the gaps, but never one beyond the room of the volume', () => {
   const allocator = new Allocator();
@@ -9,4 +10,14 @@ test('new pages fill a free extent before the gaps, but never one beyond the roo
   allocator.extentsEnd = 4.5 * EXTENT_PAGES;
   const extent = Array.from({ length: EXTENT_PAGES }, (_, at) => 3 * EXTENT_PAGES + at);
   expect(Array.from({ length: EXTENT_PAGES + 3 }, () => allocator.allocate())).toEqual([...extent, 5, 70, 4 * EXTENT_PAGES]);
+});
+
+test('many pages are taken and freed at once like one by one', () => {
+  const [allocator, pages] = [new Allocator(), new Bitmap()];
+  for (let number = 1; number < 5000; number += 1) if (number !== 4000) pages.add(number);
+  allocator.changeAll('take', pages);
+  expect([allocator.allocate(), allocator.allocate(), allocator.count]).toEqual([4000, 5000, 5000]);
+  expect(() => allocator.changeAll('take', pages)).toThrow('one owner');
+  allocator.changeAll('free', pages);
+  expect([allocator.count, allocator.lowestFree, allocator.end]).toEqual([2, 1, 5001]);
 });

@@ -12,11 +12,14 @@ import { PageStore } from '../../../src/pages/page-store.ts';
 import { Pages } from '../../../src/pages/pages.ts';
 import type { PagesImage, Pin } from '../../../src/pages/pages.ts';
 import type { TreeRoot } from '../../../src/pages/tree.ts';
-import { ElementTree, weighElement } from '../../../src/store/element-tree.ts';
-import { pageProblems } from '../../support/page-audit.ts';
+import { ElementTree, longValueAt, OUTSIDE, weighElement } from '../../../src/store/element-tree.ts';
+import { pageProblems } from '../../support/state-problems.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { tidy } from '../../../src/pages/tidy.ts';
 import type { Bookmark } from '../../../src/pages/tidy.ts';
+import { TREE_START, walkBlob, walkTree } from '../../../src/pages/walk.ts';
+import { restOfKey } from '../../../src/pages/leaf.ts';
+import type { BadPage, Reading } from '../../../src/pages/walk.ts';
 
 interface Item {
   readonly order: number;
@@ -63,6 +66,21 @@ function check(pages: Pages, { roots, blob, sorted, sequence, bytes }: Version):
   const stored = Buffer.alloc(blob.length, 1);
   readBlob(pages, blob, 0, blob.length, stored, 0);
   expect(stored.equals(bytes)).toBe(true);
+}
+
+function* walk(pages: Pages, { roots, blob }: Version, gap: (bad: BadPage) => void): Reading<void> {
+  const blobs = [blob];
+  for (const root of roots) {
+    yield* walkTree(new ElementTree(pages, root).records, TREE_START, {
+      gap,
+      record: (place) => {
+        if (place.hasLongKey) blobs.push(restOfKey(place.bytes, place.keyStart));
+        if (place.tag === OUTSIDE) blobs.push(longValueAt(pages, place).blob);
+        return true;
+      },
+    });
+  }
+  for (const each of blobs) yield* walkBlob(each, 0, { gap, piece: () => true });
 }
 
 class Changes {
@@ -321,7 +339,7 @@ class Run {
     for (const { pages } of this.#forks.splice(0)) pages.end();
     const [pages, version] = [this.#pages, this.#version];
     check(pages, version);
-    expect(pageProblems(pages, [...version.roots, version.blob.root], this.#durable ? 1 : 0)).toEqual([]);
+    expect(pageProblems(pages, (gap) => walk(pages, version, gap), this.#durable ? 1 : 0)).toEqual([]);
     const [tree, list] = version.roots.map((root) => new ElementTree(pages, root));
     const copy = ElementTree.temporary(pages);
     for (const { order, key, value } of version.sorted) copy.set(order, key, value);

@@ -37,6 +37,8 @@ async function listen(requestMs?: number): Promise<void> {
       transferLeadership: took,
       raiseFeatureLevel: took,
       setTimeBack: took,
+      check: took,
+      giveUp: took,
       podDeleted: took,
       storeDirectory: took,
       moveSlots: took,

@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import type { SealedEntry } from '../../../src/store/drafts.ts';
 import { restore, snapshotOf, stateAt } from './driver.ts';
 import { DATA_BYTES_MAX, Operations, supervised } from './random-operations.ts';
-import { stateProblems } from '../../support/page-audit.ts';
+import { stateProblems } from '../../support/state-problems.ts';
 
 describe.each([
   { level: 4, seeds: [1, 2] },

@@ -14,7 +14,7 @@ import { StateMachineRestorer } from '../../../../src/store/state-machine.ts';
 import type { StateMachine } from '../../../../src/store/state-machine.ts';
 import { SMALL_CACHE_BYTES } from '../../../support/memory-pages.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
-import { stateProblems } from '../../../support/page-audit.ts';
+import { stateProblems } from '../../../support/state-problems.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import { ManualClock } from '../../disk/manual-clock.ts';
 import { CLUSTER } from '../../disk/member.ts';

@@ -67,7 +67,7 @@ describe('the scrubber', () => {
       .takeSnapshot()
       .then(() => (taken = true));
     await group.until('a snapshot is taken', () => taken);
-    const [snapshot] = (await member.disk.list('current/snapshots')).filter((name) => name.endsWith('.checkpoint'));
+    const snapshot = (await member.disk.list('current/snapshots')).findLast((name) => name.endsWith('.checkpoint'));
     member.disk.flipBit(`current/snapshots/${present(snapshot, 'a checkpoint')}`, 200, 2);
     await group.time.advance(SCRUB_FIRST_MS + PASS_MS);
     expect(group.servingOf(member).scrubber.damagesFound).toBe(1);

@@ -6,7 +6,7 @@ import { describeNode } from '../../../../src/member/describe.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
-import { stateProblems } from '../../../support/page-audit.ts';
+import { stateProblems } from '../../../support/state-problems.ts';
 
 const MIB = 2 ** 20;
 const DOCUMENT = 'd'.repeat(2100);

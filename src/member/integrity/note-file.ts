@@ -1,0 +1,51 @@
+/** A small JSON file in the member's folder that only saves work. If it is lost or damaged, or the disk is full, nothing else fails. */
+import type { z } from 'zod';
+import { Semaphore } from '../../base/semaphore.ts';
+import { CURRENT_FOLDER } from '../../disk/data-folder.ts';
+import { DiskError } from '../../disk/disk.ts';
+import type { Disk } from '../../disk/disk.ts';
+import { pathIn, readWholeFile, writeDurably } from '../../disk/durable-file.ts';
+import { parsedJson } from '../../store/content/check-note.ts';
+import type { Log } from '../log.ts';
+
+export class NoteFile<Note> {
+  readonly #disk: Disk;
+  readonly #name: string;
+  readonly #schema: z.ZodType<Note>;
+  readonly #log: Log;
+  readonly #turns = new Semaphore(1);
+
+  constructor(disk: Disk, name: string, schema: z.ZodType<Note>, log: Log) {
+    [this.#disk, this.#name, this.#schema, this.#log] = [disk, name, schema, log];
+  }
+
+  read(): Promise<Note | null> {
+    return this.#use(async (path) =>
+      (await this.#disk.exists(path)) ? parsedJson(this.#schema, (await readWholeFile(this.#disk, path)).toString()) : null,
+    );
+  }
+
+  /** @param note null deletes the file */
+  async write(note: Note | null): Promise<void> {
+    await this.#use((path) =>
+      note === null
+        ? this.#disk.remove(path)
+        : writeDurably(this.#disk, CURRENT_FOLDER, this.#name, Buffer.from(JSON.stringify(note))),
+    );
+  }
+
+  /** Waits for the writes so far. */
+  drain(): Promise<void> {
+    return this.#turns.run(async () => undefined);
+  }
+
+  async #use<Value>(act: (path: string) => Promise<Value>): Promise<Value | null> {
+    try {
+      return await this.#turns.run(() => act(pathIn(CURRENT_FOLDER, this.#name)));
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#log.warn({ event: 'scrub-failed', error: error.message }, 'failed to keep the progress or the result of a check');
+      return null;
+    }
+  }
+}

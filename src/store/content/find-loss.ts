@@ -1,0 +1,95 @@
+/** Works out a `Loss`. What a damaged page holds can't change, so a slow walk through a fork finds all of it, apart from the final ranks. */
+import { SLOTS } from '../../base/slots.ts';
+import type { Place } from '../../pages/place.ts';
+import type { Tree } from '../../pages/tree.ts';
+import { readAtOnce } from '../../pages/walk-reads.ts';
+import { TREE_START, walkTree } from '../../pages/walk.ts';
+import type { Gap, Reading } from '../../pages/walk.ts';
+import { listedMsOf } from '../database.ts';
+import type { Database } from '../database.ts';
+import { orderOf } from '../deadlines.ts';
+import { entryBytes, KeyRecord } from '../entry.ts';
+import { Key, slotAt } from '../key.ts';
+import type { Listing, Loss } from './loss.ts';
+
+/** A loss is one entry, so the names in it are limited. */
+const NAME_BYTES_MAX = 2 * 1024 * 1024;
+const NAME_OVERHEAD_BYTES = 12;
+
+/** Null if none of its trees has a gap. Damage within a value doesn't count: deleting its key ends that. */
+export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' | null> {
+  const { number, records, deadlines, fieldDeadlines, tombstones } = database;
+  const readableBytes = new Float64Array(SLOTS);
+  const ofKeys = yield* gapsOf(records, (place) => {
+    const [record, slot] = [recordAt(place), slotAt(place.order)];
+    const listedBytes = listedMsOf(record) === null ? 0 : entryBytes(place.keyLength, 0, false);
+    readableBytes[slot] =
+      (readableBytes[slot] ?? 0) + entryBytes(place.keyLength, record.length, record.deadlineMs !== null) + listedBytes;
+  });
+  const [ranges, listings, unlistedKeys] = [[ofKeys], new Array<Listing>(), new Array<Buffer>()];
+  let nameBytes = 0;
+  const fits = (keyLength: number): boolean => (nameBytes += keyLength + NAME_OVERHEAD_BYTES) <= NAME_BYTES_MAX;
+  for (const { tree } of [deadlines, fieldDeadlines]) {
+    ranges.push(
+      yield* gapsOf(tree, (place) => {
+        const listing = { isOfFields: tree !== deadlines.tree, order: place.order, key: place.key(tree.pages) };
+        if (mayHold(ofKeys, new Key(listing.key, number).position) && fits(listing.key.length)) listings.push(listing);
+      }),
+    );
+  }
+  const [, ofDeadlines = [], ofFields = []] = ranges;
+  if (ofDeadlines.length + ofFields.length > 0) {
+    yield* gapsOf(records, (place) => {
+      const record = recordAt(place);
+      const isUnlisted = mayHold(ofDeadlines, record.deadlineMs) || mayHold(ofFields, listedMsOf(record));
+      if (isUnlisted && fits(place.keyLength)) unlistedKeys.push(place.key(records.pages));
+    });
+  }
+  let gapCount = ranges.flat().length;
+  for (const tree of tombstones.trees) gapCount += (yield* gapsOf(tree, () => undefined)).length;
+  if (gapCount === 0) return null;
+  const lost = Array.from(readableBytes, (bytes, slot) => [slot, database.bytesIn(slot) - bytes] as const).filter(
+    ([, bytes]) => bytes > 0,
+  );
+  return nameBytes > NAME_BYTES_MAX
+    ? 'too-large'
+    : { database: number, ranges, slotBytes: new Map(lost), listings, unlistedKeys };
+}
+
+/** With the ranks that its gaps have now; null if one of them is gone. */
+export function currentLoss(loss: Loss<Gap>, { trees }: Database): Loss<Gap> | null {
+  const ranges = loss.ranges.map((gaps, at) => gaps.flatMap((gap) => (trees[at] ? sameGapsIn(trees[at], gap) : [])));
+  return ranges.flat().length === loss.ranges.flat().length ? { ...loss, ranges } : null;
+}
+
+function sameGapsIn(tree: Tree, { from, page }: Gap): readonly Gap[] {
+  const found: Gap[] = [];
+  const gap = (each: Gap): void => {
+    if (each.page.number === page.number && each.page.stamp === page.stamp) found.push(each);
+  };
+  readAtOnce(
+    tree.pages,
+    walkTree(tree, { ...from, skip: 0 }, { gap, record: ({ order }) => found.length === 0 && order === from.order }),
+  );
+  return found;
+}
+
+function* gapsOf(tree: Tree, visit: (place: Place) => void): Reading<Gap[]> {
+  const gaps: Gap[] = [];
+  yield* walkTree(tree, TREE_START, {
+    gap: (gap) => gaps.push(gap),
+    record: (place) => {
+      visit(place);
+      return true;
+    },
+  });
+  return gaps;
+}
+
+function mayHold(gaps: readonly Gap[], order: number | null): boolean {
+  return order !== null && gaps.some(({ from, to }) => from.order <= orderOf(order) && orderOf(order) <= (to?.order ?? Infinity));
+}
+
+function recordAt({ tag, bytes, payloadStart, end, references }: Place): KeyRecord {
+  return new KeyRecord(tag, bytes, payloadStart, end, references);
+}
