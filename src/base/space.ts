@@ -72,6 +72,8 @@ export interface SpaceCopier extends SpaceWriter {
   bytesToCopy(row: RowName): number;
   /** The limit for the sum of `bytesToCopy` in one operation (rule S17). */
   readonly workingBytes: number;
+  /** Whether work that can continue in a later operation should end now, because the disk has little room for this entry (rule S17). */
+  readonly isEntryLarge: boolean;
 }
 
 export interface RowName {

@@ -160,6 +160,11 @@ export class SnapshotFiles {
     return (await this.#names()).length > 0;
   }
 
+  /** Whether a damaged file is newer than this one. @throws DiskError */
+  async hasLater({ header }: StoredSnapshot): Promise<boolean> {
+    return (await this.#names()).some((name) => Number.parseInt(name, 10) > header.base.index);
+  }
+
   /** Sorted by index, then by term, because the numbers in the names are padded. */
   async #names(): Promise<string[]> {
     return (await this.#disk.list(this.#folder)).filter((name) => name.endsWith(this.#suffix));

@@ -82,6 +82,8 @@ export class MemberPages {
         return { pages, state: await restoreState(saved.snapshots.chunks(source), clock, catalog, pages.store), source };
       const { keyspace, pin } = openCheckpoint(catalog, pages.store, await saved.checkpoints.whole(source));
       pages.checkpointPin = pin;
+      // What was written since the checkpoint may have taken the room that the log needs to open.
+      if (!(await saved.checkpoints.hasLater(source))) pages.store.trimFile();
       pages.#attemptedIndex = pages.#durableIndex = source.header.base.index;
       return { pages, state: new StateMachine(keyspace), source };
     } catch (error) {

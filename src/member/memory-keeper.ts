@@ -7,7 +7,6 @@ import type { MemberId } from '../base/ids.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import type { CoreStatus } from '../consensus/core.ts';
 import type { MemoryFrame } from '../net/peer/frame.ts';
-import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaComponent } from './replica-component.ts';
 import type { SnapshotTaker } from './snapshots/taker.ts';
@@ -46,7 +45,8 @@ export class MemoryKeeper implements ReplicaComponent {
 
   settle({ logMemoryBytes }: CoreStatus): void {
     const { budget, replica } = this.#parts;
-    budget.cacheableBytes = replica.state.pages.counts.own * PAGE_BYTES;
+    // The unused room in pages doesn't count, so that it never makes a long command fail.
+    budget.cacheableBytes = Math.min(replica.state.pages.store.usedBytes, replica.state.dataBytes);
     // The first parts of a long entry stay until its last one is applied.
     budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes));
   }

@@ -112,7 +112,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   };
   const { totalBytes } = await disk.space();
   if (totalBytes > FILE_BYTES_MAX)
-    log.warn({ event: 'volume-too-large', totalBytes }, 'keys and values can use only 16 TiB of this volume; add shards for more');
+    log.warn(
+      { event: 'volume-too-large', totalBytes },
+      'keys and values can use only 16 TiB of this volume; add shards for more',
+    );
   const fitted = charged ? followingMemory(config, charged) : withinMachine(config, machineMemoryBytes());
   const node = new StorageNode({
     config: fitted,

@@ -27,7 +27,8 @@ function neededBytesOf(member: string): number {
   if (existsSync(config) && readFileSync(config, 'utf8').startsWith(CONFIG_HEADING)) return 0;
   const saved = filesIn(join(member, SNAPSHOTS_FOLDER));
   const segments = filesIn(join(member, WAL_FOLDER)).filter((path) => path.endsWith('.wal'));
-  if (segments.length === 0 || saved.some((path) => path.endsWith('.checkpoint'))) return 0;
+  // Without either kind of file, the log is still short.
+  if (saved.length === 0 || saved.some((path) => path.endsWith('.checkpoint'))) return 0;
   // All of the log may be new data.
   const dataBytes = segments.reduce((sum, path) => sum + sizeOf(path), Math.max(0, ...saved.map(sizeOf)));
   return freeBytesForPages(dataBytes) - sizeOf(join(member, PAGES_FILE));

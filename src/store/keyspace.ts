@@ -574,6 +574,11 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     if (fieldDeadlineMs !== null && fieldDeadlineMs !== before?.fieldDeadlineMs) this.expiry.expectField(fieldDeadlineMs);
   }
 
+  /** See `SpaceCopier`. Never if every member runs the entry. */
+  get isEntryLarge(): boolean {
+    return !this.budget.isFormat2 && this.entrySpace.isLarge;
+  }
+
   /** The memory that the open entry needs until its commit: its changes and their inverses. */
   get recordedBytes(): number {
     return (this.#undo?.memoryBytes ?? 0) + (this.changes?.out.length ?? 0);

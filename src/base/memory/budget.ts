@@ -53,7 +53,7 @@ export class MemoryBudget implements MemoryShares {
   measured: Measurement = { headroomBytes: Infinity, socketBytes: 0 };
   /** The most for the pool, with what it borrows. Much of it may be on the heap, whose limit is fixed at the start. */
   heapBoundBytes = Infinity;
-  /** The most that the cache could fill. */
+  /** What the cache needs to hold everything. */
   cacheableBytes = 0;
   /** The size of the cache now. */
   cacheBytes = 0;

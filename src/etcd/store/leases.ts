@@ -78,13 +78,20 @@ export function revoke(store: Store, id: bigint): void {
   remove(store, lease);
 }
 
-/** Returns the number of keys. */
-function remove(store: Store, lease: Lease): number {
+/** Returns the number of keys. @param mayPause if the disk has no room for all at once, the rest follows as after `removeSomeKeys` */
+function remove(store: Store, lease: Lease, mayPause = false): number {
   const { id } = lease;
   const count = keyCountOf(store, id);
   // One at a time, because copies of all keys could take as much memory as the data.
-  for (let [key] = keysOf(store, id); key; [key] = keysOf(store, id)) store.delete({ key, lease: id });
+  for (let [key] = keysOf(store, id); key; [key] = keysOf(store, id)) {
+    store.delete({ key, lease: id });
+    if (mayPause && store.space.isEntryLarge) break;
+  }
   store.endRevision();
+  if (keyCountOf(store, id) > 0) {
+    reschedule(store, { ...lease, ttlSeconds: 0 }, lease.deadlineMs);
+    return count;
+  }
   store.space.table('deadlines').delete(deadlineKey(lease));
   store.space.table('leases').delete(leaseKey(id));
   return count;
@@ -101,13 +108,13 @@ export function expire(store: Store, leadership: number): void {
     store.setNumber('leadership', leadership);
     store.setNumber('leaderSinceMs', timeMs);
   }
-  for (let rows = 0; rows < EXPIRY_STEP_ROWS; rows += 1) {
+  for (let rows = 0; rows < EXPIRY_STEP_ROWS && (rows === 0 || !store.space.isEntryLarge); rows += 1) {
     const first = store.space.table('deadlines').at(0)?.key;
     const lease = first && findLease(store, first.readBigInt64BE(NUMBER_BYTES));
     if (!lease || lease.deadlineMs > timeMs) return;
     const extendedMs = expiryMs(store, lease);
     if (extendedMs > timeMs) reschedule(store, lease, extendedMs);
-    else if (store.reserveHistory(keysOf(store, lease.id))) rows += remove(store, lease);
+    else if (store.reserveHistory(keysOf(store, lease.id))) rows += remove(store, lease, true);
     else {
       if (rows === 0) removeSomeKeys(store, lease);
       return;
@@ -123,6 +130,7 @@ function removeSomeKeys(store: Store, lease: Lease): void {
   for (let [key] = keysOf(store, id); key && leftBytes > 0; [key] = keysOf(store, id)) {
     leftBytes -= store.bytesToReplace(key);
     store.delete({ key, lease: id });
+    if (store.space.isEntryLarge) break;
   }
   store.endRevision();
 }

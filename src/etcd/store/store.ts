@@ -264,6 +264,7 @@ export class Store extends StoreView {
       this.space.table('replaced').delete(replacedKey(change.value.subarray(1), revision));
       if (revision < compactRevision) changes.delete(change.key);
       else trimmed += 1;
+      if (this.space.isEntryLarge) break;
     }
     this.setNumber('trimmed', trimmed);
   }

@@ -188,7 +188,9 @@ class Attempt {
   }
 
   async #enter(phase: 'throttled' | 'sealed'): Promise<void> {
-    replyOf(await this.#shards.commitStep({ type: 'phase', epoch: this.#outgoing.epoch, phase }));
+    const outcome = await this.#shards.commitStep({ type: 'phase', epoch: this.#outgoing.epoch, phase });
+    // A refusal of the own shard says nothing about the target.
+    replyOf(outcome.type === 'refused' ? failure(outcome.message) : outcome);
   }
 
   async #send(step: ShardStep, payload: Buffer = NO_BYTES): Promise<Outcome> {

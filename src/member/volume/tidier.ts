@@ -114,7 +114,7 @@ export class Tidier {
     if (replica.isStopped) return;
     const { own } = pages.counts;
     // Few leaves in each branch only become neighbours once their branches are joined, so such a tree needs another pass.
-    if (own > before / 8) {
+    if (own >= before / 8) {
       pages.looseness.slackBytes =
         Math.max(0, pages.looseness.slackBytes - earlier.slackBytes) + Math.min(slackBytes, (own * PAGE_BYTES) / 4);
       pages.looseness.releasedBytes -= earlier.releasedBytes;

@@ -22,11 +22,12 @@ const OVERDRAFT_STEPS = 2;
 /** After waiting this long, a member reports that it can't write. It allows a checkpoint in progress the longer time. */
 const STOPPED_MS = 3000;
 const SAVING_STOPPED_MS = 30_000;
+const OVERFLOW_RETRY_MS = 30_000;
 
 /** What to free for an operation that didn't fit: the old log and pages, or also what copies hold. */
 export type Relief = 'checkpoint' | 'copies';
 
-/** An entry whose pages fitted neither the disk nor the cache. It is tried again with more room. */
+/** An entry whose pages fitted neither the disk nor the cache. It is tried again with more room, or after a while, because the fault may have passed. */
 export interface Overflow {
   readonly index: number;
   readonly roomBytes: number;
@@ -55,9 +56,11 @@ export class VolumeKeeper {
   /** An entry has had to wait since the last tick. */
   #hasDenied = false;
   #relief: Relief | null = null;
+  #overflow: Overflow | null;
 
   constructor(parts: VolumeKeeperParts) {
     this.#parts = parts;
+    this.#overflow = parts.overflow;
   }
 
   /** That of this member. */
@@ -98,7 +101,8 @@ export class VolumeKeeper {
 
   /** Whether the entry after the last applied one may be applied. */
   mayApply(): boolean {
-    const { account, overflow, replica } = this.#parts;
+    const { account, replica } = this.#parts;
+    const overflow = this.#overflow;
     this.roomBeforeBytes = account.pageRoomBytes;
     const wouldOverflow =
       overflow?.index === replica.appliedIndex + 1 && this.roomBeforeBytes < overflow.roomBytes + account.reserveBytes;
@@ -137,7 +141,9 @@ export class VolumeKeeper {
     void Promise.resolve()
       .then(() => taker.take())
       .then(() => {
-        if (this.#parts.account.pageRoomBytes > roomBytes) replica.wake();
+        if (this.#parts.account.pageRoomBytes <= roomBytes) return;
+        if (this.stopReason === null) this.#waitingSinceMs = null;
+        replica.wake();
       });
   }
 
@@ -186,6 +192,7 @@ export class VolumeKeeper {
     this.#hasDenied = false;
     this.#waitingSinceMs = isWaiting ? (this.#waitingSinceMs ?? nowMs) : null;
     const waitedMs = nowMs - (this.#waitingSinceMs ?? nowMs);
+    if (waitedMs >= OVERFLOW_RETRY_MS && !this.#parts.account.isOverdrawn) this.#overflow = null;
     const isStopped = waitedMs >= (taker.mayFreeSpace && this.stopReason === null ? SAVING_STOPPED_MS : STOPPED_MS);
     const reason = isStopped ? this.#cause : null;
     if (reason === this.stopReason) return;

@@ -84,7 +84,12 @@ export class Feed implements EntryListener {
 
   ping(): void {
     this.#append(PING);
-    if (this.#translator?.changedKeys) CommittedEntries.of(this.member.replica).renewForks();
+  }
+
+  /** Call this regularly. The fork holds all pages that were replaced or moved since it was taken. */
+  renewFork(): void {
+    if (this.#translator?.changedKeys || this.member.volume.copiesBytes > 0)
+      CommittedEntries.of(this.member.replica).renewForks();
   }
 
   onFork(keyspace: Keyspace): void {

@@ -197,6 +197,7 @@ export class Replicas {
       feed.ping();
     } else if (clock.monotonicMs() - this.#feedUsedAtMs > RESUME_MS_MAX) feed?.end('no replica is connected');
     if (feed?.hasEnded) this.#feed = null;
+    else feed?.renewFork();
     const isUsed = this.#feed !== null || this.#links.size + this.#waiting.size > 0;
     this.#cancelCheck = isUsed ? clock.schedule(PING_MS, () => this.#check()) : null;
   }

@@ -49,7 +49,10 @@ export function applyShardStep(keyspace: Keyspace, step: ShardStep, payload: Buf
   if (!shard) return errorReply('the shard has no directory yet');
   switch (step.type) {
     case 'sweep':
-      for (const key of keysIn(keyspace, shard.abandoned, KEYS_PER_SWEEP)) keyspace.remove(key);
+      for (const key of keysIn(keyspace, shard.abandoned, KEYS_PER_SWEEP)) {
+        keyspace.remove(key);
+        if (keyspace.isEntryLarge) break;
+      }
       return OK;
     case 'start':
       return start(keyspace, shard, step.target, joinRanges(step.slots));

@@ -33,6 +33,7 @@ interface ApplyContext {
   readonly shard: ShardState | null;
   readonly hashesChanges: boolean;
   readonly budget: Budget;
+  readonly isEntryLarge: boolean;
   announce(announcement: Announcement): void;
   noteRow(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void;
 }
@@ -225,6 +226,10 @@ class Writer extends View implements SpaceCopier {
     if (!this.#sharesRows) return COPIES_WITHOUT_SHARING * value.length;
     // A long value goes from page to page.
     return value instanceof LargeValue ? 0 : value.length;
+  }
+
+  get isEntryLarge(): boolean {
+    return this.#state.isEntryLarge;
   }
 
   get workingBytes(): number {

@@ -73,7 +73,8 @@ test('it names a damaged range and a damaged value, saves all else, and changes 
     expect.stringMatching(`^${lostCount} of the keys of database 0, in the slots`),
   ]);
   expect([saved.has('k7'), lostCount < 3]).toEqual([false, true]);
-  for (const [key, value] of saved) expect(value).toBe(key === 'long' ? valueOf(60).padEnd(80_000, '-') : valueOf(Number(key.slice(1))));
+  for (const [key, value] of saved)
+    expect(value).toBe(key === 'long' ? valueOf(60).padEnd(80_000, '-') : valueOf(Number(key.slice(1))));
   for (const [path, bytes] of files) expect(readFileSync(path).equals(bytes)).toBe(true);
 });
 

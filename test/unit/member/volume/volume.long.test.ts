@@ -2,6 +2,9 @@
 import { expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
+import { encode } from '../../../../src/etcd/messages/protobuf.ts';
+import type { Draft } from '../../../../src/etcd/messages/schema.ts';
+import { Operation } from '../../../../src/etcd/store/machine.ts';
 import { describeNode } from '../../../../src/member/describe.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
@@ -82,6 +85,7 @@ test('the leader refuses new data once the pages of a follower fill its smaller 
     code: 'OOM',
     message: `the disk of ${small.name} is full`,
   });
+  await group.time.advance(200);
   expect(statusOf(small)).toMatchObject({ ready: true, full: 'disk', keys: count });
   for (let at = 0; at < count / 2; at += 20) expect(await run('DEL', ...names('doc', at, 20))).toBe('20');
   await group.time.advance(200);
@@ -160,4 +164,50 @@ test('below feature level 4, the pages have a name that every release deletes at
   await finish(group, present(leader().node, 'it runs').raiseFeatureLevel(4));
   await finish(group, group.servingOf(leader()).takeSnapshot());
   expect(await pageFiles()).toEqual(['pages']);
+});
+
+test('a follower continues by itself once another program no longer takes the room for an entry', async () => {
+  const { group, run, volumeOf, statusOf } = await start([200, 200, 200]);
+  const small = present(group.followers()[0], 'of three');
+  for (let count = 0; count < 14; count += 1) await run('APPEND', 'long', 'v'.repeat(MIB));
+  await group.time.advance(5100);
+  await finish(group, group.servingOf(small).takeSnapshot());
+  await group.stop(small);
+  await group.start(small);
+  await group.time.advance(5400);
+  volumeOf(small).capacityBytes = small.disk.usedBytes + 4 * MIB;
+  await run('COPY', 'long', 'copy');
+  await group.time.advance(5000);
+  expect([small.logged.includes('pages-reopening'), small.fatal]).toEqual([true, []]);
+  volumeOf(small).capacityBytes = 200 * MIB;
+  await group.until('it has the copy', () => statusOf(small).keys === 2 && statusOf(small).ready, 60_000);
+});
+
+test('on a full volume, a large lease of the etcd API expires, and its history is compacted', async () => {
+  const { group, leader } = await start([12]);
+  const { commands, replica } = group.servingOf(leader());
+  const succeeds = (operation: Draft<Operation>) =>
+    finish(
+      group,
+      new Promise((resolve) =>
+        commands.proposeOperation({ type: 'space', space: 'etcd', payload: encode(Operation, operation) }, ({ type }) =>
+          resolve(type === 'replied'),
+        ),
+      ),
+    );
+  const rowsOf = (table: string) => replica.state.spaces.view('etcd').table(table).size;
+  const repeat = async (operation: Draft<Operation>, isDone: () => boolean) => {
+    for (let left = 2000; left > 0 && !isDone(); left -= 1) expect(await succeeds(operation)).toBe(true);
+    expect(isDone()).toBe(true);
+  };
+  const puts = (from: number) =>
+    names('k', from % 1500, 50).map((key) => ({ requestPut: { key: Buffer.from(key), value: Buffer.alloc(600), lease: 1n } }));
+  await succeeds({ expire: { leadership: 1 } });
+  await succeeds({ grant: { id: 1n, ttl: 5 } });
+  let writes = 0;
+  while (await succeeds({ txn: { success: puts(50 * writes) } })) writes += 1;
+  await group.time.advance(10_000);
+  await repeat({ expire: { leadership: 1 } }, () => rowsOf('leases') + rowsOf('keys') === 0);
+  expect(await succeeds({ compact: { revision: writes - 2 } })).toBe(true);
+  await repeat({ continueCompaction: {} }, () => rowsOf('replaced') < 2000);
 });
