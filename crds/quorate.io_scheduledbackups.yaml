@@ -88,7 +88,9 @@ spec:
                   type: boolean
                   default: false
                 deadlineSeconds:
-                  description: Seconds after its creation at which an unfinished Backup fails. Until then, it is retried.
+                  description: >-
+                    Seconds after its creation at which an unfinished Backup fails, unless it still makes progress. Until then, it
+                    is retried.
                   type: integer
                   default: 3600
                   minimum: 1

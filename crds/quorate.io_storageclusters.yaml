@@ -1453,7 +1453,7 @@ spec:
                       type: object
                       properties:
                         size:
-                          description: 'Size of the volume: twice the data of a shard.'
+                          description: 'Size of the volume: at least twice the data of a shard, and preferably four times for an archiver.'
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:
@@ -2408,7 +2408,7 @@ spec:
                       type: object
                       properties:
                         size:
-                          description: 'Size of the volume: twice the data of a shard.'
+                          description: 'Size of the volume: at least twice the data of a shard, and preferably four times for an archiver.'
                           type: string
                           maxLength: 32
                           x-kubernetes-validations:

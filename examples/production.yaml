@@ -40,7 +40,7 @@ spec:
         credentialsSecret: s3-credentials
       encryptionSecret: archive-key
     scratch:
-      size: 40Gi # twice the data
+      size: 80Gi # four times the data
       # storageClassName: ssd
     drill:
       schedule: '0 4 * * 0'

@@ -24,6 +24,8 @@ export const REPORT_OBJECTS_MAX = 16_384;
 export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the name of the cluster';
 /** Its `problemCode`. */
 export const EMPTY_ARCHIVE_CODE = 'empty-archive';
+/** The `problemCode` of shard 0 if only the archive of another shard is behind. */
+export const SHARD_BEHIND_CODE = 'shard-behind';
 
 export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
@@ -93,6 +95,10 @@ export const archiverReport = z.object({
   problem: printableText.nullable(),
   /** Set for the problems on which the operator acts. Absent up to 0.3.0. */
   problemCode: z.string().max(64).optional(),
+  /** It has lately made progress with uploading or restoring all data. This and the next field are absent up to 0.5.0. */
+  isCopying: z.boolean().optional(),
+  /** Other shards have yet to take a wanted backup. */
+  awaitsShards: z.boolean().optional(),
   /** Absent until this process has restored and verified a backup. */
   recoverable: recoverableSchema.extend({ gaps: boundedList(gap, GAPS_MAX).optional() }).optional(),
   /** The requested backups in the archive; absent until it was listed. `damage`: why a kept one cannot be restored. */

@@ -16,7 +16,7 @@ const cluster = field(objectName(), 'Name of a StorageCluster in this namespace 
 });
 const deadlineSeconds = field(
   z.int().min(1).max(86_400).default(3600),
-  'Seconds after its creation at which an unfinished Backup fails. Until then, it is retried.',
+  'Seconds after its creation at which an unfinished Backup fails, unless it still makes progress. Until then, it is retried.',
   { format: 'int32' },
 );
 const keep = field(

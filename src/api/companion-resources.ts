@@ -39,7 +39,7 @@ export const companionResources = z.object({
 export type CompanionResources = Readonly<z.output<typeof companionResources>>;
 
 const scratch = z.object({
-  size: field(bytes(), 'Size of the volume: twice the data of a shard.'),
+  size: field(bytes(), 'Size of the volume: at least twice the data of a shard, and preferably four times for an archiver.'),
   storageClassName: field(objectName().optional(), "Its StorageClass; by default, the cluster's default class."),
 });
 

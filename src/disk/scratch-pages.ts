@@ -3,7 +3,7 @@
  * By default it has no name, so nothing is left of it when the process ends.
  */
 import { randomUUID } from 'node:crypto';
-import { constants, openSync, readdirSync, unlinkSync } from 'node:fs';
+import { constants, openSync, readdirSync, statSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Bitmap } from '../pages/bitmap.ts';
@@ -18,7 +18,7 @@ import { MemoryPageFile } from './memory-page-file.ts';
 
 const MIB = 1024 * 1024;
 /** A process may hold two or three states at once. The kernel caches more of the file if it has memory to spare. */
-const CACHE_SHARE_OF_MEMORY = 1 / 8;
+const CACHE_SHARE_OF_MEMORY = 1 / 16;
 const CACHE_BYTES_MAX = 32 * MIB;
 
 const FILE_PREFIX = 'quorate-scratch-';
@@ -36,6 +36,11 @@ export function showScratchFiles(folder = tmpdir()): void {
   shown ??= new Set();
   const names = unlessUnusable(() => readdirSync(folder)) ?? [];
   for (const name of names) if (name.startsWith(FILE_PREFIX)) removeName(join(folder, name));
+}
+
+/** The size of the files that are shown. */
+export function shownScratchBytes(): number {
+  return [...(shown ?? [])].reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
 function removeName(path: string): void {

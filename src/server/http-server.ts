@@ -136,8 +136,8 @@ export const BODY_BYTES_MAX = 256 * 1024;
 const DIRECTORY_BYTES_MAX = 2 * 1024 * 1024;
 /** Timeout for receiving a complete request. The response may take longer. */
 const REQUEST_MS = 10_000;
-/** A download is aborted if the client reads nothing for this long. */
-export const SNAPSHOT_STALL_MS = 30_000;
+/** A download is aborted if the client reads nothing for `pauseMs`. An archiver asks for more, to outlast an outage of its storage. */
+const snapshotQuery = z.object({ pauseMs: z.coerce.number().int().min(1).max(3_600_000).default(30_000) });
 
 export class NodeHttpServer {
   readonly #server: Server;
@@ -220,11 +220,16 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
         'admin calls need the header "Authorization: Bearer <token>" with the cluster\'s admin token',
       );
   });
-  admin.get(ADMIN_PATHS.snapshot, async (_request, response) => {
+  admin.get(ADMIN_PATHS.snapshot, async (request, response) => {
+    const query = snapshotQuery.safeParse(request.query);
+    if (!query.success) {
+      refuseCall(response, 400, 'malformed', issuesText(query.error));
+      return;
+    }
     // The member may have to write a snapshot first. Clients give up if they receive nothing for long.
     const timer = setInterval(() => response.writeProcessing(), requestMs);
     const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
-    await sendSnapshot(response, outcome);
+    await sendSnapshot(response, outcome, query.data.pauseMs);
   });
   // Parsing these long bodies in small pieces would take half of the CPU time of a restore or a standby.
   admin.use(
@@ -337,12 +342,12 @@ async function piecesOf(request: Readable): Promise<readonly Buffer[]> {
  * After a failure, the response ends without its last chunk, so that the client knows that it is incomplete. The file format also
  * reveals this.
  */
-async function sendSnapshot(response: Response, outcome: SnapshotOutcome): Promise<void> {
+async function sendSnapshot(response: Response, outcome: SnapshotOutcome, pauseMs: number): Promise<void> {
   if (!outcome.ok) {
     refuseCall(response, outcome.status, outcome.code, outcome.message, outcome.leader);
     return;
   }
-  response.setTimeout(SNAPSHOT_STALL_MS, () => response.destroy());
+  response.setTimeout(pauseMs, () => response.destroy());
   response.type('application/octet-stream').set(outcome.headers ?? {});
   try {
     // The next piece is requested only once the socket no longer needs this one, whose memory may then be freed.

@@ -2,7 +2,7 @@
  * The objects of an archive. Each timeline has a folder `<cluster ID>/<generation>`, so a restored or recovered cluster never writes
  * into the archive that it came from:
  *
- *     snapshots/<time>-<random>.<part>    a saved snapshot, in parts
+ *     snapshots/<time>-<random>.<part>    a saved snapshot, in parts (archived-snapshots.ts)
  *     backups/<time>-<random>             its manifest
  *     log/<time>-<after>-<last>           entries of the log
  *     log/….objects                       entries that may refer to chunks
@@ -16,33 +16,34 @@
  * With several shards, that is shard 0. The others are in its cluster's folder:
  *
  *     <cluster ID>/shards/                an archive of the same form, with the cluster IDs of the shards
- *     <cluster ID>/summaries/<ID>         what the archive has of the shard with this cluster ID (shard-summary.ts)
+ *     <cluster ID>/summaries/             what the archive has of each shard (archived-summaries.ts)
  *     <cluster ID>/holds/                 the files of all shards that kept backups need (holds.ts)
  */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { freeMemory } from '../../base/free-memory.ts';
 import { jsonOrText } from '../../base/json.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
+import { ArchivedSnapshots } from './archived-snapshots.ts';
+import { ArchivedSummaries } from './archived-summaries.ts';
 import { Holds } from './holds.ts';
 import type { NamedHold } from './holds.ts';
-import { summarySchema } from './shard-summary.ts';
+import { LongWork } from './long-work.ts';
 import type { Summary } from './shard-summary.ts';
-import { ArchiveDamagedError, KeyMissingError, substore } from './store.ts';
+import { ArchiveDamagedError, KeyMissingError, substore, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
 import type { Check, Manifest, Span, Timeline } from './timeline.ts';
 
-const PART_BYTES = 4 * 1024 * 1024;
-/** They are compressed and uploaded while the next one arrives. */
-const PARTS_WRITING_MAX = 3;
-/** Parts without a manifest may belong to a backup that another archiver is still writing. */
+/** Files without a manifest may belong to a backup that another archiver is still writing. */
 const ORPHAN_AGE_MS = 24 * 3_600_000;
+/** Two archivers only run at once until the new one has a verified backup. */
+const OVERLAP_MS_MAX = 3_600_000;
 const CALLS_RUNNING_MAX = 8;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
-  /^([^/]+\/\d+-[0-9a-f]{16})\/(snapshots|backups|log|complete|unused|used|checked)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|log|complete|unused|used|checked)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+const PART_PREFIX = /^([^/]+\/[^/]+)\/snapshots\/((\d+)-[0-9a-f]+)\.$/;
 
 export interface ArchivedEntry {
   readonly timeMs: number;
@@ -71,13 +72,11 @@ const checkName = (backup: SnapshotName): string => `${folderOf(backup)}/checked
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
 const partPrefix = (backup: SnapshotName): string => `${folderOf(backup)}/snapshots/${backup.id}.`;
 export const partName = (backup: SnapshotName, part: number): string => `${partPrefix(backup)}${part}`;
-const partNames = (backup: Manifest): readonly string[] =>
-  Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
 
-/** The snapshots and segments that these holds list. */
+/** The segments that these holds list, and the prefixes of their snapshots. */
 function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
   const namesOf = ({ folder, source }: NamedHold['pieces'][number]): readonly string[] => [
-    ...source.backups.flatMap(partNames),
+    ...source.backups.map(partPrefix),
     ...source.segments.map((span) => segmentName(folder, span)),
   ];
   return new Set(holds.flatMap(({ pieces }) => pieces.flatMap(namesOf)));
@@ -85,28 +84,24 @@ function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
 
 const holdsContentIn = ({ content }: NamedHold, folder: string): boolean => content.some((each) => each.folder === folder);
 
-/** Each part has memory of its own. */
-async function* partsOf(file: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {
-  let [part, end] = [Buffer.allocUnsafeSlow(PART_BYTES), 0];
-  for await (const chunk of file) {
-    for (let at = 0; at < chunk.length;) {
-      const copied = chunk.copy(part, end, at);
-      at += copied;
-      end += copied;
-      if (end < PART_BYTES) continue;
-      yield part;
-      [part, end] = [Buffer.allocUnsafeSlow(PART_BYTES), 0];
-    }
-  }
-  if (end > 0) yield part.subarray(0, end);
+export function encodeSegment(entries: readonly ArchivedEntry[]): Buffer {
+  const writer = new ByteWriter();
+  for (const { timeMs, stateHash, payload } of entries) writer.uint53(timeMs).text(stateHash).bytes(payload);
+  return writer.view();
 }
 
 export class Archive {
   readonly chunks: ArchivedChunks;
   readonly holds: Holds;
+  /** Shared by all views of the same archive. */
+  readonly work: LongWork;
   /** For further shards: the cluster ID of shard 0. */
   readonly #parentId: string | null;
   readonly #store: ObjectStore;
+  readonly #snapshots: ArchivedSnapshots;
+  /** Those that this process has given up, but could not remove yet. */
+  readonly #discarded = new Set<string>();
+  readonly #summaries = new Map<string, ArchivedSummaries>();
   readonly #names = new Set<string>();
   readonly #manifests = new Map<string, Manifest>();
   readonly #checks = new Map<string, Check>();
@@ -116,8 +111,10 @@ export class Archive {
   readonly #incomplete = new Set<string>();
   #timelines: readonly Timeline[] | null = null;
 
-  constructor(store: ObjectStore, parent?: { readonly holds: Holds; readonly clusterId: string }) {
+  constructor(store: ObjectStore, work = new LongWork(), parent?: { readonly holds: Holds; readonly clusterId: string }) {
     this.#store = store;
+    this.work = work;
+    this.#snapshots = new ArchivedSnapshots(store, work);
     this.holds = parent?.holds ?? new Holds(store);
     this.#parentId = parent?.clusterId ?? null;
     this.chunks = new ArchivedChunks(store);
@@ -145,7 +142,7 @@ export class Archive {
   async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
     const [known, knownChunks, knownHolds] = [[...this.#names], this.chunks.names(), this.holds.names()];
     const prefix = clusterId === undefined ? '' : `${clusterId}/`;
-    const all = (await this.#store.list(prefix)).filter((name) => name.startsWith(prefix));
+    const all = await this.#snapshots.refresh(prefix, (name) => !/^[^/]+\/(revisions|shards\/.*\/chunks)\//.test(name));
     this.chunks.update(knownChunks, new Set(all));
     if (this.#parentId === null) this.holds.update(knownHolds, all);
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
@@ -161,6 +158,7 @@ export class Archive {
     await mapConcurrently(checks, CALLS_RUNNING_MAX, (name) => this.#readCheck(name));
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
+    for (const backup of this.#manifests.values()) await this.#snapshots.checkMore(partPrefix(backup), backup.parts);
     this.#timelines = null;
     if (this.#parentId === null && clusterId !== undefined) await this.#checkHolds(clusterId, all);
   }
@@ -174,19 +172,26 @@ export class Archive {
     const ids = new Set(this.holds.backups.filter((each) => each.clusterId === clusterId).map(({ id }) => id));
     if (ids.size === 0) return;
     const listed = new Set(all);
-    const isListed = (name: string): boolean => listed.has(name) || listed.has(`${clusterId}/shards/${name}`);
     for (const id of ids) {
       // `prune` reports a hold that is unreadable.
       const hold = await this.holds.read({ clusterId, id }).catch(() => null);
       if (!hold) continue;
-      if ([...heldNames([{ ...hold, clusterId, id }])].every(isListed)) this.#incomplete.delete(id);
-      else this.#incomplete.add(id);
+      const found = await mapConcurrently(hold.pieces, CALLS_RUNNING_MAX, async ({ folder, source: { backups, segments } }) => {
+        const root = folder.startsWith(`${clusterId}/`) ? '' : `${clusterId}/shards/`;
+        for (const backup of backups) await this.#snapshots.checkMore(root + partPrefix(backup), backup.parts);
+        return (
+          backups.every((backup) => this.#snapshots.has(root + partPrefix(backup), backup.parts)) &&
+          segments.every((span) => listed.has(root + segmentName(folder, span)))
+        );
+      });
+      if (found.includes(false)) this.#incomplete.add(id);
+      else this.#incomplete.delete(id);
     }
   }
 
   /** The same archive, as a new process would find it. */
   reopened(): Archive {
-    return new Archive(this.#store);
+    return new Archive(this.#store, this.work);
   }
 
   /** Adds the segments that were written since the last listing. Their names begin with a time. */
@@ -200,31 +205,21 @@ export class Archive {
 
   /** The archive of the further shards of a cluster. */
   shardsOf(clusterId: string): Archive {
-    return new Archive(substore(this.#store, `${clusterId}/shards/`), { holds: this.holds, clusterId });
+    return new Archive(substore(this.#store, `${clusterId}/shards/`), this.work, { holds: this.holds, clusterId });
   }
 
-  /** Null if it is missing or damaged. Its archiver then writes a new one, which begins with its newest backup. */
-  async readSummary(clusterId: string, shardId: string): Promise<Summary | null> {
-    try {
-      return summarySchema.parse(JSON.parse((await this.read(`${clusterId}/summaries/${shardId}`)).toString()));
-    } catch (error) {
-      if (error instanceof ArchiveDamagedError) return null;
-      throw error;
-    }
+  summariesOf(clusterId: string): ArchivedSummaries {
+    const summaries = this.#summaries.get(clusterId) ?? new ArchivedSummaries(this.#store, clusterId);
+    this.#summaries.set(clusterId, summaries);
+    return summaries;
   }
 
   /** Empty if the cluster has never had several shards. A new shard is archived before it joins, and may never do so. */
   async readSummaries(clusterId: string): Promise<readonly Summary[]> {
-    const ids = (await substore(this.#store, `${clusterId}/summaries/`).list()).toSorted();
-    const read = await mapConcurrently(ids, CALLS_RUNNING_MAX, (id) => this.readSummary(clusterId, id));
-    const summaries = read.filter((summary) => summary !== null);
+    const summaries = await this.summariesOf(clusterId).readAll();
     const hasJoined = ({ number, histories }: Summary): boolean =>
       number === 0 || histories.some(({ holdings }) => holdings.length > 0);
     return summaries.some(hasJoined) ? summaries : [];
-  }
-
-  async writeSummary(clusterId: string, summary: Summary): Promise<void> {
-    await this.#store.put(`${clusterId}/summaries/${summary.clusterId}`, Buffer.from(JSON.stringify(summary)));
   }
 
   /**
@@ -232,16 +227,15 @@ export class Archive {
    * times first, and goes last, so this can be repeated.
    */
   async removeShard(clusterId: string, summary: Summary): Promise<boolean> {
-    await this.writeSummary(clusterId, { ...summary, histories: [] });
+    const summaries = this.summariesOf(clusterId);
+    if (summary.histories.length > 0) await summaries.write({ ...summary, histories: [] }, false);
     if (!(await this.#removeUnheld(clusterId, `${summary.clusterId}/`))) return false;
-    await this.#store.remove(`${clusterId}/summaries/${summary.clusterId}`);
-    return true;
+    return unlessRefused(summaries.remove(summary.clusterId));
   }
 
   /** The same for all further shards of a cluster. The summaries go first, so that no time is offered without its files. */
   async removeShards(clusterId: string): Promise<void> {
-    const summaries = substore(this.#store, `${clusterId}/summaries/`);
-    await mapConcurrently(await summaries.list(), CALLS_RUNNING_MAX, (name) => summaries.remove(name));
+    await this.summariesOf(clusterId).removeAll();
     await this.#removeUnheld(clusterId, '');
   }
 
@@ -251,7 +245,8 @@ export class Archive {
     const remove = (names: readonly string[]): Promise<unknown> =>
       mapConcurrently(names, CALLS_RUNNING_MAX, (name) => files.remove(name));
     const isManifest = (name: string): boolean => name.includes('/backups/');
-    const all = await files.list(below);
+    const snapshots = new ArchivedSnapshots(files, this.work);
+    const all = await snapshots.refresh(below, () => true);
     await remove(all.filter(isManifest));
     const holds = await this.holds.current(clusterId);
     const held = heldNames(holds);
@@ -260,7 +255,8 @@ export class Archive {
     for (const folder of new Set(unheld.flatMap((name) => parseChunkName(name)?.folder ?? [])))
       unheld = await this.#withoutHeldChunks(unheld, folder, holds);
     await remove(unheld);
-    return unheld.length === others.length;
+    for (const snapshot of snapshots.all) if (!held.has(snapshot)) await snapshots.remove(snapshot);
+    return unheld.length === others.length && snapshots.all.length === 0;
   }
 
   async #withoutHeldChunks(names: readonly string[], folder: string, holds: readonly NamedHold[]): Promise<readonly string[]> {
@@ -287,10 +283,9 @@ export class Archive {
     return bytes;
   }
 
-  async writeSegment(folder: string, span: Span, entries: readonly ArchivedEntry[]): Promise<void> {
-    const writer = new ByteWriter();
-    for (const { timeMs, stateHash, payload } of entries) writer.uint53(timeMs).text(stateHash).bytes(payload);
-    await this.#put(segmentName(folder, span), writer.view());
+  /** @param bytes from `encodeSegment` */
+  async writeSegment(folder: string, span: Span, bytes: Buffer): Promise<void> {
+    await this.#put(segmentName(folder, span), bytes);
   }
 
   /** @throws MalformedBytesError */
@@ -304,28 +299,12 @@ export class Archive {
   }
 
   async writeSnapshot(name: SnapshotName, file: AsyncIterable<Buffer>): Promise<Pick<Manifest, 'parts' | 'bytes'>> {
-    const size = { parts: 0, bytes: 0 };
-    const writes: Promise<void>[] = [];
-    try {
-      for await (const part of partsOf(file)) {
-        size.bytes += part.length;
-        const write = this.#put(partName(name, size.parts++), part).then(() => freeMemory(part));
-        // A failure is reported in its turn.
-        write.catch(() => undefined);
-        if (writes.push(write) === PARTS_WRITING_MAX) await writes.shift();
-      }
-      await Promise.all(writes);
-    } finally {
-      // No part may appear after `discardSnapshot`.
-      await Promise.allSettled(writes);
-    }
-    return size;
+    return this.#snapshots.write(partPrefix(name), file);
   }
 
-  /** Removes the parts of a snapshot that has not become a backup. */
+  /** Removes the parts of a snapshot that has not become a backup. If that fails, `prune` does it. */
   async discardSnapshot(name: SnapshotName): Promise<void> {
-    const prefix = partPrefix(name);
-    for (const part of [...this.#names].filter((each) => each.startsWith(prefix))) await this.#remove(part);
+    await this.#snapshots.remove(partPrefix(name)).catch(() => this.#discarded.add(partPrefix(name)));
   }
 
   async writeManifest(manifest: Manifest): Promise<void> {
@@ -339,7 +318,8 @@ export class Archive {
     const { complete = [] } = this.timeline(folder);
     if (complete.some(({ after, last }) => after <= span.last && span.last <= last)) return;
     await this.#put(completeName(folder, span), Buffer.alloc(0));
-    for (const earlier of complete) if (earlier.after === span.after) await this.#remove(completeName(folder, earlier));
+    const previous = complete.findLast(({ after }) => after === span.after);
+    if (previous) await unlessRefused(this.#remove(completeName(folder, previous)));
   }
 
   /** @param chunks names of chunks that were archived before the backup began, and that it doesn't need */
@@ -408,8 +388,9 @@ export class Archive {
    * Deletes what no restore to `startMs` or later needs. Manifests go first, so an interruption leaves no incomplete backup.
    * @param current the timeline that is being written; it may be that of a cluster that has replaced this one
    * @param toKeep requests whose backups count as kept, although their manifests don't say so yet
+   * @param nowMs decides which unfinished snapshots are abandoned
    */
-  async prune(current: Timeline, startMs: number, toKeep: readonly string[] = []): Promise<void> {
+  async prune(current: Timeline, startMs: number, toKeep: readonly string[] = [], nowMs = startMs): Promise<void> {
     const [currentFolder, isBackedUp] = [current.folder, current.backups.length > 0];
     const stays = (backup: Manifest): boolean =>
       isKept(backup) || ((!backup.whole || this.holds.has(backup)) && backup.requests.some(({ uid }) => toKeep.includes(uid)));
@@ -426,13 +407,14 @@ export class Archive {
     for (const { timeline, expired, removed } of plans) {
       const { folder, complete = [] } = timeline;
       const namesOf = (backups: readonly Manifest[], segments: readonly Span[]): readonly string[] => [
-        ...backups.flatMap(partNames),
         ...[unusedName, usedName, checkName].flatMap((nameOf) => backups.map(nameOf)).filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(folder, span)),
       ];
       for (const name of [...timeline.backups.map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
         needed.add(name);
-      for (const name of namesOf(removed, expired.segments)) if (!held.has(name)) await this.#remove(name);
+      for (const snapshot of removed.map(partPrefix)) if (!held.has(snapshot)) await this.#snapshots.remove(snapshot);
+      const unheld = namesOf(removed, expired.segments).filter((name) => !held.has(name));
+      await mapConcurrently(unheld, CALLS_RUNNING_MAX, (name) => this.#remove(name));
       const backups = timeline.backups.filter((backup) => !expired.backups.includes(backup));
       for (const span of complete) {
         if (backups.some(({ index }) => index <= span.last)) needed.add(completeName(folder, span));
@@ -440,6 +422,7 @@ export class Archive {
       }
       await this.#removeUnusedChunks(folder, backups, expired.backups.filter(stays), holds);
     }
+    await this.#removeAbandoned(held, nowMs);
     if (!isBackedUp) return;
     const inUse = new Set([
       ...this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
@@ -449,6 +432,27 @@ export class Archive {
     const isOrphan = (name: string): boolean =>
       !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
     for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /** Removes the snapshots without a manifest that nobody can still be writing. */
+  async #removeAbandoned(held: ReadonlySet<string>, nowMs: number): Promise<void> {
+    const settled = [...this.#manifests.values()].filter(({ verifiedAtMs }) => verifiedAtMs < nowMs - OVERLAP_MS_MAX);
+    const beforeMs = Math.max(
+      nowMs - ORPHAN_AGE_MS,
+      ...settled.map(({ timeMs, verifiedAtMs }) => Math.min(timeMs, verifiedAtMs)),
+    );
+    for (const snapshot of this.#snapshots.all) {
+      const [, folder, id, time] = PART_PREFIX.exec(snapshot) ?? [];
+      if (folder === undefined || held.has(snapshot) || this.#names.has(`${folder}/backups/${id}`)) continue;
+      if (Number(time) >= beforeMs && !this.#discarded.has(snapshot)) continue;
+      if (await unlessRefused(this.#snapshots.remove(snapshot))) this.#discarded.delete(snapshot);
+    }
+    this.#timelines = null;
+  }
+
+  /** The timelines that have parts of a snapshot. */
+  get #snapshotFolders(): readonly string[] {
+    return this.#snapshots.all.flatMap((snapshot) => PART_PREFIX.exec(snapshot)?.[1] ?? []);
   }
 
   /** Removes the holds of backups that are released or gone. A hold stays if its manifest cannot be read. */
@@ -468,7 +472,9 @@ export class Archive {
   /** The clusters whose holds apply to the listed files. */
   get #clusterIds(): ReadonlySet<string> {
     if (this.#parentId !== null) return new Set([this.#parentId]);
-    return new Set([...this.#names, ...this.chunks.names()].map((name) => name.slice(0, name.indexOf('/'))));
+    return new Set(
+      [...this.#names, ...this.#snapshotFolders, ...this.chunks.names()].map((name) => name.slice(0, name.indexOf('/'))),
+    );
   }
 
   /**
@@ -558,8 +564,10 @@ export class Archive {
       if (kind === 'log') timeline.segments.push(name.endsWith(OBJECTS) ? { ...span, hasObjects: true } : span);
       if (kind === 'complete') timeline.complete.push(span);
       const manifest = this.#manifests.get(name);
-      if (manifest && partNames(manifest).every((part) => this.#names.has(part))) timeline.backups.push(manifest);
+      if (manifest && this.#snapshots.has(partPrefix(manifest), manifest.parts)) timeline.backups.push(manifest);
     }
+    for (const folder of this.#snapshotFolders)
+      if (!timelines.has(folder)) timelines.set(folder, { folder, backups: [], segments: [], complete: [] });
     for (const { backups, segments } of timelines.values()) {
       backups.sort((left, right) => left.index - right.index || left.timeMs - right.timeMs);
       segments.sort((left, right) => left.after - right.after || left.throughMs - right.throughMs);

@@ -1,4 +1,5 @@
 /** Archives one cluster with separate loops, so that a long backup or a large object never interrupts the copying of the log. */
+import { SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
@@ -8,6 +9,7 @@ import { keepBackup } from './keep.ts';
 import { KeptScrubber } from './kept-scrubber.ts';
 import { LogShipper } from './log-shipper.ts';
 import type { Leader, ShipperParts } from './log-shipper.ts';
+import { OUTAGE_MS_MAX } from './long-work.ts';
 import type { MemberClient } from './member-client.ts';
 import { covers } from './periods.ts';
 import { RestoreChecker } from './restore-check.ts';
@@ -25,11 +27,19 @@ const LAG_MS_MAX = 15 * 60_000;
 /** How often the storage is listed, to notice missing objects and delete expired ones. */
 export const PRUNE_INTERVAL_MS = 10 * 60_000;
 /** A failed backup has cost the leader a snapshot, so it is retried less often. */
-const RETRY_MS_MAX = { ship: 2000, verify: 60_000, scrub: 60_000 } as const;
+const RETRY_MS_MAX = { collect: 2000, upload: 2000, follow: 2000, verify: 60_000, scrub: 60_000 } as const;
 
 type Task = keyof typeof RETRY_MS_MAX;
 /** Parts of the task `verify` whose failure doesn't stop it. */
 type Chore = 'keep' | 'release' | 'prune';
+
+interface Failure {
+  readonly sinceMs: number;
+  readonly lastMs: number;
+  readonly reason: string;
+  /** How many of the attempts had begun to copy the data. */
+  readonly copies: number;
+}
 
 export interface ArchiverParts extends ShipperParts, VerifierParts {
   readonly recoveryWindowMs: number;
@@ -60,7 +70,7 @@ export class Archiver {
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
   readonly #keptScrubber: KeptScrubber;
-  readonly #failures = new Map<Task | Chore, { readonly sinceMs: number; readonly reason: string }>();
+  readonly #failures = new Map<Task | Chore, Failure>();
   readonly #checker: RestoreChecker;
   readonly #replaced: ReplacedClusters;
   #wanted: readonly BackupRequest[] = [];
@@ -73,7 +83,7 @@ export class Archiver {
   constructor(parts: ArchiverParts) {
     this.#parts = parts;
     this.#shipper = new LogShipper(parts);
-    this.#verifier = new Verifier(parts, this.#shipper);
+    this.#verifier = new Verifier(parts, this.#shipper, (work) => this.#following(work));
     this.#replaced = new ReplacedClusters(parts.archive);
     this.#checker = new RestoreChecker(parts);
     this.#scrubber = new ChunkScrubber(parts, this.#verifier);
@@ -82,11 +92,13 @@ export class Archiver {
 
   /** Runs until `signal` is aborted, then uploads the rest of the log and its chunks. */
   async run(signal: AbortSignal): Promise<void> {
-    const shipping = this.#repeat('ship', () => this.#shipper.ship(), signal);
+    this.#parts.archive.work.watch(this.#parts.clock, signal);
+    const collecting = this.#repeat('collect', () => this.#shipper.collect(), signal);
     await Promise.all([
-      shipping.then(() => this.#attempt('ship', () => this.#shipper.ship(true))),
+      collecting.then(() => this.#attempt('upload', () => this.#shipper.ship(true))),
+      this.#repeat('upload', () => this.#shipper.upload(), signal),
       this.#repeat('verify', () => this.#verifyAndCheck(), signal),
-      this.#repeat('scrub', () => this.#scrubber.step(), signal),
+      this.#repeat('scrub', () => this.#keepChunks(), signal),
     ]);
     const { leader } = this.#shipper;
     if (leader?.hasObjects === true) await this.#attempt('verify', () => this.#verifier.catchUp(folderOf(leader)));
@@ -108,11 +120,12 @@ export class Archiver {
         backupsIn(each).flatMap((backup) => resultsOf(each, backup, true)),
       ),
     ];
-    const problem = this.#problem(recoverable?.latestRecoverableTime);
     const isListed = this.#shipper.leader !== null && (!ledger.isLeading || (ledger.cuts !== null && !audit.isPending));
     return {
       task: 'archive',
-      problem,
+      ...this.#problem(recoverable?.latestRecoverableTime),
+      isCopying: this.#isCopying,
+      awaitsShards: ledger.awaitsShards,
       recoverable,
       backups: isListed ? backups : undefined,
       replacedClusters: [...this.#replaced.archives.keys()],
@@ -139,18 +152,59 @@ export class Archiver {
     this.#addresses = addresses.join();
   }
 
-  #problem(verifiedTime: string | undefined): string | null {
-    const nowMs = this.#parts.clock.monotonicMs();
-    const failure = [...this.#failures.values()].find(({ sinceMs }) => nowMs - sinceMs >= FAILING_AFTER_MS);
-    if (failure) return failure.reason;
-    if (this.#verifier.audit.problem !== null) return this.#verifier.audit.problem;
-    const { leader } = this.#shipper;
-    if (!leader || verifiedTime === undefined) return null;
+  get #isCopying(): boolean {
+    const { archive, clock } = this.#parts;
+    return clock.monotonicMs() - archive.work.advancedAtMs < OUTAGE_MS_MAX;
+  }
+
+  #problem(verifiedTime: string | undefined): Pick<ArchiverReport, 'problem' | 'problemCode'> {
+    const [{ archive, clock }, { leader }] = [this.#parts, this.#shipper];
+    const [, failure] = [...this.#failures].find(([task, each]) => this.#isLasting(task, each)) ?? [];
+    const problem = failure?.reason ?? this.#verifier.audit.problem;
+    if (problem !== null || !leader || verifiedTime === undefined) return { problem };
     // A call that hangs, as on an unreachable NFS volume, never fails.
-    const lagMs = leader.confirmed.timeMs + (nowMs - leader.seenAtMs) - Date.parse(verifiedTime);
-    if (lagMs <= LAG_MS_MAX) return null;
+    const dueMs = leader.confirmed.timeMs + (clock.monotonicMs() - leader.seenAtMs) - LAG_MS_MAX;
+    if (Date.parse(verifiedTime) >= dueMs) return { problem };
+    const isUploaded = (archive.timeline(folderOf(leader)).segments.at(-1)?.throughMs ?? 0) >= dueMs;
+    if (isUploaded && this.#isCopying) return { problem };
     const shard = this.#verifier.ledger.cuts?.lackingShardAt(Date.parse(verifiedTime) + 1) ?? null;
-    return `nothing after ${verifiedTime} was archived and verified${shard === null ? '' : ` for shard ${shard}`}`;
+    return {
+      problem: `nothing after ${verifiedTime} was archived and verified${shard === null ? '' : ` for shard ${shard}`}`,
+      problemCode: (this.#verifier.replay?.throughMs ?? 0) >= dueMs ? SHARD_BEHIND_CODE : undefined,
+    };
+  }
+
+  /** During a backup, the next result of a task can be hours away. One backup that had to start again is no alarm, but a second one is. */
+  #isLasting(task: Task | Chore, { sinceMs, lastMs, copies }: Failure): boolean {
+    const { archive, clock } = this.#parts;
+    const hasAdvanced = this.#isCopying && archive.work.advancedAtMs > lastMs;
+    if (hasAdvanced && task === 'verify' && copies <= 1) return false;
+    return (hasAdvanced && task !== 'verify' ? lastMs : clock.monotonicMs()) - sinceMs >= FAILING_AFTER_MS;
+  }
+
+  async #keepChunks(): Promise<void> {
+    if (this.#isCopying && !this.#verifier.replay && this.#shipper.leader?.hasObjects === true)
+      await this.#verifier.copier.renew();
+    await this.#scrubber.step();
+  }
+
+  get #allWanted(): readonly BackupRequest[] {
+    return [...this.#wanted, ...(this.#finalBackup ? [this.#finalBackup] : [])];
+  }
+
+  /** The log is verified meanwhile. */
+  async #following<Value>(work: () => Promise<Value>): Promise<Value> {
+    const done = new AbortController();
+    const following = pause(this.#parts.clock, POLL_MS, done.signal).then(async (isLong) => {
+      if (isLong) await this.#repeat('follow', () => this.#verifier.follow(this.#allWanted), done.signal);
+    });
+    try {
+      return await work();
+    } finally {
+      done.abort();
+      await following;
+      this.#failures.delete('follow');
+    }
   }
 
   /** A check follows the backup that ends a gap, but needs no leader. The archiver of shard 0 checks all shards. */
@@ -158,11 +212,7 @@ export class Archiver {
     try {
       await this.#verify();
     } finally {
-      if (this.#checker.isDue && !this.#parts.shard) {
-        // There is only memory for one copy of the data.
-        this.#verifier.dropState();
-        await this.#checker.start();
-      }
+      if (this.#checker.isDue && !this.#parts.shard) await this.#verifier.withSecondState(() => this.#checker.start());
     }
     await this.#checkKept();
   }
@@ -171,9 +221,7 @@ export class Archiver {
   async #checkKept(): Promise<void> {
     if (this.#parts.shard || this.#checker.needsFiles || this.#finalBackup || this.#shipper.isAwaited) return;
     const due = this.#keptScrubber.dueIn([this.#parts.archive, ...this.#replaced.archives.values()]);
-    if (!due) return;
-    this.#verifier.dropState();
-    await this.#keptScrubber.start(due);
+    if (due) await this.#verifier.withSecondState(() => this.#keptScrubber.start(due));
   }
 
   async #verify(): Promise<void> {
@@ -193,10 +241,10 @@ export class Archiver {
     });
     // First, because a full volume has no space for a backup.
     if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
-      await this.#attempt('prune', () => this.#prune(leader, toKeep));
+      await this.#attempt('prune', () => this.#following(() => this.#prune(leader, toKeep)));
       this.#prunedAtMs = clock.monotonicMs();
     }
-    await this.#verifier.run(folderOf(leader), [...this.#wanted, ...(this.#finalBackup ? [this.#finalBackup] : [])]);
+    await this.#verifier.run(folderOf(leader), this.#allWanted);
   }
 
   async #setKept(uid: string, keep: boolean): Promise<void> {
@@ -210,10 +258,10 @@ export class Archiver {
     await this.#replaced.refresh(this.#replacedIds.filter((id) => id !== leader.clusterId));
     if (this.#checker.needsFiles) return;
     // One wrong clock must not delete backups.
-    const windowStartMs = Math.min(clock.wallMs(), leader.confirmed.timeMs) - recoveryWindowMs;
-    const startMs = Math.min(windowStartMs, await ledger.neededFromMs(leader.clusterId));
+    const nowMs = Math.min(clock.wallMs(), leader.confirmed.timeMs);
+    const startMs = Math.min(nowMs - recoveryWindowMs, await ledger.neededFromMs(leader.clusterId));
     const current = archive.timeline(folderOf(leader));
-    await archive.prune(current, startMs, toKeep);
+    await archive.prune(current, startMs, toKeep, nowMs);
     await ledger.prune(startMs);
     // A replaced cluster may have the only time with all shards.
     if (this.#verifier.recoverable !== undefined) await this.#replaced.prune(current, startMs, toKeep);
@@ -226,7 +274,8 @@ export class Archiver {
   }
 
   async #attempt(task: Task | Chore, act: () => Promise<unknown>): Promise<boolean> {
-    const { clock, log } = this.#parts;
+    const { archive, clock, log } = this.#parts;
+    const { advancedAtMs } = archive.work;
     try {
       await act();
       this.#failures.delete(task);
@@ -234,7 +283,8 @@ export class Archiver {
     } catch (error) {
       const [before, reason] = [this.#failures.get(task), errorMessage(error)];
       if (before?.reason !== reason) log.warn({ event: 'archiving-failed', task, reason }, 'archiving failed; retrying');
-      this.#failures.set(task, { sinceMs: before?.sinceMs ?? clock.monotonicMs(), reason });
+      const [lastMs, copies] = [clock.monotonicMs(), (before?.copies ?? 0) + Number(archive.work.advancedAtMs > advancedAtMs)];
+      this.#failures.set(task, { sinceMs: before?.sinceMs ?? lastMs, lastMs, reason, copies });
       return false;
     }
   }

@@ -52,12 +52,13 @@ export class ChunkUnreachableError extends Error {
 }
 
 export class ChunkCopier {
+  /** The log time from which deleted content may still have to be archived. */
+  neededSinceMs: number | null = null;
   readonly #parts: CopierParts;
   readonly #shipper: LogShipper;
   /** The member that sent the last chunk comes first, so that a member that is down delays only one call. */
   #source: MemberClient | null = null;
   readonly #running = new Map<string, Promise<void>>();
-  #neededSinceMs: number | null = null;
   #failingSinceMs: number | null = null;
   #renewAtMs = -Infinity;
 
@@ -67,12 +68,17 @@ export class ChunkCopier {
   }
 
   /** @param keyId by default, chunks with any key count as archived @throws ChunkLostError, ChunkUnreachableError */
-  async copyMissing(cluster: Cluster, blobs: readonly Blob[], keyId?: string): Promise<void> {
+  async copyMissing(
+    cluster: Cluster,
+    blobs: readonly Blob[],
+    keyId?: string,
+    run = (copy: () => Promise<void>): Promise<void> => copy(),
+  ): Promise<void> {
     const { chunks } = this.#parts.archive;
     const folder = folderOf(cluster);
     const missing = blobs.flatMap(chunksOf).filter((chunk) => !chunks.has(folder, chunk, keyId));
     await mapConcurrently(missing, CHUNKS_IN_TRANSIT_MAX, async (chunk) => {
-      if (!chunks.has(folder, chunk, keyId)) await this.copy(cluster, chunk, keyId);
+      if (!chunks.has(folder, chunk, keyId)) await run(() => this.copy(cluster, chunk, keyId));
     });
     await nextTurn();
   }
@@ -88,7 +94,7 @@ export class ChunkCopier {
         .finally(() => this.#running.delete(name));
     this.#running.set(name, copying);
     await copying;
-    await this.#renew();
+    await this.renew();
   }
 
   /**
@@ -96,16 +102,16 @@ export class ChunkCopier {
    * is stuck or gone doesn't fill their disks.
    */
   async keepGarbage(sinceMs: number): Promise<void> {
-    this.#neededSinceMs = sinceMs;
-    await this.#renew();
+    this.neededSinceMs = sinceMs;
+    await this.renew();
   }
 
-  async #renew(): Promise<void> {
+  async renew(): Promise<void> {
     const { clock, log } = this.#parts;
     const { leader } = this.#shipper;
-    if (this.#neededSinceMs === null || !leader || clock.monotonicMs() < this.#renewAtMs) return;
+    if (this.neededSinceMs === null || !leader || clock.monotonicMs() < this.#renewAtMs) return;
     this.#renewAtMs = clock.monotonicMs() + RENEWAL_MS.renew;
-    await leader.member.keepGarbage(this.#neededSinceMs).catch((error: unknown) => {
+    await leader.member.keepGarbage(this.neededSinceMs).catch((error: unknown) => {
       // Copying must continue: without a quorum, the members that are left still have their chunks.
       this.#renewAtMs = clock.monotonicMs() + RENEWAL_MS.retry;
       log.warn({ event: 'archiving-failed', reason: errorMessage(error) }, 'failed to delay the deletion of chunks; retrying');

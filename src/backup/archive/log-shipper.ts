@@ -3,14 +3,17 @@ import type { LogPage } from '../../api/admin-calls.ts';
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
+import { Semaphore } from '../../base/semaphore.ts';
+import { encodeSegment } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import type { ArchiveLog } from './log.ts';
 import type { MemberClient } from './member-client.ts';
 import { folderOf, runsOf } from './timeline.ts';
+import { UnsentSegments } from './unsent-segments.ts';
 
 const SEGMENT_BYTES = 4 * 1024 * 1024;
-/** While the storage fails, this much log waits in memory. */
-const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+/** While the storage fails, the log waits in this share of the scratch space, or in this many bytes if its size is unknown. */
+const UNSENT_MAX = { share: 0.1, bytes: 256 * 1024 * 1024 } as const;
 const ENTRY_OVERHEAD_BYTES = 128;
 /** Without writes, an empty segment is uploaded after this many intervals. It proves that nothing happened. */
 const IDLE_INTERVALS = 6;
@@ -21,6 +24,8 @@ export interface ShipperParts {
   readonly archive: Archive;
   readonly members: readonly MemberClient[];
   readonly logIntervalMs: number;
+  /** The space that the archiver may use for temporary files. */
+  readonly scratchBytes?: number | undefined;
   readonly clock: Clock;
   readonly log: ArchiveLog;
 }
@@ -50,12 +55,17 @@ export class LogShipper {
   #isClusterBehind = false;
   /** The log time at which a standby last began to copy its primary; 0 if it never did. */
   #copiedAtMs = 0;
-  #sentAtMs = -Infinity;
-  #last: Promise<unknown> = Promise.resolve();
+  #endedAtMs = -Infinity;
+  readonly #segments: UnsentSegments;
+  readonly #reading = new Semaphore(1);
+  readonly #uploading = new Semaphore(1);
 
   constructor(parts: ShipperParts) {
     this.#parts = parts;
     this.members = parts.members;
+    this.#segments = new UnsentSegments(
+      parts.scratchBytes === undefined ? UNSENT_MAX.bytes : UNSENT_MAX.share * parts.scratchBytes,
+    );
   }
 
   /** Null until a leader has answered and the archive was listed. */
@@ -69,28 +79,48 @@ export class LogShipper {
 
   /** Reads what is committed by now, and uploads it if that is due or `isUrgent`. */
   async ship(isUrgent = false): Promise<Leader> {
-    const turn = this.#last.then(() => this.#ship(isUrgent));
-    this.#last = turn.catch(() => null);
-    return turn;
+    if (this.#segments.isFull) await this.upload();
+    try {
+      await this.collect(isUrgent);
+    } finally {
+      await this.upload();
+    }
+    return present(this.#leader, 'a leader has answered');
   }
 
-  async #ship(isUrgent: boolean): Promise<Leader> {
-    const { clock } = this.#parts;
-    if (this.#unsentBytes >= UNSENT_BYTES_MAX) await this.#upload();
-    try {
-      const { lastIndex } = await this.#read();
-      for (let before = -1; this.#index < lastIndex && this.#index > before; await this.#read()) {
-        before = this.#index;
-        if (this.#unsentBytes >= SEGMENT_BYTES) await this.#upload();
+  /** The first half of `ship`. Within a timeline, it never waits for the storage. */
+  collect(isUrgent = false): Promise<void> {
+    return this.#reading.run(async () => {
+      if (this.#segments.isFull) return;
+      try {
+        await this.#readAll();
+      } catch (error) {
+        // The cluster may be lost, and these may be its last writes.
+        if (this.#unsent.length > 0) this.#endSegment();
+        throw error;
       }
-    } catch (error) {
-      // The cluster may be lost, and these may be its last writes.
-      if (this.#unsent.length > 0) await this.#upload();
-      throw error;
+      const isDue = this.#segments.length === 0 && this.#parts.clock.monotonicMs() - this.#endedAtMs >= this.#intervalMs();
+      if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || isDue) this.#endSegment();
+    });
+  }
+
+  /** The second half of `ship`. */
+  upload(): Promise<void> {
+    return this.#uploading.run(async () => {
+      for (let left = this.#segments.length; left > 0; left -= 1) {
+        const { folder, span, bytes } = present(this.#segments.first(), 'only this call removes segments');
+        await this.#parts.archive.writeSegment(folder, span, bytes);
+        this.#segments.shift();
+      }
+    });
+  }
+
+  async #readAll(): Promise<void> {
+    const { lastIndex } = await this.#read();
+    for (let before = -1; this.#index < lastIndex && this.#index > before && !this.#segments.isFull; await this.#read()) {
+      before = this.#index;
+      if (this.#unsentBytes >= SEGMENT_BYTES) this.#endSegment();
     }
-    const isDue = clock.monotonicMs() - this.#sentAtMs >= this.#intervalMs();
-    if (isUrgent || this.#unsentBytes >= SEGMENT_BYTES || isDue) await this.#upload();
-    return present(this.#leader, 'a leader has answered');
   }
 
   #intervalMs(): number {
@@ -110,10 +140,10 @@ export class LogShipper {
     this.#leader = leader;
     this.#checkHistory(leader);
     const page = leader.entries ? leader : await this.#askOthers(leader);
-    if (!page) await this.#skipTo(leader.lastIndex);
+    if (!page) this.#skipTo(leader.lastIndex);
     for (const { isCopying, ...entry } of page?.entries ?? []) {
       if (isCopying) {
-        await this.#skipCopy(entry.timeMs);
+        this.#skipCopy(entry.timeMs);
         continue;
       }
       this.#hasObjects ||= page?.hasObjects === true;
@@ -165,7 +195,8 @@ export class LogShipper {
 
   async #enterTimeline(leader: Leader): Promise<void> {
     const { archive } = this.#parts;
-    if (this.#unsent.length > 0) await this.#upload();
+    if (this.#unsent.length > 0) this.#endSegment();
+    await this.upload();
     await archive.refresh(leader.clusterId);
     const timeline = archive.timeline(folderOf(leader));
     const end = runsOf(timeline).at(-1);
@@ -177,32 +208,32 @@ export class LogShipper {
   }
 
   /** The archiver finds the gap in the archive, and takes a backup after it. */
-  async #skipTo(index: number): Promise<void> {
-    if (this.#unsent.length > 0) await this.#upload();
+  #skipTo(index: number): void {
+    if (this.#unsent.length > 0) this.#endSegment();
     this.#parts.log.warn(
       { event: 'log-gap', after: this.#after, index },
       'the members no longer have these entries; the archive has a gap',
     );
     this.#after = index;
-    this.#sentAtMs = -Infinity;
+    this.#endedAtMs = -Infinity;
   }
 
   /** A standby that copies has missed writes, and can't restore the times in between. So its archive gets a gap, too. */
-  async #skipCopy(timeMs: number): Promise<void> {
-    if (this.#unsent.length > 0) await this.#upload();
+  #skipCopy(timeMs: number): void {
+    if (this.#unsent.length > 0) this.#endSegment();
     this.#after += 1;
     this.#copiedAtMs = timeMs;
   }
 
-  async #upload(): Promise<void> {
-    const { archive, clock } = this.#parts;
+  #endSegment(): void {
+    const { clock } = this.#parts;
     const folder = folderOf(present(this.#leader, 'entries come from a leader'));
     const span = { after: this.#after, last: this.#index, throughMs: this.#throughMs, hasObjects: this.#hasObjects };
-    await archive.writeSegment(folder, span, this.#unsent);
+    this.#segments.push({ folder, span, bytes: encodeSegment(this.#unsent) });
     this.#after = this.#index;
     this.#unsent = [];
     this.#unsentBytes = 0;
     this.#hasObjects = false;
-    this.#sentAtMs = clock.monotonicMs();
+    this.#endedAtMs = clock.monotonicMs();
   }
 }

@@ -52,6 +52,23 @@ function withQuery(path: string, request: RestoreChunkRequest | RestoreStateRequ
   return `${path}?${query.join('&')}`;
 }
 
+/** The timeout of the connection would also count the time in which we don't read. */
+async function* withPauses(file: IncomingMessage): AsyncGenerator<Buffer, void, undefined> {
+  const allowSilence = (timeoutMs: number): void => {
+    // After the last byte, the connection may serve another call.
+    if (!file.complete) file.setTimeout(timeoutMs);
+  };
+  try {
+    for await (const piece of file as AsyncIterable<Buffer>) {
+      allowSilence(0);
+      yield piece;
+      allowSilence(TRANSFER_CALL_MS);
+    }
+  } catch (cause) {
+    throw new Error(`failed to receive the snapshot: ${errorMessage(cause)}; see the log of the leader`, { cause });
+  }
+}
+
 /** A body that is sent without joining its pieces. */
 class Pieces {
   readonly #type: string;
@@ -85,12 +102,16 @@ export class MemberClient {
     return logPage.parse(await this.post(ADMIN_PATHS.log, { after }, LOG_CALL_MS));
   }
 
-  async snapshot(): Promise<{ readonly index: number; readonly stateHash: string; readonly file: AsyncIterable<Buffer> }> {
-    const file = await this.#call(ADMIN_PATHS.snapshot, null, TRANSFER_CALL_MS);
+  /** @param pauseMs how long the caller may stop reading */
+  async snapshot(
+    pauseMs?: number,
+  ): Promise<{ readonly index: number; readonly stateHash: string; readonly file: AsyncIterable<Buffer> }> {
+    const path = pauseMs === undefined ? ADMIN_PATHS.snapshot : `${ADMIN_PATHS.snapshot}?pauseMs=${pauseMs}`;
+    const file = await this.#call(path, null, TRANSFER_CALL_MS);
     return {
       index: Number(file.headers[SNAPSHOT_HEADERS.index]),
       stateHash: String(file.headers[SNAPSHOT_HEADERS.stateHash]),
-      file,
+      file: pauseMs === undefined ? file : withPauses(file),
     };
   }
 

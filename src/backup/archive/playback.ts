@@ -4,18 +4,21 @@ import { freeMemory } from '../../base/free-memory.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import { partName, segmentName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
+import type { LongWork } from './long-work.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
 
-/** Segments and parts have up to about 4 MiB each. */
-const READS_RUNNING_MAX = 6;
+const HAS_LITTLE_MEMORY = process.constrainedMemory() > 0 && process.constrainedMemory() < 384 * 1024 * 1024;
+/** Segments and parts have up to about 4 MiB each, and a read holds three copies for a moment. */
+const READS_RUNNING_MAX = HAS_LITTLE_MEMORY ? 2 : 6;
 
 export type Snapshot = Omit<Manifest, 'requests' | 'verifiedAtMs' | 'keys'>;
 
 export abstract class Playback {
   readonly backup: Snapshot;
+  readonly work: LongWork;
   index: number;
   /** The state has every write that was acknowledged by this time. */
   throughMs: number;
@@ -26,6 +29,7 @@ export abstract class Playback {
   constructor(archive: Archive, backup: Snapshot) {
     this.#log = new ReadAhead((span) => archive.readSegment(folderOf(backup), span));
     this.backup = backup;
+    this.work = archive.work;
     this.index = backup.index;
     this.throughMs = backup.timeMs;
   }
@@ -81,18 +85,18 @@ export async function reportingDamage<Value>(name: string, read: () => Promise<V
 /** The parts as a file that can be read once, from start to end. */
 function fileOf(archive: Archive, backup: Snapshot): Parameters<typeof readSavedSnapshot>[0] {
   let unread: Buffer = Buffer.alloc(0);
-  const parts = Array.from({ length: backup.parts }, (_, part) => partName(backup, part));
-  const ahead = new ReadAhead((name: string) => archive.read(name));
+  let next = 0;
+  const ahead = new ReadAhead((part: number) => archive.work.step(() => archive.read(partName(backup, part))));
   return {
     size: async () => backup.bytes,
     async read(_offset, length) {
       const pieces: Buffer[] = [];
       const finished: Buffer[] = [];
-      for (let left = length; left > 0 && (unread.length > 0 || parts.length > 0);) {
+      for (let left = length; left > 0 && (unread.length > 0 || next < backup.parts);) {
         if (unread.length === 0) {
           finished.push(unread);
-          ahead.expect(parts.slice(0, READS_RUNNING_MAX));
-          unread = await ahead.take(parts.shift() ?? '');
+          ahead.expect(Array.from({ length: Math.min(READS_RUNNING_MAX, backup.parts - next) }, (_, at) => next + at));
+          unread = await ahead.take(next++);
         }
         const piece = unread.subarray(0, left);
         pieces.push(piece);

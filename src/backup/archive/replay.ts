@@ -56,6 +56,7 @@ export class Replay extends Playback implements StateBuilder {
       // The snapshot contains its state hash, so that alone says nothing about the keys. But equal states have equal bytes.
       for (const chunk of state.chunks({ isReusing: true })) {
         restored.update(chunk);
+        archive.work.advance();
         await nextTurn();
       }
       if (!saved.digest().equals(restored.digest())) throw new MalformedBytesError('the restored data differs from the snapshot');

@@ -10,8 +10,9 @@ import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:cr
 import { promisify } from 'node:util';
 import { constants, gunzip } from 'node:zlib';
 import { freeMemory } from '../../base/free-memory.ts';
+import { countStreamed } from '../../system/garbage.ts';
 import { compress } from './compression.ts';
-import { ArchiveDamagedError, KeyMissingError } from './store.ts';
+import { ArchiveDamagedError, KeyMissingError, pagesOf, StorageRefusedError } from './store.ts';
 import type { ObjectStore } from './store.ts';
 
 export const KEY_CHARACTERS_MIN = 32;
@@ -27,28 +28,38 @@ const OBJECT_BYTES_MAX = 256 * 1024 * 1024;
 
 /** @param keys called for each object, so that keys can be rotated; the first one encrypts, and none means no encryption */
 export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): ObjectStore {
-  return {
+  const sealing: ObjectStore = {
     location: store.location,
     keyId: () => keys().map(idOf)[0]?.toString('hex'),
     list: (folder, after) => store.list(folder, after),
+    pages: (prefix, after) => pagesOf(store, prefix, after),
     remove: (name) => store.remove(name),
     async put(name, bytes, isCompressible = true) {
       const [key] = keys();
       const compressed = await compress(bytes, isCompressible);
       const sealed = key ? encrypt(name, compressed, key) : Buffer.concat([PLAIN, compressed]);
       freeMemory(compressed);
-      await store.put(name, sealed);
+      countStreamed(bytes.length);
+      await store.put(name, sealed).catch(async (error: unknown) => {
+        // If the answer to an upload was lost, a bucket without overwrites refuses its repetition.
+        const stored = error instanceof StorageRefusedError ? await sealing.get(name).catch(() => null) : null;
+        if (stored?.equals(bytes) !== true) throw error;
+      });
     },
     async get(name) {
       const sealed = await store.get(name);
       if (sealed === null) return null;
       const compressed = unseal(name, sealed, keys());
       const options = { maxOutputLength: OBJECT_BYTES_MAX, chunkSize: outputBytesOf(compressed) };
-      return promisify(gunzip)(compressed, options).catch((cause: unknown) => {
+      const bytes = await promisify(gunzip)(compressed, options).catch((cause: unknown) => {
         throw new ArchiveDamagedError(name, 'its checksum does not match', { cause });
       });
+      for (const used of [sealed, compressed]) freeMemory(used);
+      countStreamed(bytes.length);
+      return bytes;
     },
   };
+  return sealing;
 }
 
 /** gzip ends with the length of the content. With room for all of it, the pieces needn't be joined. It may be damaged, so it has a limit. */

@@ -2,7 +2,14 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
 import express from 'express';
-import { ARCHIVER_PATH, archiverRequest, isSigned, SIGNATURE_HEADER, signatureOf } from '../../api/archiver-calls.ts';
+import {
+  ARCHIVER_PATH,
+  archiverRequest,
+  isSigned,
+  SHARD_BEHIND_CODE,
+  SIGNATURE_HEADER,
+  signatureOf,
+} from '../../api/archiver-calls.ts';
 import type { Address } from '../../base/address-book.ts';
 import { createHttpServer } from '../../system/http-server.ts';
 import type { Archiver } from './archiver.ts';
@@ -17,8 +24,8 @@ export interface OperatorCall {
 
 export async function serveReports(task: Pick<Archiver, 'report'>, token: () => string, address: Address): Promise<Server> {
   const isReady = (): boolean => {
-    const { problem, recoverable } = task.report();
-    return problem === null && recoverable !== undefined;
+    const { problem, problemCode, recoverable } = task.report();
+    return (problem === null || problemCode === SHARD_BEHIND_CODE) && recoverable !== undefined;
   };
   const answer = (request: unknown): object => task.report(archiverRequest.parse(request));
   return serveOperator({ path: ARCHIVER_PATH, isReady, answer }, token, address);

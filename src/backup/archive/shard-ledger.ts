@@ -21,6 +21,8 @@ export interface LedgerParts {
   readonly clock: Clock;
 }
 
+/** Below it, the cluster may go back to a release that can't read the revisions of a summary. */
+const REVISIONS_LEVEL = 5;
 const NO_AUDIT: Audit = { folders: [], losses: [] };
 
 export class ShardLedger {
@@ -37,6 +39,7 @@ export class ShardLedger {
   #last: Sighting | null = null;
   #written: Summary | null = null;
   #others: readonly Summary[] = [];
+  #mayRevise = false;
   #readAtMs = -Infinity;
   #wanted: readonly BackupRequest[] = [];
 
@@ -68,6 +71,11 @@ export class ShardLedger {
     });
   }
 
+  /** Whether another shard has yet to take a wanted backup. */
+  get awaitsShards(): boolean {
+    return this.#wanted.some((request) => !this.#isOurTurn(request));
+  }
+
   /** The ID of the last directory that the summary in the archive covers. */
   get directory(): string | null {
     return this.#written?.histories.at(-1)?.directory?.id ?? null;
@@ -81,7 +89,7 @@ export class ShardLedger {
   async open(clusterId: string): Promise<void> {
     if (this.#clusterId === clusterId) return;
     const { archive, shard } = this.#parts;
-    const summary = await (shard?.whole ?? archive).readSummary(shard?.clusterId ?? clusterId, clusterId);
+    const summary = await (shard?.whole ?? archive).summariesOf(shard?.clusterId ?? clusterId).read(clusterId);
     if (shard?.clusterId === clusterId || (summary && summary.number !== this.#number))
       throw new Error(`shard ${this.#number} has the same cluster ID as another shard (${clusterId}); each one needs its own`);
     this.#histories.clear();
@@ -94,6 +102,7 @@ export class ShardLedger {
   /** Call this for a backup, and then after each entry that is applied to it. */
   observe({ state, objects, index, throughMs, backup }: Replay, isLogged: boolean): void {
     const { shard } = state;
+    this.#mayRevise ||= state.featureLevel >= REVISIONS_LEVEL;
     const before = this.#last;
     const hasObjects = shard !== null && objects.bytes > 0;
     const isSame =
@@ -127,7 +136,7 @@ export class ShardLedger {
     const summary = this.#summary(this.#clusterId);
     if (JSON.stringify(summary) === JSON.stringify(this.#written)) return;
     const { whole, clusterId } = this.#whole;
-    await whole.writeSummary(clusterId, summary);
+    await whole.summariesOf(clusterId).write(summary, this.#mayRevise);
     this.#written = summary;
     this.#updateCuts();
   }
@@ -142,14 +151,19 @@ export class ShardLedger {
     const { clock, logIntervalMs } = this.#parts;
     const { whole, clusterId } = this.#whole;
     if (isUrgent || clock.monotonicMs() - this.#readAtMs >= logIntervalMs / 2) {
-      const all = this.#number === 0 ? await whole.readSummaries(clusterId) : [await whole.readSummary(clusterId, clusterId)];
+      const all =
+        this.#number === 0 ? await whole.readSummaries(clusterId) : [await whole.summariesOf(clusterId).read(clusterId)];
       this.#others = all.filter((summary) => summary !== null).filter((summary) => summary.clusterId !== this.#clusterId);
       this.#readAtMs = clock.monotonicMs();
       this.#updateCuts();
     }
     this.#wanted = this.#number === 0 ? wanted : (this.#others[0]?.wanted ?? []);
     await this.write();
-    return this.#wanted.filter(({ uid }) => this.#number > 0 || this.#furtherShards.every((shard) => this.#backupOf(shard, uid)));
+    return this.#wanted.filter((request) => this.#isOurTurn(request));
+  }
+
+  #isOurTurn({ uid }: BackupRequest): boolean {
+    return this.#number > 0 || this.#furtherShards.every((shard) => this.#backupOf(shard, uid));
   }
 
   /** What the other shards add to a backup of shard 0. Its time follows all their backups, so it has every write before the request. */
@@ -176,6 +190,7 @@ export class ShardLedger {
   async prune(startMs: number): Promise<void> {
     const { whole, clusterId } = this.#whole;
     if (this.cuts === null) return;
+    await whole.summariesOf(clusterId).prune();
     for (const summary of this.#others) {
       const isReplaced = this.#others.some((other) => other.number === summary.number && endOf(other) > endOf(summary));
       if (endOf(summary) >= startMs || (this.#furtherShards.includes(summary.number) && !isReplaced)) continue;

@@ -78,7 +78,7 @@ export async function applyLog(playback: Playback, source: Source): Promise<void
     const looksComplete = Math.min(throughMs, span.throughMs) >= untilMs;
     if (looksComplete && span.last === index) continue;
     try {
-      if (!(await playback.apply(span, untilMs, source.lastIndex ?? Infinity))) return;
+      if (!(await playback.work.step(() => playback.apply(span, untilMs, source.lastIndex ?? Infinity)))) return;
     } catch (error) {
       // The time just before a damaged segment must stay restorable.
       if (looksComplete && playback.isUsable && error instanceof ArchiveDamagedError) return;

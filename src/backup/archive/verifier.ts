@@ -9,18 +9,21 @@ import { keysOfAllInterfaces } from '../offline-spaces.ts';
 import { blobPages, blobText } from '../../s3/objects/contents.ts';
 import { rowOf } from '../../s3/objects/records.ts';
 import type { Random } from '../../base/random.ts';
+import { shownScratchBytes } from '../../disk/scratch-pages.ts';
 import { manifestName, segmentName } from './archive.ts';
 import { parseChunkName } from './archived-chunks.ts';
 import { ChunkCopier, ChunkLostError, ChunkUnreachableError } from './chunk-copier.ts';
 import type { CopierParts } from './chunk-copier.ts';
 import { ContentAudit } from './content-audit.ts';
-import type { LogShipper } from './log-shipper.ts';
+import type { LogShipper, ShipperParts } from './log-shipper.ts';
+import { OUTAGE_MS_MAX } from './long-work.ts';
+import type { Snapshot } from './playback.ts';
 import { Replay } from './replay.ts';
 import { ShardLedger } from './shard-ledger.ts';
 import type { LedgerParts } from './shard-ledger.ts';
 import { ArchiveDamagedError } from './store.ts';
-import { endsWithGap, folderOf, isKept, periodsOf, timeText } from './timeline.ts';
-import type { Span } from './timeline.ts';
+import { endsLater, endsWithGap, folderOf, isKept, periodsOf, timeText } from './timeline.ts';
+import type { Manifest, Span } from './timeline.ts';
 
 /** These limit how much log a restore has to apply. The hour of slack lets a daily schedule come first. */
 const BACKUP_AGE_MS_MAX = 25 * 3_600_000;
@@ -28,9 +31,28 @@ const LOG_BYTES_MIN = 256 * 1024 * 1024;
 const LOG_BYTES_PER_DATA_BYTE = 4;
 /** After this long, the verifier accepts a gap and takes a new backup. That succeeds if the chunk's object has been deleted. */
 export const UNREACHABLE_CHUNK_MS_MAX = 15 * 60_000;
+/** The rest is for the file system, and for the log during an outage. */
+const STATES_SHARE_OF_SCRATCH = 0.8;
+/** The calls before and after an outage take their time, too. */
+const SNAPSHOT_PAUSE_MS = 2 * OUTAGE_MS_MAX;
+/** The verifier is catching up if its lag shrinks by this much. */
+const LAG_STEP_MS = 10_000;
 
-export interface VerifierParts extends CopierParts, LedgerParts {
+/** Runs `work`, and keeps calling `Verifier.follow` until it ends. */
+export type Following = <Value>(work: () => Promise<Value>) => Promise<Value>;
+
+export interface VerifierParts extends CopierParts, LedgerParts, Pick<ShipperParts, 'scratchBytes'> {
   readonly random: Pick<Random, 'hex'>;
+  /** Frees the cache and the file of each state that is no longer in use. */
+  readonly collectGarbage?: () => Promise<void>;
+}
+
+/** A new backup. Its `replay` may have advanced beyond what the other fields describe. */
+interface Restored {
+  readonly replay: Replay;
+  readonly own: Pick<Manifest, 'timeMs' | 'keys' | 'bytes'>;
+  readonly blobs: number;
+  readonly isSharded: boolean;
 }
 
 export class Verifier {
@@ -39,13 +61,19 @@ export class Verifier {
   readonly audit: ContentAudit;
   readonly #parts: VerifierParts;
   readonly #shipper: LogShipper;
+  readonly #following: Following;
   #replay: Replay | null = null;
-  #verified: { readonly throughMs: number; readonly atMs: number } | null = null;
+  /** Whether `#replay` has yet to reach the end of the log for the first time. */
+  #isLoading = false;
+  #leastLagMs = Infinity;
+  #hasSecondState = false;
+  #verified: { readonly folder: string; readonly index: number; readonly throughMs: number; readonly atMs: number } | null = null;
   /** A segment that `#replay` has applied, but whose chunks are not all archived yet. */
   #incomplete: Span | null = null;
   #isDamaged = false;
 
-  constructor(parts: VerifierParts, shipper: LogShipper) {
+  constructor(parts: VerifierParts, shipper: LogShipper, following: Following = (work) => work()) {
+    this.#following = following;
     this.#parts = parts;
     this.#shipper = shipper;
     this.copier = new ChunkCopier(parts, shipper);
@@ -53,14 +81,41 @@ export class Verifier {
     this.audit = new ContentAudit(parts, this.ledger);
   }
 
-  /** The verified state; null before the first backup, during a backup, and after damage. */
+  /** The verified state; null before the first backup, while another state needs its space, and after damage. */
   get replay(): Replay | null {
-    return this.#replay;
+    return this.#isLoading ? null : this.#replay;
   }
 
-  /** Frees the memory of the verified state. The next `run` restores it again. */
-  dropState(): void {
+  /**
+   * For work that restores another state. If the scratch space has no room for both, the verified one is dropped, and the next `run`
+   * restores it again.
+   */
+  async withSecondState<Value>(work: () => Promise<Value>): Promise<Value> {
+    await this.#parts.collectGarbage?.();
+    this.#hasSecondState = true;
+    await this.#makeRoom();
+    try {
+      return await this.#following(work);
+    } finally {
+      this.#hasSecondState = false;
+    }
+  }
+
+  async #makeRoom(): Promise<void> {
+    if (!this.#hasSecondState || !this.#replay) return;
+    const neededBytes = Math.max(2 * this.#replay.state.pages.store.usedBytes, shownScratchBytes());
+    if (neededBytes < STATES_SHARE_OF_SCRATCH * (this.#parts.scratchBytes ?? 0)) return;
     this.#replay = null;
+    await this.#parts.collectGarbage?.();
+  }
+
+  /** The part of `run` that continues during other work. It neither restores a state nor takes a backup. */
+  async follow(wanted: readonly BackupRequest[]): Promise<void> {
+    await this.#makeRoom();
+    const { backup } = this.replay ?? {};
+    if (!backup || this.#parts.archive.timeline(folderOf(backup)).backups.at(-1)?.id !== backup.id) return;
+    await this.catchUp(folderOf(backup));
+    await this.ledger.exchange(wanted, this.#shipper.isAwaited);
   }
 
   /** Returns an error that names the object and says what to do. */
@@ -103,9 +158,7 @@ export class Verifier {
     const backups = archive.timelines.flatMap((timeline) => timeline.backups);
     const due = await this.ledger.exchange(wanted, this.#shipper.isAwaited);
     if (this.#replay && this.audit.isSearchDue) {
-      // There is only memory for one copy of the data.
-      this.#replay = null;
-      await this.audit.searchPast(folder.slice(0, folder.indexOf('/')));
+      await this.withSecondState(() => this.audit.searchPast(folder.slice(0, folder.indexOf('/'))));
       await this.catchUp(folder);
     }
     if (this.#replay && this.ledger.cuts) await this.audit.step(this.#replay);
@@ -131,18 +184,19 @@ export class Verifier {
     if (!newest || this.#isDamaged) return;
     let name = manifestName(newest);
     try {
-      const replay = this.#replay ?? this.#observed(await Replay.of(archive, newest));
-      if (!this.#replay) this.#incomplete = null;
+      const replay = this.#replay ?? (await this.#load(newest));
       for (const span of this.#unverified(replay)) {
         name = segmentName(folder, span);
         if (span !== this.#incomplete) await replay.apply(span);
         await this.#complete(replay, span);
         this.ledger.confirm(replay);
-        // After a start, the times of old segments would look like a setback.
-        if (this.#replay) this.#accept(replay);
+        // For a new state, the times of old segments would look like a setback.
+        if (!this.#isLoading) this.#accept(replay);
+        this.#noteLag(replay);
       }
-      if (!this.#replay) this.#accept(replay);
+      if (this.#isLoading) this.#accept(replay);
     } catch (error) {
+      if (this.#replay?.isUsable === false) this.#replay = null;
       const isOverdue = error instanceof ChunkUnreachableError && error.failingMs >= UNREACHABLE_CHUNK_MS_MAX;
       if (!(error instanceof ArchiveDamagedError || error instanceof ChunkLostError || isOverdue)) throw error;
       this.#replay = null;
@@ -155,7 +209,26 @@ export class Verifier {
     await this.ledger.write();
   }
 
+  async #load(backup: Manifest): Promise<Replay> {
+    const { archive } = this.#parts;
+    const { complete = [] } = archive.timeline(folderOf(backup));
+    this.copier.neededSinceMs = complete.reduce((latest, { throughMs }) => Math.max(latest, throughMs), backup.timeMs);
+    await this.#parts.collectGarbage?.();
+    const replay = this.#observed(await Replay.of(archive, backup));
+    [this.#replay, this.#isLoading, this.#incomplete] = [replay, true, null];
+    return replay;
+  }
+
+  /** A new state is hours behind. Applying the log only counts as progress if that gains on the writes. */
+  #noteLag({ throughMs, work }: Replay): void {
+    const lagMs = this.#parts.clock.monotonicMs() - throughMs;
+    if (lagMs > this.#leastLagMs - LAG_STEP_MS) return;
+    if (this.#leastLagMs < Infinity) work.advance();
+    this.#leastLagMs = lagMs;
+  }
+
   #observed(replay: Replay): Replay {
+    this.#leastLagMs = Infinity;
     this.ledger.observe(replay, false);
     replay.onEntry = () => this.ledger.observe(replay, true);
     return replay;
@@ -182,7 +255,8 @@ export class Verifier {
     const { keyId } = archive.chunks;
     if (objects.bytes > 0) await this.copier.keepGarbage(backup.timeMs);
     try {
-      for (const blobs of blobPages(objects)) await this.copier.copyMissing(backup, blobs, keyId);
+      for (const blobs of blobPages(objects))
+        await this.copier.copyMissing(backup, blobs, keyId, (copy) => archive.work.step(copy));
     } catch (error) {
       throw error instanceof ChunkLostError ? this.explain(error, replay) : error;
     }
@@ -190,44 +264,71 @@ export class Verifier {
       const chunk = parseChunkName(name);
       return chunk?.keyId !== keyId || !rowOf(objects, 'blobs', chunk.blob);
     };
-    await archive.writeUnused(backup, earlier.filter(isUnused));
+    await archive.work.step(() => archive.writeUnused(backup, earlier.filter(isUnused)));
   }
 
   async #backUp(wanted: readonly BackupRequest[]): Promise<void> {
     const { archive, clock, random, log } = this.#parts;
     const { member, confirmed, clusterId, generation } = await this.#shipper.ship();
     const name = { id: `${confirmed.timeMs}-${random.hex(8)}`, clusterId, generation };
+    const wasActive = this.ledger.isActive;
     const earlierChunks = archive.chunks.names(`${folderOf(name)}/`);
-    const { file, ...position } = await member.snapshot();
-    let replay: Replay;
+    if (!this.#replay) this.copier.neededSinceMs = confirmed.timeMs;
+    const { file, ...position } = await member.snapshot(SNAPSHOT_PAUSE_MS);
+    let restored: Restored;
     try {
-      const size = await archive.writeSnapshot(name, file);
-      // The log up to this backup can only be verified with the previous one.
-      await this.#shipper.ship(true);
-      await this.catchUp(folderOf(name));
-      // There is only memory for one copy of the data.
-      this.#replay = null;
-      replay = await Replay.of(archive, { ...name, ...position, ...size, timeMs: confirmed.timeMs });
-      await this.#completeBackup(replay, earlierChunks);
+      const size = await this.#following(() => archive.writeSnapshot(name, file));
+      const snapshot = { ...name, ...position, ...size, timeMs: confirmed.timeMs };
+      await archive.work.step(() => this.#verifyLogBefore(snapshot));
+      restored = await this.withSecondState(() => this.#restore(snapshot, earlierChunks));
     } catch (error) {
-      await archive.discardSnapshot(name);
+      await this.#following(() => archive.discardSnapshot(name));
       throw error;
     }
+    const { replay, own, blobs } = restored;
     // If only this snapshot has shown that there are other shards, they haven't been asked yet.
-    const requests = !this.ledger.isActive && replay.state.shard?.isSharded === true ? [] : wanted;
-    const keys = keysOfAllInterfaces(replay.state);
-    const own = { timeMs: replay.throughMs, keys, bytes: replay.backup.bytes };
-    const whole = this.ledger.wholeOf(requests, own);
-    const blobs = await archive.writeUsed(name, blobPages(replay.objects));
-    await archive.writeManifest({ ...replay.backup, ...own, blobs, verifiedAtMs: clock.wallMs(), requests, whole });
-    [this.#isDamaged, this.#incomplete] = [false, null];
-    this.#accept(this.#observed(replay));
-    await this.ledger.write();
-    log.info({ event: 'backup-verified', id: name.id, ...position, keys }, 'took a backup, restored it and verified it');
+    const requests = !wasActive && restored.isSharded ? [] : wanted;
+    const whole = restored.isSharded ? this.ledger.wholeOf(requests, own) : undefined;
+    const manifest = { ...replay.backup, ...own, blobs, verifiedAtMs: clock.wallMs(), requests, whole };
+    await archive.work.step(() => archive.writeManifest(manifest));
+    const hasVerifiedMore = !this.#isDamaged && this.#verified?.folder === folderOf(name) && this.#verified.index >= replay.index;
+    [this.#replay, this.#isLoading, this.#isDamaged, this.#incomplete] = [this.#observed(replay), true, false, null];
+    if (!hasVerifiedMore) this.#accept(replay);
+    log.info(
+      { event: 'backup-verified', id: name.id, ...position, keys: own.keys },
+      'took a backup, restored it and verified it',
+    );
+    await this.#parts.collectGarbage?.();
+    await this.catchUp(folderOf(name));
   }
 
-  #accept(replay: Replay): void {
-    this.#replay = replay;
-    this.#verified = { throughMs: replay.throughMs, atMs: this.#parts.clock.wallMs() };
+  /** The log up to a backup can only be verified with the previous one. */
+  async #verifyLogBefore(snapshot: Snapshot): Promise<void> {
+    await this.#shipper.ship(true).catch((error: unknown) => {
+      // An election at this moment must not discard the upload.
+      if (!this.#parts.archive.timeline(folderOf(snapshot)).segments.some(({ last }) => last >= snapshot.index)) throw error;
+    });
+    await this.catchUp(folderOf(snapshot));
+  }
+
+  async #restore(snapshot: Snapshot, earlierChunks: readonly string[]): Promise<Restored> {
+    const { archive } = this.#parts;
+    const replay = await Replay.of(archive, snapshot);
+    await this.#completeBackup(replay, earlierChunks);
+    const own = { timeMs: replay.throughMs, keys: keysOfAllInterfaces(replay.state), bytes: snapshot.bytes };
+    const blobs = await archive.work.step(() => archive.writeUsed(snapshot, blobPages(replay.objects)));
+    const isSharded = replay.state.shard?.isSharded === true;
+    // The new state takes over without a pause if it first applies what the previous one has verified meanwhile.
+    for (const span of replay.segments(archive.timeline(folderOf(snapshot)))) {
+      const { folder, index: last = -1, throughMs = 0 } = (this.#replay && this.#verified) ?? {};
+      if (folder !== folderOf(snapshot) || endsLater(span, { last, throughMs })) break;
+      await archive.work.step(() => replay.apply(span));
+    }
+    return { replay, own, blobs, isSharded };
+  }
+
+  #accept({ backup, index, throughMs }: Replay): void {
+    this.#isLoading = false;
+    this.#verified = { folder: folderOf(backup), index, throughMs, atMs: this.#parts.clock.wallMs() };
   }
 }

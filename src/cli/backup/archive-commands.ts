@@ -1,5 +1,6 @@
 /** `quorate archive`: `list` and `export` only read an archive; `run` and `seed` are the programs of an archiver's pod. */
 import { rename, writeFile } from 'node:fs/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
@@ -22,12 +23,14 @@ import type { CommandContext } from '../../system/command.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';
 import { DAMAGED_OBJECTS, RECOVERY_WINDOW } from '../../api/archive-fields.ts';
 import { clusterId, memberId } from '../../api/identity.ts';
+import { quantityToInteger } from '../../api/quantity.ts';
 import { variableOf, wholeNumber } from '../../api/settings.ts';
 import { Archiver } from '../../backup/archive/archiver.ts';
 import { Restorer } from '../../backup/archive/restorer.ts';
 import { ALL_ADDRESSES } from '../../base/address-book.ts';
 import { PROTOCOL_NAMES } from '../../base/protocol-name.ts';
 import { systemClock } from '../../system/clock.ts';
+import { processHeap } from '../../system/garbage.ts';
 import { systemRandom } from '../../system/random.ts';
 import { addressesFrom } from '../address-book-file.ts';
 import { openLog, stopOnSignal } from '../process.ts';
@@ -175,6 +178,11 @@ function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): voi
       new Option('--recovery-window <AGE>', 'how far back you can restore').argParser(windowMsOf).default(windowMsOf('7d'), '7d'),
     )
     .option('--log-interval <SECONDS>', 'time between uploads of the log', parserOf(wholeNumber(1, 300), '1 to 300'), 10)
+    .option(
+      '--scratch-size <SIZE>',
+      'space in TMPDIR; with four times the data, a backup never delays the verification of the log',
+      bytesOf,
+    )
     .action(async (location, options) => {
       const log = openLog('info').child({ role: 'archiver' });
       const whole = await openArchive(location, options, context);
@@ -187,6 +195,8 @@ function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): voi
         shard,
         members: options.address.map((address) => memberAt(address, options, context)),
         memberAt: (address) => memberAt(address, options, context),
+        collectGarbage,
+        scratchBytes: options.scratchSize,
         logIntervalMs: options.logInterval * 1000,
         recoveryWindowMs: options.recoveryWindow,
         clock: systemClock,
@@ -309,6 +319,18 @@ async function serve(
     server?.close().closeAllConnections();
   }, log);
   await (server ? stopped : done);
+}
+
+/** Finalizers run in a later turn of the event loop. */
+async function collectGarbage(): Promise<void> {
+  processHeap().collect('major');
+  for (let turn = 0; turn < 2; turn += 1) await nextTurn();
+}
+
+function bytesOf(text: string): number {
+  const bytes = quantityToInteger(text) ?? 0;
+  if (bytes > 0) return bytes;
+  throw new InvalidArgumentError('Expected a size, such as 80Gi.');
 }
 
 function windowMsOf(text: string): number {

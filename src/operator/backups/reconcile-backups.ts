@@ -85,8 +85,8 @@ async function updateBackups(
     return isPartial ? refuse(SHARDS_NOT_ARCHIVED) : report;
   };
   const answer = source.ok ? await ask(source.value) : source;
-  const clusterId = source.ok ? source.value.status?.clusterId : undefined;
-  const statusOf = (backup: Backup): object => backupStatusOf(backup, clusterId, answer, world.clock.wallMs());
+  const { clusterId, backup: archive } = (source.ok ? source.value.status : undefined) ?? {};
+  const statusOf = (backup: Backup): object => backupStatusOf(backup, clusterId, answer, world.clock.wallMs(), archive);
   await eachInTurn(backups.map((backup) => () => writeStatus(world, BACKUPS, backup, statusOf(backup), signal)));
 }
 

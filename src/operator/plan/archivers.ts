@@ -1,4 +1,5 @@
 /** Each shard has its own archiver. That of shard 0 reports what can be restored of the whole cluster. */
+import { SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import type { Observation } from './observation.ts';
@@ -13,17 +14,23 @@ export function cannotArchiveShards(report: Report): boolean {
 /** The report of shard 0, with the first problem of another shard. @param shards starting with shard 0 */
 export function combinedReport([first, ...others]: readonly Observation[]): Report {
   const report = first?.archiver;
-  if (report?.ok !== true || report.value.task !== 'archive' || report.value.problem !== null) return report;
+  if (report?.ok !== true || report.value.task !== 'archive') return report;
+  // A shard may verify no log while it restores a backup. If one is behind for another reason, its own archiver says so.
+  const isCopying = others.some(({ archiver }) => archiver?.ok === true && archiver.value.isCopying === true);
+  let combined = isCopying && report.value.problemCode === SHARD_BEHIND_CODE ? { ...report.value, problem: null } : report.value;
+  if (combined.problem !== null) return report;
   if (cannotArchiveShards(report) && others.length > 0) return succeed({ task: 'archive', problem: SHARDS_NOT_ARCHIVED });
   for (const { shard, archiver } of others) {
     if (shard.status.configuration === undefined || archiver === undefined) continue;
     const named = (text: string): string => `shard ${shard.number}: ${text}`;
     if (!archiver.ok) return refuse(named(archiver.reason));
     const { task, problem, recoverable } = archiver.value;
+    const isLoading = task === 'archive' && recoverable === undefined && problem === null && archiver.value.isCopying === true;
+    if (isLoading) combined = { ...combined, recoverable: undefined, isCopying };
     // A new archiver may have started before its shard had a leader.
-    if (task !== 'archive' || recoverable === undefined)
+    else if (task !== 'archive' || recoverable === undefined)
       return refuse(named(problem ?? 'the archiver has not verified a backup yet'));
     if (problem !== null) return succeed({ ...report.value, problem: named(problem) });
   }
-  return report;
+  return succeed(combined);
 }

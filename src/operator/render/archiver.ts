@@ -7,7 +7,14 @@ import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { archiveLocation, besideArchiver, companionTemplate, initialAddresses, memberAddress } from './companion.ts';
+import {
+  archiveLocation,
+  besideArchiver,
+  companionTemplate,
+  initialAddresses,
+  memberAddress,
+  scratchSizeOf,
+} from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
 import { archiverLabels, memberName, shardNamed } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
@@ -130,6 +137,7 @@ function taskOf(
     ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
     'recovery-window': backup.recoveryWindow,
     'log-interval': backup.logIntervalSeconds,
+    'scratch-size': scratchSizeOf(cluster, members, backup),
   };
   return { command: 'run', storage: backup.storage, source: metadata, flags };
 }

@@ -89,6 +89,16 @@ export function initialAddresses(
   return Array.from({ length: MEMBERS_MAX }, (_, ordinal) => memberAddress(cluster, memberName(named, ordinal)));
 }
 
+/** For `--scratch-size`. Of the node's disk, only what is reserved counts. */
+export function scratchSizeOf(
+  cluster: StorageCluster,
+  members: PodTemplateSpec,
+  { scratch, resources }: CompanionPod,
+): string | undefined {
+  if (runsRelease(WITH_FIXED_MEMBERS, cluster, members)) return undefined;
+  return scratch?.size ?? resources?.requests?.['ephemeral-storage'] ?? resources?.limits?.['ephemeral-storage'];
+}
+
 function containerOf(members: PodTemplateSpec): Container {
   return present(
     members.spec?.containers.find(({ name }) => name === CONTAINER),

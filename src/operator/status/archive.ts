@@ -16,6 +16,7 @@ import { copyAllowanceMs } from '../plan/copy-time.ts';
 export const ARCHIVER_SILENT_MS_MAX = 120_000;
 /** How long it may need to verify the archive after a start. */
 const ARCHIVER_STARTING_MS_MAX = 3_600_000;
+const COPYING_TEXT = 'the archiver is taking or verifying a backup';
 const MESSAGE_CHARACTERS_MAX = 1024;
 
 export type ArchiveStatuses = Pick<
@@ -84,6 +85,9 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
   if (isStopped) return is('Stopped', stoppedText(facts.shard.status));
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);
+  if (report?.isCopying === true) return is('Starting', COPYING_TEXT);
+  // The previous call was answered, so a silence begins now.
+  if (!report && previous?.message === COPYING_TEXT) return { ...is('Starting', silence ?? null), since: timestampOf(nowMs) };
   const startingMs = previous?.state === 'Starting' ? nowMs - Date.parse(previous.since ?? '') : 0;
   const isOverdue =
     previous?.state === 'Failing' ||

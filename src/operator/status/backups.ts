@@ -1,4 +1,5 @@
 /** The status of Backups and ScheduledBackups, and when a schedule is due. */
+import type { ArchiveStatus } from '../../api/archive-fields.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import { backupResultSchema } from '../../api/backup.ts';
 import type { BackupStatus, ScheduledBackupStatus } from '../../api/backup.ts';
@@ -16,12 +17,13 @@ export function isUnfinished({ status }: Backup): boolean {
   return ['Pending', 'Running'].includes(status?.phase ?? 'Pending');
 }
 
-/** @param answer the archiver's report, or why there is none */
+/** @param answer the archiver's report, or why there is none @param archive the cluster's `status.backup` */
 export function backupStatusOf(
   backup: Backup,
   clusterId: string | undefined,
   answer: Result<ArchiverReport, string>,
   nowMs: number,
+  archive?: ArchiveStatus,
 ): BackupStatus {
   const { metadata, spec, status = {} } = backup;
   const is = (phase: NonNullable<BackupStatus['phase']>, type: ConditionType, message: string): BackupStatus => ({
@@ -54,9 +56,17 @@ export function backupStatusOf(
   }
   if (!isUnfinished(backup)) return { ...status, observedGeneration: metadata.generation };
   const reason = answer.ok ? (answer.value.problem ?? 'the archiver is taking and verifying the backup') : answer.reason;
-  if (nowMs - createdAtMs(backup) >= spec.deadlineSeconds * 1000)
+  const overdueMs = nowMs - spec.deadlineSeconds * 1000;
+  if (createdAtMs(backup) <= overdueMs && !isUnderWay(answer, archive, overdueMs))
     return is('Failed', 'Stalled', `Not completed within ${spec.deadlineSeconds} s: ${reason}`);
   return is(archived ? 'Running' : 'Pending', 'Reconciling', reason);
+}
+
+/** A backup of much data takes hours. Neither an unanswered call nor a failure that began after `overdueMs` ends it. */
+function isUnderWay(answer: Result<ArchiverReport, string>, archive: ArchiveStatus | undefined, overdueMs: number): boolean {
+  const isWorking = answer.ok && (answer.value.isCopying === true || answer.value.awaitsShards === true);
+  if (archive?.state === 'Failing') return isWorking && Date.parse(archive.since ?? '') > overdueMs;
+  return archive?.state === 'Starting' || (archive?.state === 'Archiving' && (isWorking || !answer.ok));
 }
 
 /**

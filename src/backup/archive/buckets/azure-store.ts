@@ -4,14 +4,14 @@ import { buffer } from 'node:stream/consumers';
 import { present } from '../../../base/assert.ts';
 import { errorMessage } from '../../../base/error-message.ts';
 import { refuse, succeed } from '../../../base/result.ts';
-import type { ObjectStore } from '../store.ts';
+import { namesIn, PAGE_NAMES } from '../store.ts';
+import type { ObjectStore, Page } from '../store.ts';
 import type { AzureLogin } from './azure-credentials.ts';
 import { ContainerClient, StorageSharedKeyCredential } from './azure-library.ts';
-import { BucketCalls, isTransient, unreachable } from './calls.ts';
-import type { BucketOptions, Failure, Method } from './calls.ts';
+import { BucketCalls, bucketPages, isTransient, unreachable } from './calls.ts';
+import type { BucketOptions, BucketPage, Failure, Method } from './calls.ts';
 
 const CLIENT_OPTIONS = { retryOptions: { maxTries: 1 } };
-const PAGE_SIZE_MAX = 5000;
 const PERMISSIONS = 'check storage.azure.container, and the permissions of the signature or the identity';
 
 /** By the code of the error. */
@@ -76,29 +76,25 @@ export class AzureStore implements ObjectStore {
     );
   }
 
-  async list(folder = '', after?: string): Promise<readonly string[]> {
-    const names: string[] = [];
-    let marker = '';
-    do {
-      const page = await this.#page(folder, marker, after);
-      names.push(...page.names);
-      marker = page.marker;
-      // Azure can end a page early, even before its first name.
-    } while (marker !== '');
-    return names;
+  list(folder = '', after?: string): Promise<readonly string[]> {
+    return namesIn(this.pages(folder, after));
   }
 
-  #page(folder: string, marker: string, after?: string): Promise<{ readonly names: readonly string[]; readonly marker: string }> {
+  pages(prefix: string, after?: string): AsyncIterable<Page> {
+    return bucketPages((token) => this.#page(prefix, token, after));
+  }
+
+  #page(prefix: string, marker: string, after?: string): Promise<BucketPage> {
     const start = after !== undefined && { startFrom: this.#prefix + after };
-    const paging = { maxPageSize: this.#options.pageSize ?? PAGE_SIZE_MAX, ...(marker !== '' && { continuationToken: marker }) };
+    const paging = { maxPageSize: this.#options.pageSize ?? PAGE_NAMES, ...(marker !== '' && { continuationToken: marker }) };
     return this.#call('GET', async (container, abortSignal) => {
       for await (const page of container
-        .listBlobsFlat({ prefix: this.#prefix + folder, ...start, includeMetadata: true, abortSignal })
+        .listBlobsFlat({ prefix: this.#prefix + prefix, ...start, includeMetadata: true, abortSignal })
         .byPage(paging)) {
         if (!page.containerName) break;
         // An account with a hierarchical namespace also lists its folders.
         const blobs = page.segment.blobItems.filter(({ metadata }) => metadata?.['hdi_isfolder'] !== 'true');
-        return { names: blobs.map(({ name }) => name.slice(this.#prefix.length)), marker: page.continuationToken ?? '' };
+        return { names: blobs.map(({ name }) => name.slice(this.#prefix.length)), token: page.continuationToken ?? '' };
       }
       throw new Error('the answer is not a list of blobs');
     });

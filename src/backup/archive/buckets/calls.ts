@@ -4,6 +4,8 @@ import { refuse } from '../../../base/result.ts';
 import type { Result } from '../../../base/result.ts';
 import { backoffMs } from '../../../base/timing.ts';
 import { systemRandom } from '../../../system/random.ts';
+import { StorageRefusedError, StorageUnavailableError } from '../store.ts';
+import type { Page } from '../store.ts';
 
 const CALL_MS = 60_000;
 const BACKOFF = { firstMs: 200, maxMs: 8000 };
@@ -28,7 +30,7 @@ export interface BucketOptions {
   readonly prefix: string;
   readonly endpoint: string | undefined;
   readonly clock: Clock;
-  /** Names in each page of a list; the server's maximum by default. */
+  /** Names in each page of a list; PAGE_NAMES by default. */
   readonly pageSize?: number;
   /** For each attempt; a minute by default. */
   readonly callMs?: number;
@@ -58,6 +60,23 @@ export function unreachable(reason: string, field: string): Failure {
   return { text: `${reason}; check storage.${field}.${advice}`, mayPass: true };
 }
 
+export interface BucketPage {
+  readonly names: readonly string[];
+  /** Asks for the next page; empty after the last one. A page can be short or empty without being the last. */
+  readonly token: string;
+}
+
+export async function* bucketPages(read: (token: string) => Promise<BucketPage>): AsyncGenerator<Page, void, undefined> {
+  let page: BucketPage = { names: [], token: '' };
+  do {
+    page = await read(page.token);
+    // A slice of the answer would keep all of it in memory.
+    const names = page.names.map((name) => Buffer.from(name).toString());
+    const isSorted = names.every((name, at) => name > (names[at - 1] ?? ''));
+    yield { names, isContinued: page.token !== '' && isSorted };
+  } while (page.token !== '');
+}
+
 export class BucketCalls {
   readonly #location: string;
   readonly #options: BucketOptions;
@@ -78,8 +97,9 @@ export class BucketCalls {
       // A restore must outlast a busy server. But a wrong endpoint needs a quick error, and the archiver repeats its writes itself.
       const isPatient = method === 'GET' && (this.#hasAnswered || outcome.reason.isBusy === true);
       const hasTimeLeft = isPatient ? clock.monotonicMs() - startedAtMs < READ_RETRY_MS : failures < ATTEMPTS_MIN;
-      if (!outcome.reason.mayPass || !hasTimeLeft)
-        throw new Error(`${method} in ${this.#location} failed: ${outcome.reason.text}`);
+      const message = `${method} in ${this.#location} failed: ${outcome.reason.text}`;
+      if (!outcome.reason.mayPass) throw new StorageRefusedError(message);
+      if (!hasTimeLeft) throw new StorageUnavailableError(message);
       await new Promise<void>((resolve) => clock.schedule(backoffMs(BACKOFF, failures, systemRandom), resolve));
     }
   }

@@ -4,14 +4,14 @@ import { Readable } from 'node:stream';
 import { isArrayBuffer } from 'node:util/types';
 import * as z from 'zod';
 import { errorMessage } from '../../../base/error-message.ts';
+import { jsonOrText } from '../../../base/json.ts';
 import { refuse, succeed } from '../../../base/result.ts';
-import type { ObjectStore } from '../store.ts';
-import { BucketCalls, isTransient, unreachable } from './calls.ts';
-import type { BucketOptions, Failure, Method } from './calls.ts';
+import { namesIn, PAGE_NAMES } from '../store.ts';
+import type { ObjectStore, Page } from '../store.ts';
+import { BucketCalls, bucketPages, isTransient, unreachable } from './calls.ts';
+import type { BucketOptions, BucketPage, Failure, Method } from './calls.ts';
 import { storage } from './gcs-library.ts';
 import type { Tokens } from './tokens.ts';
-
-const PAGE_SIZE_MAX = 1000;
 
 /** By the status of the answer. */
 const ADVICE: Readonly<Record<number, string>> = {
@@ -38,12 +38,6 @@ interface CallOptions {
 /** What the library's errors have if there was an answer. */
 interface Rejection {
   readonly response?: { readonly status: number; readonly data: unknown };
-}
-
-interface Page {
-  readonly names: readonly string[];
-  /** Empty after the last page. */
-  readonly token: string;
 }
 
 export class GcsStore implements ObjectStore {
@@ -89,23 +83,19 @@ export class GcsStore implements ObjectStore {
     });
   }
 
-  async list(folder = '', after?: string): Promise<readonly string[]> {
-    const names: string[] = [];
-    let token = '';
-    do {
-      const page = await this.#page(folder, token, after);
-      names.push(...page.names);
-      token = page.token;
-      // A page can be short or empty without being the last.
-    } while (token !== '');
-    return names;
+  list(folder = '', after?: string): Promise<readonly string[]> {
+    return namesIn(this.pages(folder, after));
   }
 
-  #page(start: string, token: string, after?: string): Promise<Page> {
+  pages(prefix: string, after?: string): AsyncIterable<Page> {
+    return bucketPages((token) => this.#page(prefix, token, after));
+  }
+
+  #page(start: string, token: string, after?: string): Promise<BucketPage> {
     const query = {
       bucket: this.#options.bucket,
       prefix: this.#prefix + start,
-      maxResults: this.#options.pageSize ?? PAGE_SIZE_MAX,
+      maxResults: this.#options.pageSize ?? PAGE_NAMES,
       fields: 'kind,nextPageToken,items(name)',
       ...(after !== undefined && { startOffset: this.#prefix + after }),
       ...(token !== '' && { pageToken: token }),
@@ -162,8 +152,9 @@ function failureOf(error: unknown): Failure {
   const { response } = error as Rejection;
   if (response === undefined) return unreachable(errorMessage(error), 'gcs');
   const { status, data } = response;
-  // A download can get its error as plain text. The error page of a proxy is HTML.
-  const text = isArrayBuffer(data) ? Buffer.from(data).toString() : errorBody.safeParse(data).data?.error.message;
+  // For a download or a removal, the library doesn't parse the error, which can also be plain text. The error page of a proxy is HTML.
+  const raw = isArrayBuffer(data) ? Buffer.from(data).toString() : typeof data === 'string' ? data : undefined;
+  const text = errorBody.safeParse(raw === undefined ? data : jsonOrText(raw)).data?.error.message ?? raw;
   if (!text || text.trimStart().startsWith('<')) return { ...unreachable(`HTTP ${status}`, 'gcs'), mayPass: isTransient(status) };
   const advice = ADVICE[status] === undefined ? '' : `; ${ADVICE[status]}`;
   return {

@@ -8,9 +8,10 @@ import { errorMessage } from '../../../base/error-message.ts';
 import { refuse, succeed } from '../../../base/result.ts';
 import type { Result } from '../../../base/result.ts';
 import { agentThrough, proxyFor } from '../../../system/proxy.ts';
-import type { ObjectStore } from '../store.ts';
-import { BucketCalls, isTransient, unreachable } from './calls.ts';
-import type { BucketOptions, Failure, Method } from './calls.ts';
+import { namesIn, PAGE_NAMES } from '../store.ts';
+import type { ObjectStore, Page } from '../store.ts';
+import { BucketCalls, bucketPages, isTransient, unreachable } from './calls.ts';
+import type { BucketOptions, BucketPage, Failure, Method } from './calls.ts';
 
 /** By the start of the region's name: the partitions of AWS that have a domain of their own. */
 const AWS_DOMAINS: readonly (readonly [prefix: string, domain: string])[] = [
@@ -70,24 +71,30 @@ export class S3Store implements ObjectStore {
     await this.#call('DELETE', `/${this.#prefix}${name}`);
   }
 
-  async list(folder = '', after?: string): Promise<readonly string[]> {
-    const names: string[] = [];
+  list(folder = '', after?: string): Promise<readonly string[]> {
+    return namesIn(this.pages(folder, after));
+  }
+
+  pages(prefix: string, after?: string): AsyncIterable<Page> {
+    return bucketPages((token) => this.#page(prefix, token, after));
+  }
+
+  async #page(prefix: string, token: string, after?: string): Promise<BucketPage> {
     const query = new URLSearchParams({
       'list-type': '2',
-      prefix: this.#prefix + folder,
+      prefix: this.#prefix + prefix,
       ...(after !== undefined && { 'start-after': this.#prefix + after }),
-      'max-keys': String(this.#options.pageSize ?? 1000),
+      'max-keys': String(this.#options.pageSize ?? PAGE_NAMES),
+      ...(token !== '' && { 'continuation-token': token }),
     });
-    for (;;) {
-      const page = String(await this.#call('GET', `?${query.toString()}`));
-      if (!page.includes('</ListBucketResult>'))
-        throw new Error(`${this.location}: the answer is not a list of objects; check the endpoint`);
-      names.push(...textsOf(page, 'Key').map((key) => key.slice(this.#prefix.length)));
-      if (textsOf(page, 'IsTruncated')[0] !== 'true') return names;
-      const [token] = textsOf(page, 'NextContinuationToken');
-      if (token === undefined) throw new Error(`${this.location}: the server does not support ListObjectsV2`);
-      query.set('continuation-token', token);
-    }
+    const page = String(await this.#call('GET', `?${query.toString()}`));
+    if (!page.includes('</ListBucketResult>'))
+      throw new Error(`${this.location}: the answer is not a list of objects; check the endpoint`);
+    const names = textsOf(page, 'Key').map((key) => key.slice(this.#prefix.length));
+    if (textsOf(page, 'IsTruncated')[0] !== 'true') return { names, token: '' };
+    const [next = ''] = textsOf(page, 'NextContinuationToken');
+    if (next === '') throw new Error(`${this.location}: the server does not support ListObjectsV2`);
+    return { names, token: next };
   }
 
   /** Null if the object doesn't exist. */

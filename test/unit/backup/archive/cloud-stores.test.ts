@@ -136,6 +136,19 @@ describe.each([azure, gcs])('$name', ({ store, headers, error, list, stored }) =
     expect(calls).toHaveLength(1);
   });
 
+  test('a removal that is refused says why', async () => {
+    answers = [error(403, 'RetentionPolicyNotMet')];
+    await expect(store().remove('log/1')).rejects.toMatchObject({
+      code: 'STORAGE_REFUSED',
+      message: expect.stringContaining('HTTP 403: RetentionPolicyNotMet'),
+    });
+  });
+
+  test('an upload to a busy server fails in a way that a backup waits for', async () => {
+    answers = [error(503, 'ServerBusy')];
+    await expect(store().put('log/1', Buffer.from('content'))).rejects.toMatchObject({ code: 'STORAGE_UNAVAILABLE' });
+  });
+
   test('an upload is repeated whole, and carries its checksum', async () => {
     answers = [error(500, 'InternalError'), stored];
     await store().put('log/1', Buffer.from('content'));

@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { logPage } from '../../../../src/api/admin-calls.ts';
 import { EMPTY_ARCHIVE } from '../../../../src/api/archiver-calls.ts';
 import { GAPS_MAX } from '../../../../src/api/archive-fields.ts';
-import { Archive, manifestName, partName, segmentName } from '../../../../src/backup/archive/archive.ts';
+import { Archive, encodeSegment, manifestName, partName, segmentName } from '../../../../src/backup/archive/archive.ts';
 import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import { chooseBackup } from '../../../../src/backup/archive/choose-backup.ts';
@@ -153,7 +153,7 @@ test('if a snapshot is damaged, a restore starts from an earlier one, unless the
 });
 
 test('a restore of everything fails if a later generation has a log but no backup', async () => {
-  await archive.writeSegment('group/2-00000000000000ab', { after: 9, last: 9, throughMs: latestMs() + 1000 }, []);
+  await archive.writeSegment('group/2-00000000000000ab', { after: 9, last: 9, throughMs: latestMs() + 1000 }, encodeSegment([]));
   await expect(keysAt()).rejects.toThrow('set a time');
   expect(await keysAt({ timeMs: latestMs() })).toEqual(['a']);
 });
@@ -189,7 +189,7 @@ test('S16: an archiver that is too old for the log keeps failing, and marks noth
   const { last, throughMs: timeMs } = segments.at(-1)!;
   const raise = encodeBatch({ timeMs, operations: [{ type: 'raise-feature-level', level: FEATURE_LEVEL_MAX + 1 }] });
   const entries = [Buffer.from(raise), Buffer.from('a new command')].map((payload) => ({ timeMs, stateHash: '', payload }));
-  await archive.writeSegment(folder, { after: last, last: last + 2, throughMs: timeMs }, entries);
+  await archive.writeSegment(folder, { after: last, last: last + 2, throughMs: timeMs }, encodeSegment(entries));
   for (let attempt = 0; attempt < 2; attempt += 1) await expect(verifier.run(folder, [])).rejects.toThrow('newer version');
   expect([...objects.keys()].join()).not.toContain('damaged');
 });
@@ -217,7 +217,11 @@ test('after each rebuild, a restore follows the last cluster', async () => {
 
 test('a restore never goes back to an earlier cluster because the last one has no intact backup', async () => {
   const { timeMs } = timeline().backups[0]!;
-  await openArchive().writeSegment('second/1-0000000000000000', { after: 5, last: 5, throughMs: timeMs + 3_600_000 }, []);
+  await openArchive().writeSegment(
+    'second/1-0000000000000000',
+    { after: 5, last: 5, throughMs: timeMs + 3_600_000 },
+    encodeSegment([]),
+  );
   await expect(chosenCluster()).rejects.toThrow('cluster second wrote last, but has no intact backup');
 });
 

@@ -7,6 +7,7 @@ import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import { Restorer } from '../../../../src/backup/archive/restorer.ts';
 import type { RestorerParts } from '../../../../src/backup/archive/restorer.ts';
+import type { ObjectStore } from '../../../../src/backup/archive/store.ts';
 import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import { Verifier } from '../../../../src/backup/archive/verifier.ts';
 import type { Clock } from '../../../../src/base/clock.ts';
@@ -143,6 +144,7 @@ export class ShardedArchive {
   id: string = CLUSTER_ID;
   nowMs = 1_700_000_000_000;
   readonly files = new Map<string, Buffer>();
+  store: ObjectStore = storeOfMap(this.files);
   readonly random = new SeededRandom(1);
   readonly clock: Clock = { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs, schedule: () => () => undefined };
   readonly featureLevel: number;
@@ -158,7 +160,7 @@ export class ShardedArchive {
   }
 
   open(): Archive {
-    return new Archive(storeOfMap(this.files));
+    return new Archive(this.store);
   }
 
   shard(number: number): Shard {

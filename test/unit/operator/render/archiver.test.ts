@@ -169,6 +169,12 @@ test.each([
   expect(field(podWith('0.5.0', chosen), 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
 });
 
+test('the archiver is told its scratch space, unless its release lacks the flag', () => {
+  const resources = { requests: { 'ephemeral-storage': '40Gi' } };
+  expect(field(podWith('0.6.0', resources), 'containers.0.args')).toContain('--scratch-size=40Gi');
+  expect(JSON.stringify([podWith('0.6.0'), podWith('0.5.0', resources)])).not.toContain('--scratch-size');
+});
+
 test('an archiver of an older release keeps the memory of a member', () => {
   expect(field(podWith('0.4.0'), 'containers.0.resources.requests.memory')).toBe('8Gi');
   expect(JSON.stringify(podWith('0.4.0'))).not.toContain('emptyDir');

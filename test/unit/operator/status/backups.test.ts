@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
+import { SHARD_BEHIND_CODE } from '../../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../../src/api/archiver-calls.ts';
 import { scheduledBackupSpecSchema } from '../../../../src/api/backup.ts';
 import type { BackupStatus } from '../../../../src/api/backup.ts';
@@ -7,6 +8,7 @@ import type { NodeObjects } from '../../../../src/api/node-status.ts';
 import { conditionOf } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import type { Backup, ScheduledBackup } from '../../../../src/kubernetes/objects.ts';
+import { combinedReport } from '../../../../src/operator/plan/archivers.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { ReconcileCounters } from '../../../../src/operator/reconcile-counters.ts';
 import { ARCHIVER_SILENT_MS_MAX } from '../../../../src/operator/status/archive.ts';
@@ -62,6 +64,36 @@ describe('status.backup', () => {
     expect([silent, overdue, restarted, fixed].map(({ phase }) => phase)).toEqual(['Ready', 'Degraded', 'Degraded', 'Ready']);
     expect(overdue.backup?.latestRecoverableTime).toBe(NOW);
     expect(statusPatch(restarted, fixed)).toMatchObject({ backup: { message: null } });
+  });
+
+  const withSecondShard = (...reports: readonly Observation['archiver'][]): Observation['archiver'] =>
+    combinedReport(reports.map((archiver, number) => ({ ...base, archiver, shard: { ...base.shard, number } })));
+  const copying = reporting({ isCopying: true });
+
+  test.each([
+    ['the archiver', copying],
+    ['that of another shard', withSecondShard(reporting({ recoverable: {}, directory: null }), copying)],
+  ])('a start of %s may take any time while it makes progress', (_, report) => {
+    const later = after(after(base.shard.cluster.status, report), report, 9 * HOUR_MS);
+    const [unanswered, stuck] = [after(later, refuse('timeout'), 9 * HOUR_MS), after(later, reporting({}), 9 * HOUR_MS)];
+    const silent = after(unanswered, refuse('timeout'), 9 * HOUR_MS + ARCHIVER_SILENT_MS_MAX);
+    expect([later, unanswered, stuck, silent].map(({ backup }) => backup?.state)).toEqual([
+      'Starting',
+      'Starting',
+      'Failing',
+      'Failing',
+    ]);
+  });
+
+  test.each([
+    [SHARD_BEHIND_CODE, true, 'Archiving'],
+    [SHARD_BEHIND_CODE, false, 'Failing'],
+    [undefined, true, 'Failing'],
+  ])('with the problem %s of shard 0 and isCopying: %s of another, it is %s', (problemCode, isCopying, state) => {
+    const first = reporting({ recoverable: {}, directory: null, problem: 'behind', problemCode });
+    expect(
+      after(base.shard.cluster.status, withSecondShard(first, reporting({ recoverable: {}, isCopying }))).backup?.state,
+    ).toBe(state);
   });
 
   test('a reported problem reaches the metrics', async () => {
@@ -152,6 +184,19 @@ test.each([
   ['Completed', 'Expired', reporting({ backups: [], replacedClusters: ['ours'] }), 'its successor', HOUR_MS],
 ] as const)('a Backup that is %s becomes %s (case %#)', (before, after, answer, clusterId, laterMs) => {
   expect(backupStatusOf(backupOf('manual', before), clusterId, answer, NOW_MS + laterMs).phase).toBe(after);
+});
+
+test.each([
+  ['Running', reporting({ backups: [], isCopying: true }), 'Archiving', HOUR_MS],
+  ['Running', reporting({ backups: [], awaitsShards: true }), 'Archiving', HOUR_MS],
+  ['Pending', refuse('timeout'), 'Archiving', HOUR_MS],
+  ['Running', reporting({ backups: [], isCopying: true }), 'Failing', 30_000],
+  ['Failed', reporting({ backups: [], isCopying: true }), 'Failing', 60_000],
+  ['Failed', reporting({ backups: [] }), 'Archiving', HOUR_MS],
+  ['Failed', refuse('timeout'), 'Failing', 0],
+] as const)('after its deadline, a Backup only continues with progress: %s (case %#)', (phase, answer, state, forMs) => {
+  const archive = { state, since: new Date(NOW_MS - forMs).toISOString() };
+  expect(backupStatusOf(backupOf('manual', 'Running', -HOUR_MS), 'ours', answer, NOW_MS, archive).phase).toBe(phase);
 });
 
 test.each([
