@@ -60,6 +60,8 @@ export const ADMIN_TOKEN_HEADER = 'quorate-admin-token';
 
 /** Headers of a snapshot: its last entry, and the state hash that the member had there. */
 export const SNAPSHOT_HEADERS = { index: 'quorate-index', stateHash: 'quorate-state-hash' } as const;
+/** With `digest=true`, the digest of its content follows it, from release 0.6.0 and feature level 4 on (rule S33). */
+export const DIGEST_TRAILER = 'quorate-digest';
 
 const name = z.string().min(1).max(253);
 const peer = z.object({ id: memberId(), name });

@@ -261,16 +261,16 @@ export class NodeHttpBackend implements HttpBackend {
     return { ok: false, status: 409, code: 'not-recoverable', message: recovered.reason, leader };
   }
 
-  async saveSnapshot(): Promise<SnapshotOutcome> {
+  async saveSnapshot(wantsDigest = false): Promise<SnapshotOutcome> {
     const { node } = this.#parts;
     const { serving } = node;
     if (!serving) return notServing(node);
-    const copy = await serving.saver.save();
+    const copy = await serving.saver.save(wantsDigest);
     if (copy.ok) {
-      const { index, bytes, end } = copy.value;
+      const { index, bytes, digest, end } = copy.value;
       const stateHash = copy.value.stateHash ?? serving.tail.stateHashAt(index) ?? '';
       const headers = { [SNAPSHOT_HEADERS.index]: String(index), [SNAPSHOT_HEADERS.stateHash]: stateHash };
-      return { ok: true, headers, bytes, end };
+      return { ok: true, headers, bytes, digest, end };
     }
     const { leader } = serving.replica.status;
     return { ok: false, status: 409, code: copy.reason, message: REFUSAL_EXPLANATIONS[copy.reason] ?? copy.reason, leader };

@@ -14,24 +14,25 @@ import * as z from 'zod';
 import {
   ADMIN_PATHS,
   ADMIN_TOKEN_HEADER,
-  changeConfigurationRequest,
   bootstrapRequest,
+  changeConfigurationRequest,
   CHUNK_BODY_BYTES_MAX,
   chunkRequest,
-  keepGarbageRequest,
-  restoreChunkRequest,
+  DIGEST_TRAILER,
+  emptyShardRequest,
   freezeRequest,
   joinRequest,
+  keepGarbageRequest,
+  logRequest,
   podDeletedRequest,
   raiseFeatureLevelRequest,
-  setTimeBackRequest,
   recoverRequest,
-  logRequest,
-  emptyShardRequest,
   RESTORE_STATE_BYTES_MAX,
+  restoreChunkRequest,
   restoreDataRequest,
-  restoreStateRequest,
   restoreRequest,
+  restoreStateRequest,
+  setTimeBackRequest,
   transferLeadershipRequest,
 } from '../api/admin-calls.ts';
 import { REPLAY_BYTES_MAX, replayBytesRequest, replayRequest } from '../api/replay-calls.ts';
@@ -87,6 +88,7 @@ export type SnapshotOutcome =
       readonly ok: true;
       readonly headers?: Readonly<Record<string, string>>;
       readonly bytes: AsyncIterable<Uint8Array>;
+      readonly digest?: () => string | null;
       readonly end: () => void;
     }
   | (AdminOutcome & { readonly ok: false });
@@ -127,7 +129,7 @@ export interface HttpBackend {
   restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
-  saveSnapshot(): Promise<SnapshotOutcome>;
+  saveSnapshot(wantsDigest?: boolean): Promise<SnapshotOutcome>;
   stop(): void;
 }
 
@@ -137,7 +139,10 @@ const DIRECTORY_BYTES_MAX = 2 * 1024 * 1024;
 /** Timeout for receiving a complete request. The response may take longer. */
 const REQUEST_MS = 10_000;
 /** A download is aborted if the client reads nothing for `pauseMs`. An archiver asks for more, to outlast an outage of its storage. */
-const snapshotQuery = z.object({ pauseMs: z.coerce.number().int().min(1).max(3_600_000).default(30_000) });
+const snapshotQuery = z.object({
+  digest: z.enum(['true', 'false']).optional(),
+  pauseMs: z.coerce.number().int().min(1).max(3_600_000).default(30_000),
+});
 
 export class NodeHttpServer {
   readonly #server: Server;
@@ -228,7 +233,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     }
     // The member may have to write a snapshot first. Clients give up if they receive nothing for long.
     const timer = setInterval(() => response.writeProcessing(), requestMs);
-    const outcome = await backend.saveSnapshot().finally(() => clearInterval(timer));
+    const outcome = await backend.saveSnapshot(query.data.digest === 'true').finally(() => clearInterval(timer));
     await sendSnapshot(response, outcome, query.data.pauseMs);
   });
   // Parsing these long bodies in small pieces would take half of the CPU time of a restore or a standby.
@@ -358,6 +363,8 @@ async function sendSnapshot(response: Response, outcome: SnapshotOutcome, pauseM
     });
     response.once('close', () => socket.destroy());
     await pipeline(outcome.bytes, socket);
+    const digest = outcome.digest?.();
+    if (digest) response.addTrailers({ [DIGEST_TRAILER]: digest });
     response.end();
   } catch {
     // The client disconnected or stalled.

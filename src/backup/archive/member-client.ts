@@ -3,7 +3,7 @@ import { request as plainRequest } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { buffer, json } from 'node:stream/consumers';
-import { ADMIN_PATHS, adminRefusal, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
+import { ADMIN_PATHS, adminRefusal, DIGEST_TRAILER, logPage, SNAPSHOT_HEADERS } from '../../api/admin-calls.ts';
 import type { LogPage, RestoreChunkRequest, RestoreStateRequest } from '../../api/admin-calls.ts';
 import type { ReplayBytesRequest } from '../../api/replay-calls.ts';
 import { FOLLOW_BYTES_TYPE } from '../../api/site-calls.ts';
@@ -89,6 +89,14 @@ class Pieces {
   }
 }
 
+export interface SentSnapshot {
+  readonly index: number;
+  readonly stateHash: string;
+  readonly file: AsyncIterable<Buffer>;
+  /** Once the file is read. */
+  readonly digest?: () => string | undefined;
+}
+
 export class MemberClient {
   readonly #address: Address;
   readonly #access: MemberAccess;
@@ -102,16 +110,15 @@ export class MemberClient {
     return logPage.parse(await this.post(ADMIN_PATHS.log, { after }, LOG_CALL_MS));
   }
 
-  /** @param pauseMs how long the caller may stop reading */
-  async snapshot(
-    pauseMs?: number,
-  ): Promise<{ readonly index: number; readonly stateHash: string; readonly file: AsyncIterable<Buffer> }> {
-    const path = pauseMs === undefined ? ADMIN_PATHS.snapshot : `${ADMIN_PATHS.snapshot}?pauseMs=${pauseMs}`;
+  /** @param pauseMs for a backup: how long the caller may stop reading. It also gets a digest */
+  async snapshot(pauseMs?: number): Promise<SentSnapshot> {
+    const path = pauseMs === undefined ? ADMIN_PATHS.snapshot : `${ADMIN_PATHS.snapshot}?pauseMs=${pauseMs}&digest=true`;
     const file = await this.#call(path, null, TRANSFER_CALL_MS);
     return {
       index: Number(file.headers[SNAPSHOT_HEADERS.index]),
       stateHash: String(file.headers[SNAPSHOT_HEADERS.stateHash]),
       file: pauseMs === undefined ? file : withPauses(file),
+      digest: () => file.trailers[DIGEST_TRAILER],
     };
   }
 

@@ -15,6 +15,7 @@ import type { Snapshot } from './playback.ts';
 import type { LoadBackup, StateBuilder } from './source.ts';
 import { checkFeatureLevel, checkState } from './state-checks.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
+import { ContentDigests } from './content-digests.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
@@ -30,8 +31,12 @@ export class Replay extends Playback implements StateBuilder {
   /** Called after each entry. */
   onEntry: ((entry: ArchivedEntry) => void) | null = null;
 
-  private constructor(archive: Archive, backup: Snapshot, state: StateMachine) {
+  /** Null unless this is a verification. */
+  readonly #digests: ContentDigests | null;
+
+  private constructor(archive: Archive, backup: Snapshot, state: StateMachine, digests: ContentDigests | null = null) {
     super(archive, backup);
+    this.#digests = digests;
     this.state = state;
     this.throughMs = Math.max(backup.timeMs, state.timeMs);
   }
@@ -60,7 +65,9 @@ export class Replay extends Playback implements StateBuilder {
         await nextTurn();
       }
       if (!saved.digest().equals(restored.digest())) throw new MalformedBytesError('the restored data differs from the snapshot');
-      return new Replay(archive, backup, state);
+      const digests = new ContentDigests(state, nextTurn);
+      if (backup.digest !== undefined) await digests.expect(backup.digest, () => archive.work.advance());
+      return new Replay(archive, backup, state, digests);
     });
   }
 
@@ -81,6 +88,7 @@ export class Replay extends Playback implements StateBuilder {
       this.index += 1;
       if (payload.length > 0) this.#applyEntry(payload);
       checkState(this.state, this.index, stateHash);
+      if (this.#digests && payload.length > 0 && this.state.announcements.length > 0) await this.#digests.afterEntry(this.index);
       this.onEntry?.(entry);
       this.logBytes += payload.length;
       if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;

@@ -17,6 +17,8 @@ export const manifestSchema = z.object({
   requests: z.array(z.object({ uid: z.string(), name: z.string(), keep: z.boolean().optional() })),
   index: z.int(),
   stateHash: z.string(),
+  /** That of the leader's content; absent up to release 0.5.0, and below feature level 4. */
+  digest: z.string().optional(),
   timeMs: z.int(),
   verifiedAtMs: z.int(),
   keys: z.int(),

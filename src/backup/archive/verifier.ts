@@ -274,11 +274,11 @@ export class Verifier {
     const wasActive = this.ledger.isActive;
     const earlierChunks = archive.chunks.names(`${folderOf(name)}/`);
     if (!this.#replay) this.copier.neededSinceMs = confirmed.timeMs;
-    const { file, ...position } = await member.snapshot(SNAPSHOT_PAUSE_MS);
+    const { file, digest, ...position } = await member.snapshot(SNAPSHOT_PAUSE_MS);
     let restored: Restored;
     try {
       const size = await this.#following(() => archive.writeSnapshot(name, file));
-      const snapshot = { ...name, ...position, ...size, timeMs: confirmed.timeMs };
+      const snapshot = { ...name, ...position, ...size, digest: digest?.(), timeMs: confirmed.timeMs };
       await archive.work.step(() => this.#verifyLogBefore(snapshot));
       restored = await this.withSecondState(() => this.#restore(snapshot, earlierChunks));
     } catch (error) {

@@ -12,9 +12,14 @@ import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import { longScan } from '../../pages/long-scan.ts';
 import { scanningCursors } from '../../pages/cursor.ts';
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
+import { CachedWalk } from '../../pages/cached-walk.ts';
+import { walkContent } from '../../store/content/walk.ts';
+import { PAGE_BYTES } from '../../pages/layout.ts';
 
 /** The size of the checksum at the end of a snapshot file. */
 const CHECKSUM_BYTES = 4;
+/** The walk for a digest runs this much faster than the stream would by `dataBytes`, so that the reader rarely waits for it in the end. */
+const DIGEST_LEAD = 3;
 
 /** Its owner must close it. */
 export interface OutgoingSnapshot {
@@ -25,6 +30,11 @@ export interface OutgoingSnapshot {
   readonly estimatedBytes: number;
   /** The next bytes, in a buffer of their own. Fewer than `length` only at the end. One call at a time. @throws see `isUnreadable` */
   read(length: number): Promise<Buffer>;
+  /**
+   * Call this before the first read, so that the content is digested along the way (rule S33). Only a stream can do that. The result returns the
+   * digest after the last read; null if a page is damaged.
+   */
+  digest?(pause: () => Promise<void>): () => string | null;
   /** Continues at another offset. Only a file can do that. */
   seek?(offset: number): void;
   close(): Promise<void>;
@@ -76,13 +86,17 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
   const pieces = encodeSnapshot(header, longScan(fork.pages, keyspaceChunks(fork, true)));
   let [readBytes, estimatedBytes] = [0, fork.dataBytes];
   let rest: Uint8Array = Buffer.alloc(0);
+  let digesting: { readonly walk: CachedWalk<string | null>; readonly pause: () => Promise<void> } | null = null;
+  let digest: string | null = null;
   const read = async (length: number): Promise<Buffer> => {
+    await digesting?.walk.advance((DIGEST_LEAD * length * pageBytes) / PAGE_BYTES / Math.max(1, fork.dataBytes));
     const bytes = Buffer.allocUnsafeSlow(length);
     for (let end = 0; end < length;) {
       if (rest.length === 0) {
         const next = await pieces.next();
         if (next.done) {
           estimatedBytes = readBytes + end;
+          if (digesting) digest = await digesting.walk.finish(digesting.pause);
           fork.end();
           return bytes.subarray(0, end);
         }
@@ -112,6 +126,10 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
       return estimatedBytes;
     },
     read,
+    digest: (pause) => {
+      digesting = { walk: new CachedWalk(fork.pages, walkContent(fork)), pause };
+      return () => digest;
+    },
     close: async () => fork.end(),
   };
 }

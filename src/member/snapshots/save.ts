@@ -19,6 +19,8 @@ import type { OutgoingSnapshot } from './outgoing.ts';
 export const CONCURRENT_SAVES_MAX = 4;
 
 const READ_BYTES = 256 * 1024;
+/** With a digest, a piece takes longer. */
+const DIGESTED_READ_BYTES = 64 * 1024;
 const APPLIED_CHECK_MS = 10;
 
 export interface SnapshotCopy {
@@ -28,6 +30,8 @@ export interface SnapshotCopy {
   readonly stateHash: string | null;
   /** The complete file. A piece is only valid until the next one is requested. */
   readonly bytes: AsyncIterable<Uint8Array>;
+  /** That of the content, once all bytes are read; null if it wasn't asked for, or is unknown. */
+  readonly digest: () => string | null;
   /** Must be called after the bytes have been read, or if they won't be read. */
   readonly end: () => void;
 }
@@ -54,15 +58,15 @@ export class SnapshotSaver {
     this.#parts = parts;
   }
 
-  async save(): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
+  async save(wantsDigest = false): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
     if (this.#calls >= CONCURRENT_SAVES_MAX) return refuse('busy');
     this.#calls += 1;
-    const copy = await this.#begin();
+    const copy = await this.#begin(wantsDigest);
     if (!copy.ok) this.#calls -= 1;
     return copy;
   }
 
-  async #begin(): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
+  async #begin(wantsDigest: boolean): Promise<Result<SnapshotCopy, SaveRefusalReason>> {
     const { replica, admin, clock, taker } = this.#parts;
     const confirmedIndex = await admin.confirmIndex();
     // While clients write, the leader always has committed entries that it hasn't applied yet.
@@ -73,7 +77,7 @@ export class SnapshotSaver {
     if (awaitsCopy()) return refuse('standby-copying');
     try {
       const snapshot = await taker.open(confirmedIndex);
-      if (!awaitsCopy()) return snapshot ? succeed(this.#copyOf(snapshot)) : refuse('snapshot-failed');
+      if (!awaitsCopy()) return snapshot ? succeed(this.#copyOf(snapshot, wantsDigest)) : refuse('snapshot-failed');
       await snapshot?.close();
       return refuse('standby-copying');
     } catch (error) {
@@ -82,7 +86,7 @@ export class SnapshotSaver {
     }
   }
 
-  #copyOf(source: OutgoingSnapshot): SnapshotCopy {
+  #copyOf(source: OutgoingSnapshot, wantsDigest: boolean): SnapshotCopy {
     this.#sources.add(source);
     let ended = false;
     const end = (): void => {
@@ -90,16 +94,20 @@ export class SnapshotSaver {
       ended = true;
       void this.#close(source);
     };
-    return { index: source.base.index, stateHash: source.stateHash, bytes: this.#read(source), end };
+    const digest = wantsDigest
+      ? source.digest?.(() => new Promise((resolve) => this.#parts.clock.schedule(0, resolve)))
+      : undefined;
+    const bytes = this.#read(source, digest ? DIGESTED_READ_BYTES : READ_BYTES);
+    return { index: source.base.index, stateHash: source.stateHash, bytes, digest: () => digest?.() ?? null, end };
   }
 
-  async *#read(source: OutgoingSnapshot): AsyncGenerator<Uint8Array, void, undefined> {
+  async *#read(source: OutgoingSnapshot, pieceBytes: number): AsyncGenerator<Uint8Array, void, undefined> {
     const { clock, membership, name } = this.#parts;
     const { clusterId, generation } = membership;
     yield encodeOrigin({ clusterId, generation, takenFrom: name, version: BUILD_VERSION, takenAtMs: clock.wallMs() });
     for (;;) {
       if (!this.#sources.has(source)) throw new DiskError('ENOSPC', 'the backup was cancelled, because the disk is full');
-      const piece = await source.read(READ_BYTES);
+      const piece = await source.read(pieceBytes);
       if (piece.length === 0) return;
       yield piece;
       freeMemory(piece);

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { MemberClient } from '../../../src/backup/archive/member-client.ts';
 import { sameAddress } from '../../../src/base/address-book.ts';
@@ -39,4 +40,16 @@ test('a member waits for the reader of a snapshot for as long as that has asked 
 
 test.each([0, 3_600_001, Number.NaN])('a pause of %d ms is rejected', async (pauseMs) => {
   await expect(client.snapshot(pauseMs)).rejects.toThrow('pauseMs');
+});
+
+test('the digest follows the last byte', async () => {
+  backend.saveSnapshot = async (wantsDigest) => ({
+    ok: true,
+    bytes: Readable.from([Buffer.alloc(9)]),
+    digest: () => `${wantsDigest}`,
+    end: () => undefined,
+  });
+  const { file, digest } = await client.snapshot(600_000);
+  await readOn(file);
+  expect(digest?.()).toBe('true');
 });

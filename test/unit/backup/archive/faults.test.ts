@@ -1,5 +1,5 @@
 /** What is reported and restored after faults of clocks, volumes, keys and the storage. The member is real, and runs on virtual time. */
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { pino } from 'pino';
 import { logPage } from '../../../../src/api/admin-calls.ts';
 import { EMPTY_ARCHIVE } from '../../../../src/api/archiver-calls.ts';
@@ -20,6 +20,7 @@ import { assert } from '../../../../src/base/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { parseClusterId } from '../../../../src/base/ids.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
+import { Key } from '../../../../src/store/key.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 
@@ -50,14 +51,14 @@ const client: Pick<MemberClient, 'log' | 'snapshot'> = {
     return logPage.parse(outcome.ok && outcome.body);
   },
   async snapshot() {
-    const copy = await answered(group.servingOf(group.leader()!).saver.save());
+    const copy = await answered(group.servingOf(group.leader()!).saver.save(true));
     assert(copy.ok, 'the leader takes a snapshot');
-    const { index, stateHash, bytes, end } = copy.value;
+    const { index, stateHash, bytes, digest, end } = copy.value;
     async function* file() {
       for await (const chunk of bytes) yield Buffer.from(chunk);
       end();
     }
-    return { index, stateHash: stateHash!, file: file() };
+    return { index, stateHash: stateHash!, file: file(), digest: () => digest() ?? undefined };
   },
 };
 
@@ -283,4 +284,28 @@ test('while the members wait for the archive, the log is uploaded every second, 
   expect(await uploadsInASecond()).toBe(0);
   slow.isAwaited = true;
   expect(await uploadsInASecond()).toBe(1);
+});
+
+test('S33: a backup whose content differs from that of the leader is not verified', async () => {
+  await set('a', 'right');
+  await round('intact');
+  expect(timeline().backups.at(-1)?.digest).toMatch(/^[0-9a-f]{16}$/);
+  const snapshot = await client.snapshot();
+  jest.spyOn(client, 'snapshot').mockResolvedValueOnce({ ...snapshot, digest: () => '0'.repeat(16) });
+  await expect(round('other')).rejects.toThrow('the content of the restored backup has the digest');
+});
+
+test('S33: a log that leads to other content than the members have is not verified', async () => {
+  const { check, replica } = group.servingOf(group.leader()!);
+  const isVerifiedAfterPass = async () => {
+    check.request();
+    await group.until('the pass ends', () => check.report.running === null);
+    await round();
+    return ![...objects.keys()].some((name) => name.includes('damaged'));
+  };
+  await round('first');
+  await set('a', 'right');
+  expect(await isVerifiedAfterPass()).toBe(true);
+  replica.state.offlineKeyspace.store(new Key(Buffer.from('a'), 0), Buffer.from('wrong'), null);
+  expect(await isVerifiedAfterPass()).toBe(false);
 });

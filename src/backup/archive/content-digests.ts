@@ -1,0 +1,45 @@
+/** Compares a state that was rebuilt from the archive with the members' content (rule S33). */
+import { MalformedBytesError } from '../../base/bytes.ts';
+import { CachedWalk } from '../../pages/cached-walk.ts';
+import { checkNoteIn } from '../../store/content/check-note.ts';
+import { walkContent, walkRange } from '../../store/content/walk.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+
+export class ContentDigests {
+  readonly #state: StateMachine;
+  readonly #pause: () => Promise<void>;
+  /** Of the range that was named last. */
+  #walked: { readonly stateHash: string; readonly digest: string | null } | null = null;
+
+  constructor(state: StateMachine, pause: () => Promise<void>) {
+    [this.#state, this.#pause] = [state, pause];
+  }
+
+  /** @throws MalformedBytesError unless all content has this digest */
+  async expect(expected: string, onProgress: () => void): Promise<void> {
+    const { pages, offlineKeyspace } = this.#state;
+    compare(
+      'the restored backup',
+      await new CachedWalk(pages, walkContent(offlineKeyspace)).finish(() => this.#pause().then(onProgress)),
+      expected,
+    );
+  }
+
+  /** Call this after an entry with announcements. Those of a pass name a range, and have the members' digest of the one before. @throws MalformedBytesError */
+  async afterEntry(index: number): Promise<void> {
+    const { pages, offlineKeyspace, announcements, stateHash } = this.#state;
+    const note = checkNoteIn(announcements);
+    if (!note) return;
+    const { previous, progress } = note;
+    if (previous && previous.stateHash === this.#walked?.stateHash)
+      compare(`the range before entry ${index}`, this.#walked.digest, previous.digest);
+    const range = progress.next && (await new CachedWalk(pages, walkRange(offlineKeyspace, progress.next)).finish(this.#pause));
+    this.#walked = range && { stateHash, digest: range.digest };
+  }
+}
+
+function compare(what: string, digest: string | null, expected: string): void {
+  if (digest === null) throw new Error(`failed to read ${what} from the scratch space`);
+  if (digest !== expected)
+    throw new MalformedBytesError(`the content of ${what} has the digest ${digest}, but the members had ${expected}`);
+}
