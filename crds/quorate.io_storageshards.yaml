@@ -371,7 +371,7 @@ spec:
                       type: string
                       maxLength: 320
                 volumeChange:
-                  description: Present while the members move to volumes of another StorageClass, or to smaller ones.
+                  description: Present while the members move to volumes of another StorageClass, to smaller ones, or apart.
                   type: object
                   properties:
                     formerClasses:
@@ -386,6 +386,48 @@ spec:
                       description: The member whose claim is only created for the change, and deleted after it.
                       type: string
                       maxLength: 253
+                    noRoomFor:
+                      description: The members move without an extra one, because a pod of this revision found no room.
+                      type: string
+                      maxLength: 253
+                    volumeSize:
+                      description: Size of the largest old volume. New ones are no smaller, unless the spec asks for that.
+                      type: string
+                      maxLength: 64
+                    askedSize:
+                      description: spec.storage.size before it was lowered.
+                      type: string
+                      maxLength: 64
+                    spread:
+                      description: How widely the members have to be spread in the end.
+                      type: object
+                      properties:
+                        nodes:
+                          description: Number of nodes.
+                          type: integer
+                          minimum: 0
+                          maximum: 16
+                          format: int32
+                        zones:
+                          description: Number of zones.
+                          type: integer
+                          minimum: 0
+                          maximum: 16
+                          format: int32
+                      required:
+                        - nodes
+                        - zones
+                    misplacedClaims:
+                      description: UIDs of the claims that are replaced to restore the spread.
+                      type: array
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 64
+                      x-kubernetes-list-type: atomic
+                    onlySpreads:
+                      description: A scale-in began the change, so no other claims are replaced.
+                      type: boolean
                   required:
                     - formerClasses
                 retainedVolumes:
@@ -579,9 +621,9 @@ spec:
                       type:
                         description: >-
                           Ready (all requested members are active and ready), QuorumAvailable (a leader has confirmed its
-                          leadership with a quorum), Progressing (a change is in progress), Degraded (something is wrong, but the
-                          cluster may still be available), Updated (every pod has the current template and version), Reconciling
-                          (the spec is not reached yet), Stalled (waiting is unlikely to help).
+                          leadership with a quorum, and clients can connect), Progressing (a change is in progress), Degraded
+                          (something is wrong, but the cluster may still be available), Updated (every pod has the current
+                          template and version), Reconciling (the spec is not reached yet), Stalled (waiting is unlikely to help).
                         type: string
                         minLength: 1
                         maxLength: 316

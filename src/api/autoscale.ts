@@ -22,7 +22,7 @@ export const autoscaleField = field(
       ),
       memoryMax: field(
         bytes().optional(),
-        'If commands keep waiting for pages from the disk, or the data reaches 80% of a limit that follows the memory, the memory limit is raised up to this value. The members restart one at a time.',
+        'If commands keep waiting for pages from the disk, or the data reaches 80% of a limit that follows the memory, the memory limit is raised up to this value.',
       ),
       shardsMax: field(
         shards(),
@@ -34,8 +34,19 @@ export const autoscaleField = field(
   'Lets the cluster grow with its data. It never shrinks by itself. If you remove a bound, the value in the spec applies again, so copy the one from status.autoscale first.',
 );
 
+export const GROWTH_TIMES_MAX = 4;
+
 const decisionsSchema = z.object({
   storageSize: field(z.string().max(32).optional(), 'Replaces spec.storage.size.'),
+  storageGrowthTimes: field(
+    z.array(z.string().max(32)).max(GROWTH_TIMES_MAX).optional(),
+    'When the volumes last grew. Each further step within a day is larger.',
+    { listType: 'atomic' },
+  ),
+  restoreRetryTime: field(
+    z.string().max(32).optional(),
+    'When a failing restore last got more shards, or more room for objects.',
+  ),
   memory: field(z.string().max(32).optional(), 'Replaces spec.podTemplate.spec.resources.limits.memory.'),
   shards: field(shards(), 'Replaces spec.shards.', int32),
 });

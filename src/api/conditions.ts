@@ -43,7 +43,16 @@ export const CONDITION_REASONS = {
     'InvalidSpec',
     'Deleting',
   ],
-  QuorumAvailable: ['NotObserved', 'QuorumConfirmed', 'QuorumLost', 'MembersUnreachable', 'NotCreated', 'Hibernated', 'Deleting'],
+  QuorumAvailable: [
+    'NotObserved',
+    'QuorumConfirmed',
+    'QuorumLost',
+    'NoEndpoints',
+    'MembersUnreachable',
+    'NotCreated',
+    'Hibernated',
+    'Deleting',
+  ],
   Progressing: [
     'NotObserved',
     'Stable',
@@ -75,6 +84,7 @@ export const CONDITION_REASONS = {
     'ClockSkew',
     'CertificateInvalid',
     'InvalidUsers',
+    'InvalidWindows',
     'StateDiverged',
     'RestoreFailed',
     'ArchivingFailed',
@@ -156,6 +166,10 @@ export const BLOCKING_GATES = [
   'VolumeResize',
   /** The data doesn't fit into volumes of the lowered size. */
   'VolumeSize',
+  /** The storage driver has not applied the VolumeAttributesClass yet. */
+  'VolumeAttributes',
+  /** There is no room for the extra pod of a volume change. */
+  'ExtraMember',
   /** A pod cannot be scheduled, pull its image or start. */
   'PodStart',
   /** A pod is running, but the operator cannot connect to it. */

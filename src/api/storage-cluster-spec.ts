@@ -66,6 +66,10 @@ const storageSchema = z.object({
     z.string().min(1).max(253).optional(),
     "StorageClass of the volumes; by default, the cluster's default class. If you change it, the members are replaced one at a time.",
   ),
+  volumeAttributesClassName: field(
+    z.string().min(1).max(253).optional(),
+    'VolumeAttributesClass of the volumes, which sets their IOPS or throughput without a copy or a restart. Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep their class.',
+  ),
   retention: field(
     z
       .object({
@@ -220,7 +224,7 @@ export const storageClusterSpecSchema = field(
           .object({
             strategy: field(
               z.enum(UPDATE_STRATEGIES).default('Rolling'),
-              'Rolling: the operator replaces one pod at a time, the leader last, and only while the other members have a quorum. OnDelete: a pod gets the change when you delete it. Paused: healthy pods stay as they are, but broken ones still get the change.',
+              'Rolling: the operator replaces one pod at a time, the leader last, and only while the other members have a quorum. OnDelete: a pod gets the change when you delete it. Paused: healthy members keep their pods and volumes, and new pods get the previous template, but broken ones still get the change.',
             ),
             canary: field(
               canarySchema.prefault({}),

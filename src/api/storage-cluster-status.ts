@@ -173,7 +173,7 @@ const blockedBySchema = z.object({
 const conditionSchema = z.object({
   type: field(
     z.string().min(1).max(316),
-    'Ready (all requested members are active and ready), QuorumAvailable (a leader has confirmed its leadership with a quorum), Progressing (a change is in progress), Degraded (something is wrong, but the cluster may still be available), Updated (every pod has the current template and version), Reconciling (the spec is not reached yet), Stalled (waiting is unlikely to help).',
+    'Ready (all requested members are active and ready), QuorumAvailable (a leader has confirmed its leadership with a quorum, and clients can connect), Progressing (a change is in progress), Degraded (something is wrong, but the cluster may still be available), Updated (every pod has the current template and version), Reconciling (the spec is not reached yet), Stalled (waiting is unlikely to help).',
   ),
   status: field(z.enum(CONDITION_STATUSES), 'True, False, or Unknown if it could not be observed.'),
   reason: field(z.string().min(1).max(1024), 'Stable code for scripts and alerts.'),

@@ -162,15 +162,10 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one(
     'O15',
     rolling,
-    'if (!isFullyScaled(facts) || !facts.configurationRecorded ||',
-    'if (!facts.configurationRecorded || facts.target < 0 || (isFullyScaled(facts) && false) ||',
+    'const isSettled = isFullyScaled(facts) &&',
+    'const isSettled = (isFullyScaled(facts) || facts.target > 0) &&',
   ),
-  one(
-    'O16',
-    rolling,
-    'const followers = outdated.filter(({ name }) => name !== leader.member.name);',
-    'const followers = outdated;',
-  ),
+  one('O16', rolling, 'const followers = next.filter(({ name }) => name !== leader.member.name);', 'const followers = next;'),
   one(
     'O17',
     'src/kubernetes/client.ts',

@@ -73,7 +73,8 @@ function checkEviction(
   const others = inFlight.filter((name) => name !== pod);
   if (others.length > 0) return `S8: ${pod} is evicted while ${others.join(', ')} is still restarting`;
   const size = scene.members?.length ?? 0;
-  if (size !== scene.resource?.replicas && specChangedAtMs < passBeganAtMs)
+  const hasExtraVoter = scene.resource?.changesVolumes === true && size === voters.length && size === scene.resource.replicas + 1;
+  if (size !== scene.resource?.replicas && !hasExtraVoter && specChangedAtMs < passBeganAtMs && !victim.isBroken)
     return `S8: ${pod} is evicted during scaling: ${size} members of ${scene.resource?.replicas ?? 0}`;
   const margin = voters.filter((voter) => voter !== victim && isAvailable(voter)).length;
   if (margin < quorumOf(voters.length))

@@ -39,6 +39,8 @@ export interface ResourceScene {
   readonly uid: string;
   readonly replicas: number;
   readonly hibernates: boolean;
+  /** Then there may be one more voter than `replicas`. */
+  readonly changesVolumes?: boolean;
   /** Or the one that a restore in place has chosen. */
   readonly adoptClusterId: string | null;
   readonly retryBootstrap: string | null;

@@ -16,6 +16,7 @@ import { quorumOf } from './scene.ts';
 import type { StateMachine } from '../../src/store/state-machine.ts';
 import type { ShardReport } from '../../src/api/shards.ts';
 import { compareQuantities } from '../../src/api/quantity.ts';
+import { listAt, stringAt } from '../../src/base/json.ts';
 
 /** The limit that leaders use as well (src/consensus/options.ts). */
 const CAUGHT_UP_ENTRIES = 64;
@@ -311,7 +312,9 @@ export class Truth {
     if (orders.some((order) => this.#isRequestedBy(order, id, name))) return 'a user requested it';
     const claim = this.#kubernetes.claims().find((each) => field(each, 'spec.volumeName') === volume.volumeName);
     if (field(claim, 'metadata.deletionTimestamp') !== undefined) return 'its claim was deleted';
-    if (this.#isUnwanted(claim, resource)) return 'the spec asks for another volume, and an extra member has joined';
+    if (this.#isUnwanted(claim, resource))
+      return 'the spec asks for another volume, and an extra member has joined or found no room';
+    if (this.#isCrowded(pod)) return 'it shares its zone while another zone has no member';
     const marks = field(pod, 'metadata.annotations') as Readonly<Record<string, string>> | undefined;
     if (marks?.['quorate.io/replace'] === 'true') return 'a user marked its pod';
     // The claim was deleted and created again, so the name now belongs to another volume.
@@ -326,7 +329,21 @@ export class Truth {
     const isLarger = compareQuantities(String(sizes[0]), String(sizes[1])) === 1;
     if (isLarger || (wantedClass !== undefined && wantedClass !== field(claim, 'spec.storageClassName'))) this.#unwanted.add(uid);
     const voters = this.committed?.members.filter(({ role }) => role === 'voter').length ?? 0;
-    return claim !== undefined && this.#unwanted.has(uid) && voters > Number(field(resource, 'spec.replicas'));
+    this.#hasLackedRoom ||= this.#kubernetes.pods().some((pod) => JSON.stringify(field(pod, 'status')).includes('Insufficient'));
+    const votersMin = Number(field(resource, 'spec.replicas')) + (this.#hasLackedRoom ? 0 : 1);
+    return claim !== undefined && this.#unwanted.has(uid) && voters >= votersMin;
+  }
+
+  #isCrowded(pod: unknown): boolean {
+    const zones = new Map(
+      this.#kubernetes
+        .nodes()
+        .map((node) => [field(node, 'metadata.name'), stringAt(node, 'metadata', 'labels', 'topology.kubernetes.io/zone')]),
+    );
+    const own = zones.get(field(pod, 'spec.nodeName'));
+    if (own === undefined) return false;
+    const used = this.#kubernetes.pods().map((each) => zones.get(field(each, 'spec.nodeName')));
+    return used.filter((zone) => zone === own).length > 1 && [...zones.values()].some((zone) => !used.includes(zone));
   }
 
   /** A request with the name of a member applies only to the member that had the name when the request was first seen. */
@@ -338,6 +355,7 @@ export class Truth {
     return first === id;
   }
 
+  #hasLackedRoom = false;
   readonly #unwanted = new Set<unknown>();
   readonly #requested = new Map<string, MemberId>();
 
@@ -365,6 +383,7 @@ function resourceScene(resource: unknown): ResourceScene {
   return {
     uid: text('metadata.uid') ?? '',
     replicas: typeof replicas === 'number' ? replicas : 3,
+    changesVolumes: field(resource, 'status.volumeChange') !== undefined,
     hibernates: field(resource, 'spec.hibernate') === true,
     adoptClusterId: text('status.restoreInPlace.clusterId') ?? text('spec.adoptClusterId'),
     retryBootstrap: annotations?.['quorate.io/retry-bootstrap'] ?? null,
@@ -375,7 +394,6 @@ function resourceScene(resource: unknown): ResourceScene {
 }
 
 export function isBroken(pod: object): boolean {
-  const containers = field(pod, 'status.containerStatuses');
-  if (!Array.isArray(containers)) return false;
+  const containers = [...listAt(pod, 'status', 'containerStatuses'), ...listAt(pod, 'status', 'initContainerStatuses')];
   return containers.some((container) => BROKEN.has(String(field(container, 'state.waiting.reason'))));
 }

@@ -3,6 +3,7 @@
  * history linearizable.
  */
 import { expect } from '@jest/globals';
+import { stringAt } from '../../src/base/json.ts';
 import type { ClusterAccess } from '../support/history/cluster-connection.ts';
 import { compareCheckers } from '../support/history/porcupine.ts';
 import { summarize, verifyWorkload } from '../support/history/verification.ts';
@@ -25,7 +26,9 @@ export class LoadedCluster {
 
   /** The cluster has to be ready. @param writesMin acknowledged writes without which a load has shown nothing */
   static async connect(cluster: TestCluster, writesMin: number, readsMayBeStale = false): Promise<LoadedCluster> {
-    return new LoadedCluster(await cluster.expose(), await cluster.password(), writesMin, readsMayBeStale);
+    const tls = stringAt(await cluster.get(), 'spec', 'tls', 'clients') === 'Require' ? { ca: await cluster.authorities() } : {};
+    const addresses = (await cluster.expose()).map((address) => ({ ...address, ...tls }));
+    return new LoadedCluster(addresses, await cluster.password(), writesMin, readsMayBeStale);
   }
 
   async underLoad(name: string, act: (load: Workload) => Promise<void>, cluster?: ClusterAccess): Promise<void> {

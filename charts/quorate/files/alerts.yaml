@@ -7,7 +7,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} has no confirmed quorum'
+          summary: '{{ $labels.namespace }}/{{ $labels.cluster }} has no confirmed quorum, or no endpoint for clients'
           runbook_url: http://localhost:8642/runbooks#quorateunavailable
       - alert: QuorateShardLost
         expr: quorate_operator_shards_lost > 0

@@ -153,7 +153,7 @@ spec:
                     memoryMax:
                       description: >-
                         If commands keep waiting for pages from the disk, or the data reaches 80% of a limit that follows the
-                        memory, the memory limit is raised up to this value. The members restart one at a time.
+                        memory, the memory limit is raised up to this value.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -264,6 +264,14 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
+                    volumeAttributesClassName:
+                      description: >-
+                        VolumeAttributesClass of the volumes, which sets their IOPS or throughput without a copy or a restart.
+                        Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep their
+                        class.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
                     retention:
                       description: What happens to volumes that are no longer in use.
                       type: object
@@ -302,8 +310,8 @@ spec:
                     strategy:
                       description: >-
                         Rolling: the operator replaces one pod at a time, the leader last, and only while the other members have a
-                        quorum. OnDelete: a pod gets the change when you delete it. Paused: healthy pods stay as they are, but
-                        broken ones still get the change.
+                        quorum. OnDelete: a pod gets the change when you delete it. Paused: healthy members keep their pods and
+                        volumes, and new pods get the previous template, but broken ones still get the change.
                       type: string
                       default: Rolling
                       enum:
@@ -3852,6 +3860,18 @@ spec:
                       description: Replaces spec.storage.size.
                       type: string
                       maxLength: 32
+                    storageGrowthTimes:
+                      description: When the volumes last grew. Each further step within a day is larger.
+                      type: array
+                      maxItems: 4
+                      items:
+                        type: string
+                        maxLength: 32
+                      x-kubernetes-list-type: atomic
+                    restoreRetryTime:
+                      description: When a failing restore last got more shards, or more room for objects.
+                      type: string
+                      maxLength: 32
                     memory:
                       description: Replaces spec.podTemplate.spec.resources.limits.memory.
                       type: string
@@ -4516,7 +4536,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - name
                 volumeChange:
-                  description: Present while the members move to volumes of another StorageClass, or to smaller ones.
+                  description: Present while the members move to volumes of another StorageClass, to smaller ones, or apart.
                   type: object
                   properties:
                     formerClasses:
@@ -4531,6 +4551,48 @@ spec:
                       description: The member whose claim is only created for the change, and deleted after it.
                       type: string
                       maxLength: 253
+                    noRoomFor:
+                      description: The members move without an extra one, because a pod of this revision found no room.
+                      type: string
+                      maxLength: 253
+                    volumeSize:
+                      description: Size of the largest old volume. New ones are no smaller, unless the spec asks for that.
+                      type: string
+                      maxLength: 64
+                    askedSize:
+                      description: spec.storage.size before it was lowered.
+                      type: string
+                      maxLength: 64
+                    spread:
+                      description: How widely the members have to be spread in the end.
+                      type: object
+                      properties:
+                        nodes:
+                          description: Number of nodes.
+                          type: integer
+                          minimum: 0
+                          maximum: 16
+                          format: int32
+                        zones:
+                          description: Number of zones.
+                          type: integer
+                          minimum: 0
+                          maximum: 16
+                          format: int32
+                      required:
+                        - nodes
+                        - zones
+                    misplacedClaims:
+                      description: UIDs of the claims that are replaced to restore the spread.
+                      type: array
+                      maxItems: 16
+                      items:
+                        type: string
+                        maxLength: 64
+                      x-kubernetes-list-type: atomic
+                    onlySpreads:
+                      description: A scale-in began the change, so no other claims are replaced.
+                      type: boolean
                   required:
                     - formerClasses
                 retainedVolumes:
@@ -4792,9 +4854,9 @@ spec:
                       type:
                         description: >-
                           Ready (all requested members are active and ready), QuorumAvailable (a leader has confirmed its
-                          leadership with a quorum), Progressing (a change is in progress), Degraded (something is wrong, but the
-                          cluster may still be available), Updated (every pod has the current template and version), Reconciling
-                          (the spec is not reached yet), Stalled (waiting is unlikely to help).
+                          leadership with a quorum, and clients can connect), Progressing (a change is in progress), Degraded
+                          (something is wrong, but the cluster may still be available), Updated (every pod has the current
+                          template and version), Reconciling (the spec is not reached yet), Stalled (waiting is unlikely to help).
                         type: string
                         minLength: 1
                         maxLength: 316

@@ -60,7 +60,9 @@ async function waitFor(
       return;
     }
     const updated = view.conditions.find(({ type }) => type === 'Updated');
-    const says = [updated?.message ?? '', ...view.blockedBy.map(({ message, unblock }) => `${message} ${unblock}`)].join(' ');
+    const gates = view.blockedBy.map(({ message, unblock }) => `${message} ${unblock}`).join(' ');
+    const progress = updated?.message ?? '';
+    const says = gates.includes(progress) ? gates : `${progress} ${gates}`.trim();
     if (observed >= generation && says !== printed) stdout.write(`${says}\n`);
     printed = observed >= generation ? says : printed;
     if (clock.monotonicMs() >= endMs) {

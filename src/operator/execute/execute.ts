@@ -31,7 +31,7 @@ import { settingsOfCluster } from '../render/settings.ts';
 import { statefulSet } from '../render/stateful-set.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import { tlsSecretName } from '../render/tls.ts';
-import { keptTemplateOf, lastKeptTemplateOf, noteOf, templateOfRevision } from './rolled-back.ts';
+import { keptTemplateOf, lastKeptTemplateOf, noteOf, templateOfRevision, withheldNoteOf } from './rolled-back.ts';
 import { failureOf, NodeCallError, OutdatedStepError, VolumeLostError } from './step-failure.ts';
 import type { StepFailure } from './step-failure.ts';
 import type { Outcome } from '../status/outcome.ts';
@@ -134,6 +134,7 @@ export function endsPlan({ step, failure }: FailedStep): boolean {
       return true;
     case 'evict-pod':
     case 'grow-claim':
+    case 'modify-claim':
     case 'retain-volume':
     case 'protect-volume':
       return false;
@@ -175,6 +176,8 @@ class Execution {
       case 'apply-stateful-set':
       case 'recreate-stateful-set':
       case 'roll-back':
+      case 'hold-template':
+      case 'release-template':
         return this.#carryOutOnChildren(step);
       case 'issue-authority':
       case 'update-tls':
@@ -241,7 +244,7 @@ class Execution {
         return this.#world.api.delete(PODS, this.#key(step.member), { preconditions: { uid: step.uid }, signal: this.#signal });
       case 'resize-pod':
       case 'mark-pod-updated':
-        return carryOutResize(this.#world.api, this.#target.shard.cluster.metadata.namespace, step, this.#signal);
+        return carryOutResize(this.#world, this.#target.shard.cluster.metadata.namespace, step, this.#signal);
       case 'label-pod':
         return this.#labelPod(step);
       case 'accept-replacement':
@@ -262,6 +265,7 @@ class Execution {
         throw new VolumeLostError(step.volumeName);
       case 'apply-claim':
       case 'grow-claim':
+      case 'modify-claim':
       case 'delete-claim':
         return carryOutOnClaim(this.#world.api, this.#target.shard.cluster, step, this.#signal);
       case 'restore-claim':
@@ -292,7 +296,9 @@ class Execution {
           | 'delete-child'
           | 'apply-stateful-set'
           | 'recreate-stateful-set'
-          | 'roll-back';
+          | 'roll-back'
+          | 'hold-template'
+          | 'release-template';
       }
     >,
   ): Promise<void> {
@@ -331,6 +337,13 @@ class Execution {
           note: noteOf(step.rolledBack, podTemplate(shard, this.#world.settings)),
         });
       }
+      case 'hold-template': {
+        const template = await templateOfRevision(api, this.#key(step.revision), this.#signal);
+        const note = withheldNoteOf(step.withheld, podTemplate(shard, this.#world.settings));
+        return this.#applyStatefulSet(step, { template, note, isHeld: true });
+      }
+      case 'release-template':
+        return this.#applyStatefulSet(step, null);
       case 'recreate-stateful-set': {
         const { uid, resourceVersion } = step;
         const key = this.#key(statefulSetName(shard));
@@ -352,12 +365,17 @@ class Execution {
    * observed StatefulSet or creates a new one, and never one that another operator created and scaled meanwhile (S1).
    */
   async #applyStatefulSet(
-    step: { readonly replicas: number; readonly resourceVersion: string | null; readonly revision?: string },
+    step: {
+      readonly replicas: number;
+      readonly resourceVersion: string | null;
+      readonly revision?: string;
+      readonly claimSize?: string;
+    },
     kept: KeptTemplate | null,
   ): Promise<void> {
     const { api, memory, settings } = this.#world;
     const { shard, statefulSet: existing } = this.#target;
-    const shape = { replicas: step.replicas, claims: claimTemplateOf(existing), kept };
+    const shape = { replicas: step.replicas, claims: claimTemplateOf(existing), claimSize: step.claimSize, kept };
     const wanted = statefulSet(shard, settings, shape);
     // After a rollback, the template is that of the revision, but with the current inherited metadata.
     const sameRevisions =

@@ -1,5 +1,6 @@
 /**
- * The annotation on a StatefulSet whose template was rolled back (plan/canary.ts), and the template that it keeps as a result.
+ * The annotations on a StatefulSet whose template was rolled back (plan/canary.ts) or is withheld (plan/new-pods.ts), and the template that it
+ * keeps as a result.
  */
 import * as z from 'zod';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
@@ -9,6 +10,7 @@ import { CONTROLLER_REVISIONS } from '../../kubernetes/resources.ts';
 import type { RolledBack } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { JsonObject } from '../../base/json.ts';
+import { WITHHELD_ANNOTATION } from '../render/stateful-set.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import { jsonOrText } from '../../base/json.ts';
 import { malformed } from '../../kubernetes/errors.ts';
@@ -33,11 +35,26 @@ function readNote(text: string | undefined, wanted: JsonObject): RolledBack | nu
   return { generation, member, reason };
 }
 
-/** The template of a StatefulSet that was rolled back: every update has to keep it. */
+const withheldSchema = z.object({ revision: z.string(), template: z.string() });
+
+export function withheldNoteOf(revision: string, wanted: JsonObject): string {
+  return JSON.stringify({ revision, template: hashOf(wanted) });
+}
+
+/** The revision of the desired template, if new pods don't get it for now. */
+export function withheldRevisionOf(stored: StatefulSet | null, wanted: JsonObject): string | null {
+  const note = withheldSchema.safeParse(jsonOrText(stored?.metadata.annotations?.[WITHHELD_ANNOTATION] ?? '')).data;
+  return note !== undefined && note.template === hashOf(wanted) ? note.revision : null;
+}
+
+/** The template of a StatefulSet that was rolled back or is held: every update has to keep it. */
 export function keptTemplateOf(stored: StatefulSet | null, wanted: JsonObject): KeptTemplate | null {
   const rolledBack = rolledBackOf(stored, wanted);
   const template = stored?.spec.template;
-  return rolledBack === null || template === undefined ? null : { template: { ...template }, note: noteOf(rolledBack, wanted) };
+  if (template === undefined) return null;
+  if (rolledBack !== null) return { template: { ...template }, note: noteOf(rolledBack, wanted) };
+  const withheld = withheldRevisionOf(stored, wanted);
+  return withheld === null ? null : { template: { ...template }, note: withheldNoteOf(withheld, wanted), isHeld: true };
 }
 
 /** The same for a StatefulSet that no longer exists, from status: otherwise, all members would start with the template that failed. */

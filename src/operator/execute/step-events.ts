@@ -91,6 +91,8 @@ const alsoAnnounced: ReadonlySet<ActionType> = new Set([
   'restore-claim',
   'release-volume',
   'grow-claim',
+  'modify-claim',
+  'resize-pod',
   'issue-authority',
   'update-tls',
   'recreate-stateful-set',

@@ -14,8 +14,10 @@ import { claimName, memberOfClaim, ownerReference, shardNamed, shardOfMember, st
 import { claimLabels } from '../render/stateful-set.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
+import { stringAt } from '../../base/json.ts';
+import { malformed } from '../../kubernetes/errors.ts';
 
-type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'delete-claim' }>;
+type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'modify-claim' | 'delete-claim' }>;
 
 /** How long Kubernetes may take to delete the StatefulSet of a deleted cluster. */
 const GARBAGE_COLLECTION_MS_MAX = 300_000;
@@ -39,6 +41,12 @@ export async function carryOutOnClaim(
       const patch = { metadata: { uid: step.uid }, spec: { resources: { requests: { storage: step.size } } } };
       await api.mergePatch(CLAIMS, key, patch, { signal });
       return;
+    }
+    case 'modify-claim': {
+      const patch = { metadata: { uid: step.uid }, spec: { volumeAttributesClassName: step.className } };
+      const stored = await api.mergePatch(CLAIMS, key, patch, { signal });
+      if (stringAt(stored.spec, 'volumeAttributesClassName') === step.className) return;
+      throw malformed('the API server ignores volumeAttributesClassName, which needs Kubernetes 1.34 or its feature gate');
     }
     case 'delete-claim':
       if (step.retainVolume && step.volumeName !== null) await retainVolume(api, step.volumeName, signal);

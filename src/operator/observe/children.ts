@@ -28,7 +28,7 @@ import type { StoredClaimTemplate } from '../render/stateful-set.ts';
 import { stringAt } from '../../base/json.ts';
 import { present } from '../../base/assert.ts';
 import { millisecondsOf, updateRevisionOf } from './objects.ts';
-import { keptTemplateOf, rolledBackOf } from '../execute/rolled-back.ts';
+import { keptTemplateOf, rolledBackOf, withheldRevisionOf } from '../execute/rolled-back.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
 import { ASKED_STORAGE_ANNOTATION, askedStorageOf } from '../render/asked-storage.ts';
@@ -247,16 +247,19 @@ export function observeStatefulSet(
   const own = stateOf(shard.cluster, stored, rendered, memory);
   const state = own === 'current' && inheritsOtherMetadata(stored.spec.template, rendered) ? 'differs' : own;
   const asked = askedStorageOf(shard.cluster.spec, claimTemplateOf(stored));
+  const ofNewPods = state === 'current' ? updateRevisionOf(stored) : null;
+  const withheld = withheldRevisionOf(stored, wanted);
   return {
     uid: stored.metadata.uid,
     resourceVersion: stored.metadata.resourceVersion,
     createdAtMs: millisecondsOf(stored.metadata.creationTimestamp),
     replicas,
-    updateRevision: state === 'current' ? updateRevisionOf(stored) : null,
+    updateRevision: ofNewPods && (withheld ?? ofNewPods),
+    ...(ofNewPods !== null && withheld !== null && { heldRevision: ofNewPods }),
     state,
     image: stored.spec.template.spec?.containers.find(({ name }) => name === CONTAINER)?.image ?? null,
     rolledBack: rolledBackOf(stored, wanted),
-    keptTemplate,
+    keptTemplate: keptTemplate?.isHeld ? null : keptTemplate,
     claimSize: claimTemplateOf(stored)?.size ?? null,
     askedSize: asked.size,
     claimClass: asked.storageClassName,

@@ -9,9 +9,10 @@ import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredSt
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';
 import { REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
 import type { Metadata } from '../render/inheritance.ts';
-import { claimName, ordinalOf } from '../render/names.ts';
+import { claimName, ordinalOf, RESIZED_AT_ANNOTATION } from '../render/names.ts';
 import { CONTAINER } from '../render/pod-template.ts';
 import type { Shard } from '../shard.ts';
+import { stringAt } from '../../base/json.ts';
 
 export interface ClusterKey {
   readonly namespace: string;
@@ -72,7 +73,8 @@ export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodOb
     uid: metadata.uid,
     ready: isReady,
     terminating: metadata.deletionTimestamp !== undefined || isOrphan,
-    revision: revisionOf(metadata, statefulSet),
+    revision: hasStuckResize(pod) ? null : revisionOf(metadata, statefulSet),
+    resizedAtMs: millisecondsOf(annotations[RESIZED_AT_ANNOTATION]),
     problem: isReady ? null : problemOf(pod, sinceMs),
     ...(!isReady && sidecarProblemOf(pod, sinceMs)),
     containerRuns: containerOf(pod)?.state?.running !== undefined,
@@ -87,6 +89,14 @@ export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodOb
     role: metadata.labels?.[LABELS.role] ?? null,
     memberId: metadata.labels?.[LABELS.memberId] ?? null,
   };
+}
+
+/** Kubernetes 1.33 refuses to take back a pending resize of memory. Such a pod matches no template, even if the spec is set back. */
+function hasStuckResize(pod: Pod): boolean {
+  if (pod.metadata.annotations?.[ANNOTATIONS.resizeRefused] === undefined) return false;
+  const isPending = pod.status?.conditions?.some(({ type, status }) => type === 'PodResizePending' && status === 'True') === true;
+  const memoryOf = (container: unknown): string | undefined => stringAt(container, 'resources', 'limits', 'memory');
+  return isPending && memoryOf(pod.spec?.containers.find(isOurs)) !== memoryOf(containerOf(pod));
 }
 
 /** The revision of a pod. It counts as the newest if it differs only in inherited metadata. */
@@ -131,6 +141,9 @@ function problemOf(pod: Pod, notReadySinceMs: number | null): PodProblem | null 
   }
   const scheduled = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
   const unscheduled = scheduled?.status === 'False' ? (scheduled.message ?? scheduled.reason) : undefined;
+  // The scheduler has no codes for its reasons.
+  if (unscheduled !== undefined && scheduled?.reason === 'Unschedulable')
+    return { kind: 'pending', message: unscheduled, lacks: /volume|free storage/i.test(unscheduled) ? 'volume' : 'node' };
   return { kind: 'pending', message: unscheduled ?? 'its container is being created' };
 }
 
@@ -185,6 +198,7 @@ export interface ClaimDetails {
   readonly volume: VolumeObservation;
   readonly growable: boolean | null;
   readonly classMissing: boolean;
+  readonly hasDefaultClass?: boolean | undefined;
 }
 
 export const UNKNOWN_DETAILS: ClaimDetails = { volume: { kind: 'unknown' }, growable: null, classMissing: false };
@@ -192,7 +206,7 @@ export const UNKNOWN_DETAILS: ClaimDetails = { volume: { kind: 'unknown' }, grow
 export function claimObservation(
   claim: PersistentVolumeClaim,
   cluster: StorageCluster,
-  { volume, growable, classMissing }: ClaimDetails,
+  { volume, growable, classMissing, hasDefaultClass }: ClaimDetails,
 ): ClaimObservation {
   const { metadata, spec, status } = claim;
   const owners = metadata.ownerReferences ?? [];
@@ -213,6 +227,12 @@ export function claimObservation(
     storageClassName: spec?.storageClassName ?? null,
     growable,
     classMissing,
+    hasDefaultClass,
+    attributesClass: {
+      asked: stringAt(spec, 'volumeAttributesClassName'),
+      current: stringAt(status, 'currentVolumeAttributesClassName'),
+      progress: stringAt(status, 'modifyVolumeStatus', 'status'),
+    },
     restored: [spec?.dataSource, spec?.dataSourceRef, spec?.selector].some((source) => source !== undefined),
     volumeName: spec?.volumeName ?? null,
     volume,

@@ -105,7 +105,14 @@ export async function surroundingsOf(
   const pods = podsOf(objects, shard);
   const isSuspect = (claim: PersistentVolumeClaim): boolean =>
     claim.metadata.deletionTimestamp !== undefined || !participates(claim, shard, pods, answers);
-  return observeVolumes(world, shard.cluster, claimsInUse(objects, shard), isSuspect, signal);
+  return observeVolumes(
+    world,
+    shard.cluster,
+    claimsInUse(objects, shard),
+    isSuspect,
+    signal,
+    shard.status.volumeChange?.formerClasses,
+  );
 }
 
 export interface SeenChildren extends Pick<Observation, 'children'> {
@@ -129,6 +136,7 @@ export function observationOf(
     children,
     members: membersOf(objects, shard, answers, surroundings),
     podCreationFailure,
+    exceedsQuota: podCreationFailure?.includes('exceeded quota') === true,
     leader: answers.leader,
   };
 }

@@ -20,6 +20,10 @@ export const VOLUMES_MEMORY_MAX = 100_000;
 /** Users and cloud controllers set this taint when a machine is shut down permanently, so its volumes are lost. */
 export const OUT_OF_SERVICE_TAINT = 'node.kubernetes.io/out-of-service';
 const HOSTNAME_LABEL = 'kubernetes.io/hostname';
+const DEFAULT_CLASS_ANNOTATIONS = [
+  'storageclass.kubernetes.io/is-default-class',
+  'storageclass.beta.kubernetes.io/is-default-class',
+];
 const NODES_SAMPLED = 16;
 
 interface CachedVolume {
@@ -66,15 +70,19 @@ export async function observeVolumes(
   claims: readonly PersistentVolumeClaim[],
   isSuspect: (claim: PersistentVolumeClaim) => boolean,
   signal: AbortSignal,
+  formerClasses: readonly string[] = [],
 ): Promise<ReadonlyMap<string, ClaimDetails>> {
   const found = await Promise.all(
     claims.map(async (claim): Promise<readonly [string, ClaimDetails]> => {
-      const [volume, growable, classMissing] = await Promise.all([
+      const className = claim.spec?.storageClassName ?? '';
+      const isUnnamed = cluster.spec.storage.storageClassName === undefined && formerClasses.includes(className);
+      const [volume, growable, classMissing, hasDefaultClass] = await Promise.all([
         isHibernating(cluster, claim) ? UNKNOWN_DETAILS.volume : observeVolume(world, claim, isSuspect(claim), signal),
         observeClass(world.api, cluster, claim, signal),
         isClassMissing(world.api, claim, signal),
+        isUnnamed ? isDefaultClass(world.api, className, signal) : undefined,
       ]);
-      return [claim.metadata.name, { volume, growable, classMissing }];
+      return [claim.metadata.name, { volume, growable, classMissing, hasDefaultClass }];
     }),
   );
   return new Map(found);
@@ -213,6 +221,11 @@ async function isClassMissing(api: ReadOnlyApi, { spec }: PersistentVolumeClaim,
   const name = spec?.storageClassName ?? '';
   if (name === '' || (spec?.volumeName ?? '') !== '') return false;
   return unlessForbidden(false, async () => (await api.find(STORAGE_CLASSES, { namespace: null, name }, { signal })) === null);
+}
+
+async function isDefaultClass(api: ReadOnlyApi, name: string, signal: AbortSignal): Promise<boolean> {
+  const stored = await unlessForbidden(null, () => api.find(STORAGE_CLASSES, { namespace: null, name }, { signal }));
+  return DEFAULT_CLASS_ANNOTATIONS.some((key) => stored?.metadata.annotations?.[key] === 'true');
 }
 
 /** Without the permission to read an object, its state is unknown; this must not stop everything else. */

@@ -2,6 +2,7 @@
  * Decides when volumes, memory and shards grow (`spec.autoscale`). It compares the data with the spec that is in effect, and not with what
  * the members have so far. So a decision isn't repeated while it is rolled out, and one that was erased from the status is made again.
  */
+import { GROWTH_TIMES_MAX } from '../../api/autoscale.ts';
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import { DATA_VOLUME_FRACTION, dataBytesOfVolume, memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
@@ -14,7 +15,11 @@ import {
   volumeBytesMin,
 } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { timestampOf } from '../../kubernetes/time.ts';
+import { answerOf } from './observation.ts';
 import type { Observation } from './observation.ts';
+import { misfitIn } from './old-releases.ts';
+import { sizesFor } from './restore-size.ts';
 
 const MIB = 1024 * 1024;
 /** Something grows once it is this full. */
@@ -26,15 +31,28 @@ const GROWTH_MIN = 1.5;
 /** A file system that differs more from the size of its claim is still being resized, or is shared with other volumes. */
 const SIZE_TOLERANCE = 0.2;
 
+const DAY_MS = 86_400_000;
+/** Amazon EBS changes a volume four times in 24 hours. So each step in that time is larger, and the fourth goes to the bound. */
+const GROWTH_BY_CHANGE = [1, 2, 4];
+/** For this long, the archiver may still report the attempt before the last decision. */
+const RESTORE_RETRY_MS = 180_000;
+
+interface Growth {
+  readonly type: 'grow';
+  readonly decisions: AutoscaleDecisions;
+  readonly because: string;
+}
+
 export type AutoscalePlan =
-  | { readonly type: 'grow'; readonly decisions: AutoscaleDecisions; readonly because: string }
+  | Growth
   /** It should grow, but can't. */
   | { readonly type: 'limited'; readonly because: string };
 
 /** @param shards one observation for each. Null if nothing is needed. */
 export function planAutoscale(
   cluster: StorageCluster,
-  shards: readonly Pick<Observation, 'members' | 'statefulSet'>[],
+  shards: readonly Pick<Observation, 'members' | 'statefulSet' | 'archiver'>[],
+  nowMs: number,
 ): AutoscalePlan | null {
   const { spec, metadata } = cluster;
   if (spec.autoscale === undefined || spec.paused || spec.hibernate || metadata.deletionTimestamp !== undefined) return null;
@@ -49,11 +67,70 @@ export function planAutoscale(
   const sizeMax = Math.max(size, isGrowable ? bytesOf(quantityOf(bytesOf(spec.autoscale.storageSizeMax))) : 0);
   const isHealthy = reports.every((members) => members.filter(({ ready }) => ready).length >= spec.replicas);
   const plans = [
+    ...shards.map((shard) => planRestore(cluster, shard, sizeMax, nowMs)),
     planData(cluster, reports, sizeMax, isRolledBack),
     planVolumes(cluster, reports.flat(), sizeMax),
     isHealthy && !isRolledBack ? planCache(cluster, reports.flat(), sizeMax) : null,
   ];
-  return plans.find((plan) => plan?.type === 'grow') ?? plans.find((plan) => plan !== null) ?? null;
+  const growth = plans.find((plan) => plan?.type === 'grow');
+  return growth ? withFewChanges(cluster, growth, sizeMax, nowMs) : (plans.find((plan) => plan !== null) ?? null);
+}
+
+function withFewChanges({ spec, status }: StorageCluster, growth: Growth, sizeMax: number, nowMs: number): Growth {
+  const planned = growth.decisions.storageSize;
+  if (planned === undefined) return growth;
+  const earlier = (status?.autoscale?.storageGrowthTimes ?? []).filter((time) => nowMs - Date.parse(time) < DAY_MS);
+  const least = quantityOf(Math.min(sizeMax, bytesOf(spec.storage.size) * (GROWTH_BY_CHANGE[earlier.length] ?? Infinity)));
+  const storageGrowthTimes = [...earlier, timestampOf(nowMs)].slice(-GROWTH_TIMES_MAX);
+  const decisions = { ...growth.decisions, storageGrowthTimes };
+  if (bytesOf(least) <= bytesOf(planned)) return { ...growth, decisions };
+  const because = `${growth.because} They get ${least} instead, because some disks can only grow four times a day.`;
+  return { type: 'grow', decisions: { ...decisions, storageSize: least }, because };
+}
+
+/** A cluster that is rebuilt from its manifest has its first size again, and grows until its archive fits. */
+function planRestore(
+  { spec, status }: StorageCluster,
+  { archiver, members }: Pick<Observation, 'members' | 'archiver'>,
+  sizeMax: number,
+  nowMs: number,
+): Growth | null {
+  const misfit = archiver?.ok === true && archiver.value.task === 'restore' ? misfitIn(archiver.value.problem ?? '') : null;
+  const limit = members[0] && answerOf(members[0])?.dataBytesMax;
+  if (misfit === null || limit === undefined) return null;
+  const [size, given] = [bytesOf(spec.storage.size), bytesOf(spec.podTemplate.spec.resources.limits.memory)];
+  const growing = (decisions: AutoscaleDecisions, what: string): Growth => ({
+    type: 'grow',
+    decisions,
+    because: `The archive doesn't fit, so ${what}.`,
+  });
+  const volumes = (bytes: number, more: AutoscaleDecisions = {}): Growth => {
+    const storageSize = quantityOf(Math.min(sizeMax, bytes));
+    return growing({ storageSize, ...more }, `the volumes grow from ${spec.storage.size} to ${storageSize}`);
+  };
+  const isRecent = nowMs - Date.parse(status?.autoscale?.restoreRetryTime ?? '') < RESTORE_RETRY_MS;
+  const restoreRetryTime = timestampOf(nowMs);
+  if (misfit === 'objects') {
+    return size < sizeMax && !isRecent && bytesOf(members[0]?.claim?.capacity ?? undefined) >= size
+      ? volumes(2 * size, { restoreRetryTime })
+      : null;
+  }
+  if (misfit.dataBytes <= limit) return null;
+  if (spec.limits.dataBytesMax === undefined) {
+    const { volumeBytes, memoryBytes } = sizesFor(spec, misfit.dataBytes);
+    if (size < Math.min(volumeBytes, sizeMax)) return volumes(volumeBytes / FILL_MAX);
+    const fitsVolume = dataBytesOfVolume(size) / DATA_MEMORY_FRACTION;
+    const memory = quantityOf(Math.min(memoryBytes, bytesOf(spec.autoscale?.memoryMax), fitsVolume));
+    if (bytesOf(memory) > given) return growing({ memory }, `the memory grows to ${memory}`);
+    const expected = memoryBytes === 0 ? size * DATA_VOLUME_FRACTION : Math.min(mostDataBytesOf(given), dataBytesOfVolume(size));
+    // The member doesn't have all of that yet.
+    if (misfit.dataBytes <= expected || limit < expected * (1 - SIZE_TOLERANCE)) return null;
+  }
+  const shards = Math.min(spec.autoscale?.shardsMax ?? 1, Math.ceil((spec.shards * misfit.dataBytes) / (limit * FILL_MAX)));
+  // Once shard 0 has its data, the share of each shard is fixed.
+  return shards > spec.shards && !isRecent && status?.clusterId === undefined
+    ? growing({ shards, restoreRetryTime }, `it is restored into ${shards} shards`)
+    : null;
 }
 
 function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {

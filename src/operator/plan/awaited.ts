@@ -18,7 +18,7 @@ export function planAwaited(facts: Facts, named: readonly Gate[], nowMs: number)
     const name = memberName(facts.shard, ordinal);
     const member = memberNamed(facts.observation, name);
     if (member === null || !isAwaited(facts, member)) continue;
-    if (named.some((other) => other.member === name) && !isRejected(facts, member)) continue;
+    if (named.some((other) => other.member === name && other.gate !== 'Canary') && !isRejected(facts, member)) continue;
     // It answers, and a gate already says that the members cannot reach each other.
     if (answerOf(member)?.halt === null && named.some((other) => other.gate === 'Reachable' && other.member === null)) continue;
     if (isStarting(facts, member, nowMs)) starting.push(`${name}: ${waitReason(facts, member)}`);

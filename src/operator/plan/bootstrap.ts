@@ -200,21 +200,17 @@ function planNew(facts: Facts): Proposal {
     return proposal({ activity: { reason: 'Bootstrapping', message: `waiting for ${awaited.join('; ')}` } });
   }
   if (observation.otherShards?.awaitsRestore === true)
-    return proposal({
-      activity: { reason: 'Bootstrapping', message: 'waiting for its part of the archive, if shard 0 was restored' },
-    });
+    return (
+      planEmptyRestart(facts) ??
+      proposal({
+        activity: { reason: 'Bootstrapping', message: 'waiting for its part of the archive, if shard 0 was restored' },
+      })
+    );
   // The further shards get their data from plan/shard-restores.ts.
   const source = shard.number === 0 ? restoreSourceOf(cluster) : undefined;
   if (source !== undefined && !isFirstInstall(facts)) {
-    // The user may have changed the spec to fix a failed restore, and no rolling update runs before the cluster exists.
-    const [outdated] = outdatedMembers(facts) ?? [];
-    if (outdated?.pod) {
-      const because = `${outdated.name} is outdated, and has no data yet`;
-      return proposal({
-        steps: [{ type: 'delete-broken-pod', member: outdated.name, uid: outdated.pod.uid, because }],
-        activity: { reason: 'Bootstrapping', message: `restarting ${outdated.name} with the current template` },
-      });
-    }
+    const restart = planEmptyRestart(facts);
+    if (restart !== null) return restart;
     // The archiver makes this member a cluster of one. `planRebuild` then finds it, and the others join.
     const { id, name } = present(initialMembers[0], 'a cluster has a member');
     const message = `restoring the archive of ${source.cluster} into ${name}${continuesOwnArchive(cluster) ? ', unless it is empty' : ''}`;
@@ -247,6 +243,17 @@ function planNew(facts: Facts): Proposal {
         note: `Creating cluster ${clusterId} with ${initialMembers.map(({ name }) => name).join(', ')}.${source ? ' Its archive is empty, so there is nothing to restore.' : ''}`,
       },
     ],
+  });
+}
+
+/** The spec may have changed to fix a failed restore, and no rollout runs before the shard exists. */
+function planEmptyRestart(facts: Facts): Proposal | null {
+  const [outdated] = outdatedMembers(facts) ?? [];
+  if (!outdated?.pod) return null;
+  const because = `${outdated.name} is outdated, and has no data yet`;
+  return proposal({
+    steps: [{ type: 'delete-broken-pod', member: outdated.name, uid: outdated.pod.uid, because }],
+    activity: { reason: 'Bootstrapping', message: `restarting ${outdated.name} with the current template` },
   });
 }
 

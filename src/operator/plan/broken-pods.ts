@@ -19,7 +19,8 @@ import { outdatedMembers } from './outdated.ts';
 export const PENDING_REPORTED_MS = 60_000;
 
 export function planBrokenPods(facts: Facts, nowMs: number): Proposal {
-  const outdated = outdatedMembers(facts) ?? [];
+  // A pod with the held template would only get it again.
+  const outdated = (outdatedMembers(facts) ?? []).filter(({ pod }) => pod?.revision !== facts.statefulSet?.heldRevision);
   const blockedBy: Gate[] = [];
   for (const member of facts.observation.members) {
     const { pod, name } = member;
@@ -47,6 +48,13 @@ export function planBrokenPods(facts: Facts, nowMs: number): Proposal {
       blockedBy.push(podStart(facts, member, pod.problem));
   }
   return proposal({ blockedBy });
+}
+
+/** Broken, and not just starting. */
+export function staysBroken(member: MemberObservation, nowMs: number): boolean {
+  const { pod } = member;
+  if (pod === null || pod.terminating || reasonBroken(member) === null) return false;
+  return pod.problem?.kind !== 'pending' || nowMs - (pod.notReadySinceMs ?? nowMs) >= PENDING_REPORTED_MS;
 }
 
 /** The reported container state may be outdated: perhaps only the operator cannot reach the machine. */

@@ -1,18 +1,19 @@
 /**
- * The first updated follower is a canary: before the next one is updated, the leader must report it as ready and caught up for a
- * while. If that takes too long, the operator restores the previous template of the StatefulSet and of this member. The deadline
- * starts with `status.canary.since`. A short failure after a successful trial starts a new one.
+ * The first pod with a new template is a canary: before another one gets it, the leader must report the member as ready and caught up for
+ * a while. If that takes too long, the operator restores the previous template. The deadline starts with `status.canary.since`. Until all
+ * members have been healthy with the template, any of them that can't start with it begins a new trial.
  */
 import type { MemberObservation, RolledBack, StatefulSetObservation } from './observation.ts';
 import { answerOf } from './observation.ts';
 import { isRejected } from './awaited.ts';
 import type { Facts } from './facts.ts';
 import { isHandsOff } from './maintenance.ts';
-import { isFullyScaled, isSteady, outdatedMembers } from './outdated.ts';
+import { isSteady, isVoter, outdatedMembers } from './outdated.ts';
 import { gate, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { recordedCanaryOf } from './old-releases.ts';
 import { copyAllowanceMs } from './copy-time.ts';
+import { withoutRoomSinceMs } from './extra-member.ts';
 
 export type Trial =
   /** No canary is needed: it is not the first updated member, or it is already proven. */
@@ -27,34 +28,55 @@ const NO_TRIAL: Trial = { kind: 'none' };
 
 export function judgeTrial(facts: Facts, nowMs: number): Trial {
   const { statefulSet, target, cluster, shard } = facts;
+  if (cluster.spec.update.strategy !== 'Rolling' || facts.configuration === null) return NO_TRIAL;
   const outdated = outdatedMembers(facts) ?? [];
-  if (statefulSet === null || statefulSet.rolledBack !== null || target === 1 || !isFullyScaled(facts)) return NO_TRIAL;
+  if (!statefulSet?.updateRevision || statefulSet.rolledBack !== null || target === 1) return NO_TRIAL;
   const provenRevision = shard.status.lastHealthyTemplate?.revision ?? null;
-  if (provenRevision !== null && provenRevision === statefulSet.updateRevision) return NO_TRIAL;
+  if (provenRevision === statefulSet.updateRevision) return NO_TRIAL;
   const updated = updatedMembers(facts, statefulSet);
-  // The first updated member has the highest ordinal; others follow it or were restarted meanwhile.
-  const canary = updated.at(-1);
   const previous = provenRevision ?? mostCommonRevision(outdated);
+  const canary = firstCanary(facts, updated, nowMs) ?? (provenRevision === null ? undefined : laterCanary(facts, statefulSet));
   if (canary === undefined || (outdated.length === 0 && previous === null)) return NO_TRIAL;
-  if (updated.some((member) => isHandsOff(facts, member.name) || isProven(facts, member, nowMs))) return NO_TRIAL;
   const isFirst = updated.length === 1;
-  // Later members are only updated after a successful canary. So if there are several updated members, ignore them unless they
-  // are all broken, which means that their pods failed for other reasons.
-  if (!isFirst && !updated.every((member) => isBrokenByItself(facts, member))) return NO_TRIAL;
   const { deadlineSeconds } = cluster.spec.update.canary;
-  const isOutage = facts.leader === null && !isFirst;
+  const isOutage = facts.leader === null && !isFirst && updated.every((member) => isBrokenByItself(facts, member));
   const isOver = isOutOfTime(facts, canary, isOutage ? Math.min(OUTAGE_SECONDS_MAX, deadlineSeconds) : deadlineSeconds, nowMs);
-  if (previous === null || !isOver || (isFirst && !isToBlame(facts, canary)))
+  if (previous === null || !isOver || !isToBlame(facts, canary))
     return { kind: 'under-way', canary: canary.name, gate: canaryGate(facts, canary) };
   return { kind: 'failed', rollback: planRollback(facts, statefulSet, canary, previous) };
+}
+
+/** The template differs from the last healthy one, and no member has passed a trial with it. */
+export function isUntested(facts: Facts, nowMs: number): boolean {
+  const { statefulSet, shard } = facts;
+  const proven = shard.status.lastHealthyTemplate?.revision;
+  if (statefulSet?.rolledBack !== null || proven === undefined || proven === statefulSet.updateRevision) return false;
+  return !updatedMembers(facts, statefulSet).some((member) => isProven(facts, member, nowMs));
+}
+
+/** Several pods get an untested template if they start together, for example after hibernation. */
+function firstCanary(facts: Facts, updated: readonly MemberObservation[], nowMs: number): MemberObservation | undefined {
+  if (updated.some((member) => isHandsOff(facts, member.name) || isProven(facts, member, nowMs))) return undefined;
+  return updated.length === 1 || updated.every((member) => isBrokenByItself(facts, member)) ? updated.at(-1) : undefined;
+}
+
+/** A template may work for some members only, for example because one node or a quota has no room for its resources. */
+function laterCanary(facts: Facts, statefulSet: StatefulSetObservation): MemberObservation | undefined {
+  return facts.observation.members.findLast((member) => {
+    const { name, ordinal, pod, claim } = member;
+    if (ordinal >= Math.min(facts.target, statefulSet.replicas) || isHandsOff(facts, name)) return false;
+    if (pod === null) return statefulSet.heldRevision === undefined && claim?.terminating === false && isRejected(facts, member);
+    if (pod.revision !== statefulSet.updateRevision || pod.terminating) return false;
+    return isBrokenByItself(facts, member) || withoutRoomSinceMs(facts, member) !== null;
+  });
 }
 
 /** Until a pod has the new template, those that are missing count: Kubernetes may be rejecting it. */
 function updatedMembers(
   { observation, target }: Facts,
-  { updateRevision }: StatefulSetObservation,
+  { updateRevision, replicas }: StatefulSetObservation,
 ): readonly MemberObservation[] {
-  const wanted = observation.members.filter(({ ordinal }) => ordinal < target);
+  const wanted = observation.members.filter(({ ordinal }) => ordinal < Math.min(target, replicas));
   const updated = wanted.filter(({ pod }) => pod?.revision === updateRevision);
   if (updated.length > 0 || updateRevision === null) return updated;
   // Without its claim, a pod would be missing with any template.
@@ -73,7 +95,9 @@ function isBrokenByItself(facts: Facts, member: MemberObservation): boolean {
 function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boolean {
   const readySinceMs = canary.pod?.readySinceMs ?? null;
   const steadyMs = facts.cluster.spec.update.canary.steadySeconds * 1000;
-  return isSteady(facts, canary) && readySinceMs !== null && nowMs - readySinceMs >= steadyMs;
+  return (
+    isSteady(facts, canary) && readySinceMs !== null && nowMs - Math.max(readySinceMs, canary.pod?.resizedAtMs ?? 0) >= steadyMs
+  );
 }
 
 function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, nowMs: number): boolean {
@@ -94,13 +118,18 @@ function isToBlame(facts: Facts, canary: MemberObservation): boolean {
   const halt = answerOf(canary)?.halt ?? null;
   // Keep the evidence and stop the update (S15).
   if (halt?.reason === 'StateDiverged') return false;
+  // extra-member.ts handles a lack of room for the extra pod. A new volume doesn't depend on the template.
+  const lacksRoom = withoutRoomSinceMs(facts, canary) !== null;
+  if (lacksRoom) return canary.ordinal < facts.cluster.spec.replicas;
   if (isRejected(facts, canary)) return true;
+  if (canary.pod?.problem?.kind === 'pending' && canary.claim?.volumeName === null) return false;
   if (halt !== null || (canary.pod?.problem ?? canary.pod?.sidecarProblem ?? null) !== null) return true;
-  return facts.leader !== null && facts.observation.members.every((member) => member === canary || isSteady(facts, member));
+  const others = facts.observation.members.filter((member) => member !== canary && isVoter(facts, member));
+  return facts.leader !== null && others.every((member) => isSteady(facts, member));
 }
 
 /** The template of most other members. */
-function mostCommonRevision(outdated: readonly MemberObservation[]): string | null {
+export function mostCommonRevision(outdated: readonly MemberObservation[]): string | null {
   const revisions = outdated.map(({ pod }) => pod?.revision ?? null).filter((revision) => revision !== null);
   const count = (revision: string): number => revisions.filter((other) => other === revision).length;
   return [...revisions].sort((left, right) => count(right) - count(left))[0] ?? null;
@@ -108,7 +137,7 @@ function mostCommonRevision(outdated: readonly MemberObservation[]): string | nu
 
 function canaryGate(facts: Facts, { name }: MemberObservation): Gate {
   const { steadySeconds, deadlineSeconds } = facts.cluster.spec.update.canary;
-  const message = `${name} is the first member with the new template. It must be ready and caught up for ${steadySeconds} s before others are updated.`;
+  const message = `${name} is on trial with the new template. It must be ready and caught up for ${steadySeconds} s before others are updated.`;
   return gate(
     'Canary',
     name,

@@ -9,6 +9,7 @@ import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Activity, Gate, Proposal } from './proposal.ts';
 import { statefulSetName } from '../render/names.ts';
 import { mayHibernate } from './claim-deletion.ts';
+import { newVolumeSize } from './volume-size.ts';
 
 /** Those of one shard. */
 export function planChildren(facts: Facts): Proposal {
@@ -42,7 +43,7 @@ function planStatefulSet(facts: Facts): Proposal {
   if (statefulSet === null) {
     const because = `the StatefulSet is missing; it needs ${wanted} pods`;
     return proposal({
-      steps: [{ ...change, replicasBefore: null, resourceVersion: null, because }],
+      steps: [{ ...change, replicasBefore: null, resourceVersion: null, claimSize: newVolumeSize(facts.observation), because }],
       activity: wanted === 0 ? null : { reason: facts.configuration === null ? 'Starting' : 'Waking', message: because },
     });
   }

@@ -11,6 +11,7 @@ import { planCompanions } from './companions.ts';
 import { factsOf } from './facts.ts';
 import { nextHibernationState } from './last-writes.ts';
 import { planLeaderSpread } from './leader-spread.ts';
+import { isEndpoint } from './observation.ts';
 import type { Observation, OtherShards } from './observation.ts';
 import { plan } from './plan.ts';
 import type { PlannedEvent } from './proposal.ts';
@@ -59,7 +60,7 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   if (seen.shards.length === 0) return { ...NO_PLAN, withoutMembers: restore ?? null };
   const hibernation = nextHibernationState(seen, nowMs);
   if (hashOf([hibernation]) !== hashOf([cluster.status?.hibernation])) return recordingHibernation(hibernation);
-  const autoscale = planAutoscale(cluster, seen.shards);
+  const autoscale = planAutoscale(cluster, seen.shards, nowMs);
   if (autoscale?.type === 'grow') {
     const decisions = { ...cluster.status?.autoscale, ...autoscale.decisions };
     return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because: autoscale.because }]] };
@@ -185,7 +186,9 @@ function otherShardsOf({ status }: StorageCluster, observations: readonly Observ
   );
   const firstLevelMax = isUpdated && rolledBack === null ? Infinity : 0;
   const first = observations[0] && factsOf(observations[0]);
+  const hasReadyPod = observations.some(({ members }) => members.some(isEndpoint));
   return (shard) => ({
+    hasReadyPod,
     awaitsRestore: first !== undefined && awaitsRestore(first, shard),
     hasTurn: status?.sharding?.disrupted?.includes(shard) === true,
     rolledBack,

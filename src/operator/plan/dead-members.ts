@@ -21,7 +21,6 @@ import { successorOf } from './succession.ts';
 import type { NodeMember } from '../../api/node-status.ts';
 import type { Step } from './step.ts';
 import { inTurn } from './turns.ts';
-import { reasonToMove } from './volume-change.ts';
 
 /** A gate reports pods that have been not ready or terminating for longer than this for no other reason. */
 export const UNREACHABLE_REPORTED_MS = 60_000;
@@ -44,13 +43,17 @@ export function planDeadMembers(facts: Facts, nowMs: number): Proposal {
       continue;
     }
     const planned = planRemoval(facts, leader, listed, evidence);
-    const isChosen = facts.replaceRequested.has(listed.id) || evidence.because === reasonToMove(facts, leader, listed);
-    const isHealthy = isChosen && facts.caughtUp.has(listed.id);
+    const isHealthy = facts.replaceRequested.has(listed.id) && facts.caughtUp.has(listed.id);
     const removal = isHealthy ? inTurn(facts, planned) : planned;
     steps.push(...removal.steps);
     blockedBy.push(...removal.blockedBy);
     wantsTurn ??= removal.wantsTurn;
   }
+  return replacing(proposal({ steps, blockedBy, wantsTurn }));
+}
+
+/** Keeps the first step, and announces it. */
+export function replacing({ steps, blockedBy, wantsTurn }: Proposal): Proposal {
   const [first] = steps;
   if (first === undefined) return proposal({ blockedBy, wantsTurn });
   return proposal({
@@ -101,7 +104,12 @@ function planAwaitRecovered({ identity, newestGeneration, observation }: Facts):
   return proposal({ blockedBy: [gate('ConfirmedLeader', null, message, unblock)] });
 }
 
-function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember, { because, countedOnly }: Evidence): Proposal {
+export function planRemoval(
+  facts: Facts,
+  leader: ConfirmedLeader,
+  listed: NodeMember,
+  { because, countedOnly }: Evidence,
+): Proposal {
   const { committedConfiguration } = leader.replication;
   const votersLeft = votersOf(committedConfiguration).length - (listed.role === 'voter' ? 1 : 0);
   const margin = [...(countedOnly ?? facts.caughtUp)].filter((id) => id !== listed.id).length;

@@ -10,7 +10,6 @@ import { takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { answerOf, memberNamed } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation, Observation } from './observation.ts';
-import { reasonToMove } from './volume-change.ts';
 
 export interface Evidence {
   readonly because: string;
@@ -31,8 +30,7 @@ export function evidenceOfLoss(
       ? null
       : (reportedByMember(facts, listed, member) ??
         volumeLost(facts, leader, listed, member) ??
-        claimDeleted(facts, leader, member) ??
-        reasonToMove(facts, leader, listed)));
+        claimDeleted(facts, leader, member)));
   return because === null ? anotherVolume(facts, leader, listed) : { because, countedOnly: null };
 }
 

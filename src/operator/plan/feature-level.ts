@@ -31,6 +31,10 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
   // Shard 0 waits for the whole cluster, and the others follow it.
   const soak = facts.shard.number === 0 ? (soakGate(facts, level, nowMs) ?? otherSiteGate(facts, level)) : null;
   if (soak !== null) return proposal({ blockedBy: [soak] });
+  // Until all members have been healthy with it, the template may be rolled back (canary.ts).
+  const proven = facts.shard.status.lastHealthyTemplate?.revision;
+  const isRolledOut = proven === undefined || proven === facts.statefulSet?.updateRevision;
+  if (!isRolledOut) return NOTHING;
   const because = `every member supports feature level ${level}, and every pod is updated`;
   return proposal({
     steps: [{ type: 'raise-feature-level', leader: leader.member.name, level, because }],

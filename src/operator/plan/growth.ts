@@ -10,7 +10,7 @@ import type { ClaimObservation, MemberObservation, StatefulSetObservation } from
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
-import { isSmaller } from './unfit-volumes.ts';
+import { isSmaller, newVolumeSize } from './volume-size.ts';
 
 export function planClaimGrowth(facts: Facts): Proposal {
   const { size } = facts.cluster.spec.storage;
@@ -41,7 +41,7 @@ export function membersToGrow(facts: Facts): readonly MemberObservation[] {
 }
 
 /** The claim belongs to the member and is bound: the API server rejects a resize of a claim without a volume. */
-function mayGrow(facts: Facts, claim: ClaimObservation): boolean {
+export function mayGrow(facts: Facts, claim: ClaimObservation): boolean {
   const isOurs = claim.clusterId === null || claim.clusterId === facts.expectedClusterId;
   return isOurs && !claim.terminating && claim.volumeName !== null;
 }
@@ -65,11 +65,14 @@ function notExpandable(claims: readonly ClaimObservation[], size: string): Gate 
   return gate('VolumeExpansion', null, message, unblock);
 }
 
-/** Whether this size is above `storage.size`, and the volumes have not all grown beyond that. Otherwise, their data may need it. */
+/** Whether this size is above that of new volumes, and some have not grown beyond `storage.size`. Otherwise, their data may need it. */
 export function isTakenBack({ cluster, observation }: Facts, requested: string | null): boolean {
   const { size } = cluster.spec.storage;
   const capacities = observation.members.flatMap(({ claim }) => claim?.capacity ?? []);
-  return isSmaller(size, requested) && (capacities.length === 0 || capacities.some((capacity) => !isSmaller(size, capacity)));
+  return (
+    isSmaller(newVolumeSize(observation), requested) &&
+    (capacities.length === 0 || capacities.some((capacity) => !isSmaller(size, capacity)))
+  );
 }
 
 /** A claim from an earlier template may wait forever for a volume of the mistaken size. It has no data, and gets created again. */
@@ -86,11 +89,11 @@ function planOversizedClaim(facts: Facts): Proposal {
 
 /** Only if the StatefulSet has no other difference: one change at a time. */
 export function planTemplateGrowth(facts: Facts): Proposal {
-  const { statefulSet, cluster } = facts;
-  const { size } = cluster.spec.storage;
+  const { statefulSet, observation } = facts;
+  const size = newVolumeSize(observation);
   if (statefulSet === null) return NOTHING;
   if (!isSmaller(statefulSet.claimSize, size) && !isTakenBack(facts, statefulSet.claimSize)) return planOversizedClaim(facts);
-  return recreation(statefulSet, `storage.size is ${size}, but new claims would request ${statefulSet.claimSize ?? ''}`);
+  return recreation(statefulSet, `volumes need ${size}, but new claims would request ${statefulSet.claimSize ?? ''}`);
 }
 
 export function recreation({ uid, resourceVersion }: StatefulSetObservation, reason: string): Proposal {

@@ -15,8 +15,9 @@ import { protocolInUse } from './protocol.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { replacementReason } from './replacing.ts';
 import type { Step } from './step.ts';
+import { hasFailedTemplate } from './outdated.ts';
 
-export function planJoining(facts: Facts): Proposal {
+export function planJoining(facts: Facts, nowMs: number): Proposal {
   const { leader, identity, target } = facts;
   if (leader === null || identity === null) return NOTHING;
   const steps: Step[] = [];
@@ -26,6 +27,8 @@ export function planJoining(facts: Facts): Proposal {
     const member = memberNamed(facts.observation, memberName(facts.shard, ordinal));
     if (member === null || isVoter(leader, member.name)) continue;
     joining.push(member.name);
+    // The rollout restarts it first.
+    if (hasFailedTemplate(facts, member, nowMs)) continue;
     const next = planMember(facts, identity, leader, member);
     steps.push(...next.steps);
     blockedBy.push(...next.blockedBy);

@@ -22,6 +22,8 @@ export interface Observation {
   readonly members: readonly MemberObservation[];
   /** Why Kubernetes last failed to create a missing pod; null if unknown. */
   readonly podCreationFailure: string | null;
+  /** Whether that reason is a ResourceQuota. */
+  readonly exceedsQuota?: boolean;
   /** Null: no leader could confirm itself with a quorum, so the operator must not act on any membership (S1). */
   readonly leader: ConfirmedLeader | null;
   /** The report of the archiver, or why there is none; absent if it wasn't asked. */
@@ -39,6 +41,8 @@ export interface Observation {
 export interface OtherShards {
   /** Whether `status.sharding.disrupted` lists this shard. */
   readonly hasTurn: boolean;
+  /** Whether any shard has a ready pod, through which clients reach all of them. */
+  readonly hasReadyPod?: boolean;
   /** A shard in which the current template failed; null if there is none. */
   readonly rolledBack: number | null;
   /** This shard must not raise its feature level above this one (S16). */
@@ -52,8 +56,10 @@ export interface StatefulSetObservation {
   readonly resourceVersion: string;
   readonly createdAtMs: number | null;
   readonly replicas: number;
-  /** The revision of new pods; null until Kubernetes has processed the current spec. */
+  /** The revision that all pods should have; null until Kubernetes has processed the current spec. */
   readonly updateRevision: string | null;
+  /** The revision that new pods get instead for now (new-pods.ts). */
+  readonly heldRevision?: string | undefined;
   /** Whether it matches its desired state, except for replicas. */
   readonly state: 'current' | 'differs' | 'leaving' | 'taken';
   /** Image of its template. */
@@ -100,6 +106,8 @@ export interface ChildObservation {
 /** Why a pod is not running. */
 export interface PodProblem {
   readonly kind: 'crashing' | 'waiting' | 'pending' | 'failed';
+  /** Set if the scheduler has found no node: `volume` if volumes are among its reasons. */
+  readonly lacks?: 'node' | 'volume';
   readonly message: string;
 }
 
@@ -119,6 +127,8 @@ export interface PodObservation {
   readonly deletionMs: number | null;
   /** Wall time when it became ready; null while it is not ready. */
   readonly readySinceMs: number | null;
+  /** Wall time when it got its revision without a restart. */
+  readonly resizedAtMs?: number | null;
   /** Wall time when it became unready; null while it is ready. */
   readonly notReadySinceMs: number | null;
   /** No controller owns it: its StatefulSet was deleted without its pods. */
@@ -173,6 +183,10 @@ export interface ClaimObservation {
   readonly growable: boolean | null;
   /** It is waiting for a volume of a StorageClass that does not exist. */
   readonly classMissing: boolean;
+  /** Only checked if the spec has stopped naming its class. */
+  readonly hasDefaultClass?: boolean | undefined;
+  /** The VolumeAttributesClass in its spec and in its status, and how far the driver is with a change. */
+  readonly attributesClass?: Readonly<Record<'asked' | 'current' | 'progress', string | undefined>>;
   /** The user chose the content of its volume: a snapshot or another data source, or a volume by selector. */
   readonly restored: boolean;
   readonly volumeName: string | null;
@@ -211,4 +225,9 @@ export function answerOf(member: MemberObservation): NodeStatus | null {
 
 export function memberNamed(observation: Observation, name: string): MemberObservation | null {
   return observation.members.find((member) => member.name === name) ?? null;
+}
+
+/** Whether Services send clients to it. */
+export function isEndpoint({ pod }: MemberObservation): boolean {
+  return pod?.ready === true && !pod.terminating;
 }

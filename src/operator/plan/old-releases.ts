@@ -1,4 +1,4 @@
-/** Releases up to 0.3.0 put some facts only into texts and gates. No other part of the operator reads those. */
+/** Released members, archivers and operators put some facts only into texts and gates. No other part of the operator reads those. */
 import { EMPTY_ARCHIVE, EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
@@ -11,4 +11,11 @@ export function problemCodeOf({ problem, problemCode }: ArchiverReport): string 
 export function recordedCanaryOf({ canary, blockedBy }: StorageClusterStatus): StorageClusterStatus['canary'] {
   const { member, since } = blockedBy?.find(({ gate }) => gate === 'Canary') ?? {};
   return canary ?? (member === undefined || since === undefined ? undefined : { member, since });
+}
+
+/** What didn't fit into the member, according to the problem of a restore. With several old shards, more data may follow. */
+export function misfitIn(problem: string): { readonly dataBytes: number; readonly dataBytesMax: number } | 'objects' | null {
+  const [, bytes, limit] = /the data has (\d{1,16}) bytes, but limits\.dataBytesMax is (\d{1,16})/.exec(problem) ?? [];
+  if (bytes !== undefined) return { dataBytes: Number(bytes), dataBytesMax: Number(limit) };
+  return problem.includes('the volume has no room for the objects') ? 'objects' : null;
 }

@@ -4,6 +4,7 @@ import { takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { answerOf } from './observation.ts';
 import type { MemberObservation } from './observation.ts';
+import { STARTING_MS } from './awaited.ts';
 
 /**
  * Pods whose revision differs from that of the StatefulSet, highest ordinal first; null until Kubernetes has processed the
@@ -30,4 +31,23 @@ export function isSteady(facts: Facts, member: MemberObservation): boolean {
     member.ordinal >= facts.target ||
     (takesPart(member) && member.pod?.ready === true && id !== undefined && facts.caughtUp.has(id))
   );
+}
+
+export function isVoter({ configuration }: Facts, { name }: MemberObservation): boolean {
+  return configuration?.members.some((listed) => listed.name === name && listed.role === 'voter') === true;
+}
+
+/** Its pod isn't ready, with a template that is no longer wanted and isn't known to work. */
+export function hasFailedTemplate(facts: Facts, { pod, ordinal }: MemberObservation, nowMs: number): boolean {
+  const { statefulSet, shard, observation, target } = facts;
+  if (!statefulSet?.updateRevision || pod === null || pod.terminating || ordinal >= target) return false;
+  const ofReadyPods = observation.members.flatMap((other) => (other.pod?.ready === true ? [other.pod.revision] : []));
+  const accepted = [
+    statefulSet.updateRevision,
+    statefulSet.heldRevision,
+    shard.status.lastHealthyTemplate?.revision,
+    ...ofReadyPods,
+  ];
+  const isOverdue = nowMs - (pod.notReadySinceMs ?? nowMs) >= STARTING_MS;
+  return !accepted.includes(pod.revision) && (isOverdue || pod.sidecarProblem !== undefined || statefulSet.rolledBack !== null);
 }

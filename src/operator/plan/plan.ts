@@ -29,12 +29,14 @@ import { planReplacements, planRequests, planReleases } from './replacing.ts';
 import { planRoles } from './roles.ts';
 import { planRestoring } from './restoring.ts';
 import { planFreeze } from './restore-in-place.ts';
-import { planRolling } from './rolling.ts';
+import { planRollout } from './rollout.ts';
 import { planScaleIn } from './scaling.ts';
 import { isExclusive, writesStatefulSet } from './step.ts';
 import type { Step } from './step.ts';
 import { inTurn, unlessFailedElsewhere } from './turns.ts';
-import { planClaimTemplate } from './volume-change.ts';
+import { planVolumeChange } from './volume-change.ts';
+import { withTemplateOfNewPods } from './new-pods.ts';
+import { planVolumeAttributes } from './volume-attributes.ts';
 
 export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
   readonly steps: readonly Step[];
@@ -68,8 +70,9 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     planClaimDeletion(facts),
     planAnnouncement(facts),
     planClaimGrowth(facts),
+    planVolumeAttributes(facts),
     ...(restoring === null
-      ? [planChildren(facts), planClaimTemplate(facts)]
+      ? [planChildren(facts), planVolumeChange(facts, nowMs)]
       : [restoring, withoutStatefulSet(planChildren(facts))]),
   ];
   if (mayHibernate(facts)) return [...growth, planHibernation(facts), planClaims(facts), planUnprotection(facts)];
@@ -80,14 +83,11 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
       planGeneration(facts),
       planClaimsOfAnotherClass(facts),
       planOlderClaims(facts),
-      planBrokenPods(facts, nowMs),
+      ...withTemplateOfNewPods(facts, [planBrokenPods(facts, nowMs)], nowMs),
       planBootstrap(facts, nowMs),
       planClaims(facts),
     ];
-  return [
-    ...growth,
-    planGeneration(facts),
-    planFreeze(facts),
+  const members = [
     planBrokenPods(facts, nowMs),
     planRequests(facts),
     planDeadMembers(facts, nowMs),
@@ -96,9 +96,15 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     planUnprotection(facts),
     planMaintenance(facts),
     planLateInitialMembers(facts),
-    planJoining(facts),
+    planJoining(facts, nowMs),
     inTurn(facts, planScaleIn(facts)),
-    ...(isSwitchedBeforeUpdates(facts) ? [] : [inTurn(facts, unlessFailedElsewhere(facts, planRolling(facts, nowMs)))]),
+    ...(isSwitchedBeforeUpdates(facts) ? [] : [inTurn(facts, unlessFailedElsewhere(facts, planRollout(facts, nowMs)))]),
+  ];
+  return [
+    ...growth,
+    planGeneration(facts),
+    planFreeze(facts),
+    ...withTemplateOfNewPods(facts, members, nowMs),
     inTurn(facts, planProtocol(facts)),
     planDiscardedWrites(facts),
     planFeatureLevel(facts, nowMs),

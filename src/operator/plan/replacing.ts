@@ -18,6 +18,7 @@ import type { ConfirmedLeader, MemberObservation } from './observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
+import { missedChange } from './unfit-volumes.ts';
 
 /**
  * Names in the annotation of the StorageCluster are recorded in status with the id of their member before they are executed. If the
@@ -126,9 +127,10 @@ export function replacementReason(facts: Facts, leader: ConfirmedLeader, member:
   const isRequested = pod?.replace === true || [...facts.replaceRequested].some((id) => id === claim.memberId);
   if (isRequested) return `${name} (${claim.memberId ?? ''}) was removed as requested, so its volume is replaced`;
   // The volume of a claim is only observed once the StatefulSet includes it.
-  const mayMove = facts.volumeChange?.mayReplace === true && ordinal < (facts.statefulSet?.replicas ?? 0);
-  const unfit = mayMove ? facts.volumeChange.unfit.get(name) : undefined;
-  if (unfit !== undefined) return `${unfit}, so its claim is recreated`;
+  const isObserved = ordinal < (facts.observation.statefulSet?.replicas ?? 0);
+  const moved = facts.volumeChange?.mayReplace === true ? facts.volumeChange.unfit.get(name) : undefined;
+  const unfit = moved ?? missedChange(facts.observation, facts.configuration, member);
+  if (isObserved && unfit !== null) return `${unfit}, so its claim is recreated`;
   const loss = countsForPeers(facts.observation, name) ? null : lossOf(member);
   return loss === null ? null : `${name} is not a member, and ${loss}, so its claim is recreated`;
 }

@@ -15,11 +15,16 @@ export function nextTimeMs(
   if (!isTimeZone(timeZone)) return refuse(`${path}.timeZone must be a name such as Europe/Berlin (got "${timeZone}")`);
   try {
     // As in a CronJob, `5/15` means every 15 from 5 on.
-    const next = new Cron(schedule, { timezone: timeZone, sloppyRanges: true }).nextRun(new Date(afterMs));
+    const next = new Cron(withPlainStars(schedule), { timezone: timeZone, sloppyRanges: true }).nextRun(new Date(afterMs));
     return next === null ? refuse(`${path}.schedule "${schedule}" never occurs`) : succeed(next.getTime());
   } catch (error) {
     return refuse(`${path}.schedule is invalid: ${errorMessage(error)}`);
   }
+}
+
+/** If both fields for days are restricted, either may match. For a CronJob, a star with a step of 1 or in a list restricts nothing. */
+function withPlainStars(schedule: string): string {
+  return schedule.replace(/\S+/g, (field) => (field.split(',').some((part) => /^[*?](\/0*1)?$/.test(part)) ? '*' : field));
 }
 
 function isTimeZone(timeZone: string): boolean {

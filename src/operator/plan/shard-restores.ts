@@ -21,6 +21,7 @@ import { gate } from './proposal.ts';
 import type { Gate } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
 import { recordedVolumeOf } from './retained-volumes.ts';
+import { withNeededSize } from './restore-size.ts';
 
 export interface EmptyShardCall {
   readonly type: 'empty-shard';
@@ -71,7 +72,7 @@ export function planShardRestores(cluster: StorageCluster, shards: readonly Fact
     if (report?.ok !== true)
       return { isFailing: false, text: `shard ${shard}: ${report?.reason ?? 'its archiver has not started'}` };
     return report.value.task === 'restore' && report.value.problem !== null
-      ? { isFailing: true, text: `shard ${shard}: ${report.value.problem}` }
+      ? { isFailing: true, text: `shard ${shard}: ${withNeededSize(cluster.spec, report.value.problem)}` }
       : [];
   });
   const failing = problems.find(({ isFailing }) => isFailing);

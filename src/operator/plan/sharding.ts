@@ -235,10 +235,22 @@ function missingShards({ cluster, shards, removing, lost }: ShardingObservation,
   return [...new Set([...lost.keys(), ...wanted])].filter((number) => !existing.has(number));
 }
 
+/** All members of a new shard would get the template at once, without one to go back to. The gates of shard 0 say what it lacks. */
+function isTemplateInDoubt({ cluster, shards: [first] }: ShardingObservation): boolean {
+  const proven = first?.facts.shard.status.lastHealthyTemplate?.revision;
+  if (first === undefined || proven === undefined) return false;
+  const { statefulSet, observation } = first.facts;
+  if (!statefulSet?.updateRevision || statefulSet.heldRevision !== undefined || first.plan.canary !== undefined) return true;
+  // Autoscaling adds shards because the present nodes had no room for more memory.
+  if (statefulSet.rolledBack !== null) return cluster.status?.autoscale?.shards !== cluster.spec.shards;
+  const isTried = observation.members.some(({ pod }) => pod?.ready === true && pod.revision === statefulSet.updateRevision);
+  return proven !== statefulSet.updateRevision && !isTried && (first.plan.activity !== null || first.plan.steps.length > 0);
+}
+
 function shardChanges(seen: ShardingObservation, missing: readonly number[], slots: ShardPlan): readonly ShardingStep[] {
   const { cluster, removing, lost, unowned, taken } = seen;
   const added = missing
-    .filter((shard) => !taken.has(shard))
+    .filter((shard) => !taken.has(shard) && (lost.has(shard) || !isTemplateInDoubt(seen)))
     .map((shard): ShardingStep => {
       const clusterId = lost.get(shard) ?? null;
       const why = clusterId === null ? `spec.shards is ${cluster.spec.shards}` : 'its volumes exist';

@@ -10,6 +10,7 @@ import type { SecretObservation, SharedObjects, SharedObservation } from './shar
 import type { Step } from './step.ts';
 import { planTls } from './tls.ts';
 import { planPasswordOwners, planUsers } from './users.ts';
+import { planWindows } from './windows.ts';
 
 export interface PlannedShared {
   readonly observation: SharedObservation;
@@ -37,6 +38,7 @@ function concernsOf(seen: SharedObservation, nowMs: number): readonly Proposal[]
     ...owners,
     planUsers(seen, nowMs),
     planTls(seen, nowMs),
+    planWindows(cluster.spec, nowMs),
     ...secrets.map((secret) => planSecret(seen, secret)),
     ...children.map(planChild),
   ];

@@ -75,6 +75,12 @@ export function stepText(step: Action): string {
       return `delete the claim ${step.claim}${step.retainVolume ? ', but keep its volume' : ''}`;
     case 'recreate-stateful-set':
       return 'delete the StatefulSet without its pods, to recreate it';
+    case 'modify-claim':
+      return `give the claim ${step.claim} the VolumeAttributesClass ${step.className}`;
+    case 'hold-template':
+      return `give new pods the template of revision ${step.revision} for now`;
+    case 'release-template':
+      return 'give new pods the new template';
     case 'roll-back':
       return `roll the StatefulSet back to revision ${step.revision}, so that new pods use the previous template`;
     case 'accept-replacement':

@@ -49,6 +49,8 @@ export type Action =
       /** Null: there is none yet. */
       readonly replicasBefore: number | null;
       readonly resourceVersion: string | null;
+      /** For the claim template of a new one. */
+      readonly claimSize?: string;
     }
   /** Identity and initial members, written to status before they take effect (S5, S6). */
   | {
@@ -146,6 +148,7 @@ export type Action =
       readonly generation: number;
       readonly owned: boolean;
     }
+  | { readonly type: 'modify-claim'; readonly claim: string; readonly uid: string; readonly className: string }
   | { readonly type: 'grow-claim'; readonly claim: string; readonly uid: string; readonly size: string }
   | {
       readonly type: 'delete-claim';
@@ -164,6 +167,15 @@ export type Action =
       readonly resourceVersion: string;
       readonly rolledBack: RolledBack;
     }
+  /** Give new pods the template of `revision` for now, instead of the desired one, whose revision is `withheld`. */
+  | {
+      readonly type: 'hold-template';
+      readonly revision: string;
+      readonly withheld: string;
+      readonly replicas: number;
+      readonly resourceVersion: string;
+    }
+  | { readonly type: 'release-template'; readonly replicas: number; readonly resourceVersion: string }
   /** Record in status which member each request refers to, before replacing any (S9). Contains all requests to remember. */
   | { readonly type: 'accept-replacement'; readonly requests: readonly ReplaceRequest[] }
   /** Record in status that the members move to other volumes, before the claim template shows it. */
@@ -219,6 +231,9 @@ export function isDisruptive(step: Action): boolean {
     case 'delete-claim':
     case 'recreate-stateful-set':
     case 'roll-back':
+    case 'hold-template':
+    case 'release-template':
+    case 'modify-claim':
     case 'accept-replacement':
     case 'record-volume-change':
     case 'record-retained-volume':
@@ -259,5 +274,5 @@ export function isExclusive(step: Action): boolean {
 
 /** Only one of these in each reconcile: the second would be based on an outdated state of the StatefulSet. */
 export function writesStatefulSet(step: Action): boolean {
-  return step.type === 'apply-stateful-set' || step.type === 'recreate-stateful-set' || step.type === 'roll-back';
+  return ['apply-stateful-set', 'recreate-stateful-set', 'roll-back', 'hold-template', 'release-template'].includes(step.type);
 }

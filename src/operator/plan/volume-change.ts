@@ -1,76 +1,104 @@
 /**
  * Moves the members to volumes of another StorageClass, or to smaller ones. The change is recorded, and the StatefulSet gets a new claim
- * template. An extra member joins. Then the others are replaced one at a time (dead-members.ts), and the extra one leaves again.
+ * template. An extra member joins, the rollout replaces the others (moving.ts), and the extra one leaves again. If the members are less
+ * spread than before, which a scale-in can cause as well, some of them move once more.
  */
-import type { NodeMember } from '../../api/node-status.ts';
 import { FORMER_CLASSES_MAX } from '../../api/volume-change.ts';
+import type { VolumeChangeStatus } from '../../api/volume-change.ts';
+import { sameJson } from '../../base/json.ts';
 import { memberName } from '../render/names.ts';
-import { votersOf } from './facts.ts';
+import { planExtraMember } from './extra-member.ts';
 import type { Facts } from './facts.ts';
 import { isTakenBack, planTemplateGrowth, recreation } from './growth.ts';
 import { isHandsOff } from './maintenance.ts';
 import { memberNamed } from './observation.ts';
-import type { ConfirmedLeader, StatefulSetObservation } from './observation.ts';
+import type { StatefulSetObservation } from './observation.ts';
+import { isVoter } from './outdated.ts';
 import { isUnmanaged } from './past.ts';
-import { gate, NOTHING, proposal } from './proposal.ts';
+import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
-import { isSmaller, lackOfRoom, sizeKept } from './unfit-volumes.ts';
+import { crowdedMembers, widestSpread } from './spread.ts';
+import { grantedSize, isShrinking, isSmaller, lackOfRoom, largestOf, sizeKept } from './volume-size.ts';
 
-/** Keeps the claim template of the StatefulSet in line with `spec.storage`. */
-export function planClaimTemplate(facts: Facts): Proposal {
-  const { statefulSet, cluster, shard, observation, volumeChange } = facts;
-  if (statefulSet === null || isUnmanaged(facts)) return NOTHING;
-  const { claimClass, claimSize } = statefulSet;
-  const isLowered = volumeChange !== null || isSmaller(cluster.spec.storage.size, statefulSet.askedSize);
-  const isShrunk = isLowered && isSmaller(sizeKept(shard), claimSize) && !isTakenBack(facts, claimSize);
-  const isEdited = isShrunk || claimClass !== (cluster.spec.storage.storageClassName ?? null);
-  const lack = isEdited || (volumeChange?.remaining.length ?? 0) > 0 ? lackOfRoom(observation) : null;
-  if (lack !== null) return proposal({ blockedBy: [gate('VolumeSize', null, lack, 'Raise spec.storage.size, or delete data.')] });
-  if (isEdited) return planEdit(facts, statefulSet, isShrunk);
-  const growth = planTemplateGrowth(facts);
-  const message = unfinishedVolumeChange(facts);
-  return growth.activity !== null || message === null || cluster.spec.hibernate
-    ? growth
-    : { ...growth, activity: { reason: 'Replacing', message } };
+export function planVolumeChange(facts: Facts, nowMs: number): Proposal {
+  if (isUnmanaged(facts)) return NOTHING;
+  const edit = planEdit(facts);
+  if (edit !== null && edit.steps.length > 0) return edit;
+  const message = edit !== null || facts.cluster.spec.hibernate ? null : unfinishedVolumeChange(facts);
+  const progress = proposal({ activity: message === null ? null : { reason: 'Replacing', message } });
+  return joined([edit ?? planTemplateGrowth(facts), progress, planExtraMember(facts, nowMs), planSpread(facts)]);
 }
 
-function planEdit(facts: Facts, statefulSet: StatefulSetObservation, isShrunk: boolean): Proposal {
-  const { cluster, shard, observation } = facts;
-  const { size, storageClassName = 'the default one' } = cluster.spec.storage;
-  const wanted = `volumes of ${size} with the StorageClass ${storageClassName}`;
+/** Which members have to move is only known afterwards. */
+export function isVolumeChangeBeginning(facts: Facts): boolean {
+  return (planEdit(facts)?.steps.length ?? 0) > 0;
+}
+
+/** Null if the claim template has the class of the spec, and doesn't have to shrink. */
+function planEdit(facts: Facts): Proposal | null {
+  const { statefulSet, cluster, shard, observation, volumeChange } = facts;
+  if (statefulSet === null) return null;
+  const { claimClass, claimSize, askedSize } = statefulSet;
+  const { size, storageClassName = null } = cluster.spec.storage;
+  const isLowered = isShrinking(shard) || isSmaller(size, askedSize);
+  const isShrunk = isLowered && isSmaller(sizeKept(shard), claimSize) && !isTakenBack(facts, claimSize);
+  const lack = isShrunk || (isShrinking(shard) && volumeChange?.remaining.length !== 0) ? lackOfRoom(observation) : null;
+  if (lack !== null) return proposal({ blockedBy: [gate('VolumeSize', null, lack, 'Raise spec.storage.size, or delete data.')] });
+  if (!isShrunk && claimClass === storageClassName) return null;
+  const wanted = `volumes ${isShrunk ? `of ${size} ` : ''}with ${storageClassName === null ? 'the default StorageClass' : `the StorageClass ${storageClassName}`}`;
   const recreating = recreation(statefulSet, `new claims must be for ${wanted}`);
   if (!observation.members.some(({ claim }) => (claim?.volumeName ?? null) !== null)) return recreating;
   if (isShrunk && facts.leader === null) {
     const message = `The volumes shrink to ${size} once a leader has reported the size of the data.`;
     return proposal({ blockedBy: cluster.spec.hibernate ? [] : [gate('VolumeResize', null, message, 'Waiting for a leader.')] });
   }
-  const recorded = shard.status.volumeChange;
-  const left = statefulSet.claimClass === cluster.spec.storage.storageClassName ? null : statefulSet.claimClass;
   const activity = { reason: 'Replacing', message: `the members move to ${wanted}` } as const;
-  if (recorded !== undefined && (left === null || recorded.formerClasses.includes(left))) return { ...recreating, activity };
+  const change = recordOfEdit(facts, statefulSet, isShrunk);
+  return { ...(sameJson(change, shard.status.volumeChange) ? recreating : recording(change, activity.message)), activity };
+}
+
+function recordOfEdit(facts: Facts, { claimClass, askedSize }: StatefulSetObservation, isShrunk: boolean): VolumeChangeStatus {
+  const { cluster, shard, observation } = facts;
+  const before = shard.status.volumeChange ?? firstRecord(facts);
+  const left = claimClass === null || claimClass === cluster.spec.storage.storageClassName ? [] : [claimClass];
   const extra = memberName(shard, cluster.spec.replicas);
-  const extraMember = recorded === undefined && !memberNamed(observation, extra)?.claim ? extra : recorded?.extraMember;
-  const formerClasses = [...(recorded?.formerClasses ?? []), ...(left === null ? [] : [left])].slice(-FORMER_CLASSES_MAX);
-  const change = { formerClasses, ...(extraMember !== undefined && { extraMember }) };
-  return proposal({ steps: [{ type: 'record-volume-change', change, because: activity.message }], activity });
+  return {
+    ...before,
+    formerClasses: [...new Set([...before.formerClasses, ...left])].slice(-FORMER_CLASSES_MAX),
+    ...(before.extraMember === undefined && !memberNamed(observation, extra)?.claim && { extraMember: extra }),
+    ...(isShrunk && { askedSize: largestOf([before.askedSize, askedSize]) }),
+    ...(before.onlySpreads === true && { onlySpreads: false }),
+    ...(before.misplacedClaims && { misplacedClaims: [] }),
+  };
+}
+
+function firstRecord({ observation, cluster }: Facts): VolumeChangeStatus {
+  const staying = observation.members.filter(({ ordinal }) => ordinal < cluster.spec.replicas);
+  return { formerClasses: [], volumeSize: largestOf(staying.map(grantedSize)), spread: widestSpread(observation, undefined) };
+}
+
+function planSpread(facts: Facts): Proposal {
+  const { volumeChange, observation, cluster, leader } = facts;
+  if (leader === null) return NOTHING;
+  if (volumeChange === null) {
+    const isScalingIn = observation.members.some((member) => member.ordinal >= cluster.spec.replicas && isVoter(facts, member));
+    if (!isScalingIn || crowdedMembers(observation, widestSpread(observation, undefined)).length === 0) return NOTHING;
+    return recording({ ...firstRecord(facts), onlySpreads: true }, 'the members that stay share a zone or a node');
+  }
+  const { misplaced, record } = volumeChange;
+  const member = misplaced.findLast(({ name }) => name !== leader.member.name && !isHandsOff(facts, name)) ?? misplaced[0];
+  if (!member?.claim) return NOTHING;
+  const misplacedClaims = [...(record.misplacedClaims ?? []), member.claim.uid];
+  return recording({ ...record, misplacedClaims }, `the members are less spread than before, so ${member.name} moves`);
+}
+
+function recording(change: VolumeChangeStatus, because: string): Proposal {
+  return proposal({ steps: [{ type: 'record-volume-change', change, because }] });
 }
 
 export function unfinishedVolumeChange({ volumeChange }: Facts): string | null {
   if (volumeChange === null || volumeChange.isComplete) return null;
-  const { remaining, needsExtraMember } = volumeChange;
-  if (remaining.length > 0) return `moving to new volumes; still to be replaced: ${remaining.join(', ')}`;
-  return `moving to new volumes; ${needsExtraMember ? 'waiting for the last new member to join' : 'the extra member is leaving'}`;
-}
-
-/** Why this member is removed now; null if it stays. Voters go one at a time, the leader last, and only while there is an extra one. */
-export function reasonToMove(facts: Facts, leader: ConfirmedLeader, listed: NodeMember): string | null {
-  const { volumeChange, cluster, caughtUp } = facts;
-  const reason = volumeChange?.mayReplace === true ? volumeChange.unfit.get(listed.name) : undefined;
-  if (reason === undefined) return null;
-  if (listed.role !== 'voter') return reason;
-  const voters = votersOf(leader.replication.committedConfiguration);
-  const unfit = voters.filter(({ name }) => volumeChange?.remaining.includes(name));
-  const free = unfit.filter(({ name }) => !isHandsOff(facts, name));
-  const next = free.find(({ id }) => id !== leader.member.id) ?? free[0] ?? unfit[0];
-  return next?.id === listed.id && caughtUp.has(listed.id) && voters.length > cluster.spec.replicas ? reason : null;
+  const { remaining } = volumeChange;
+  const rest = remaining.length > 0 ? `still to be replaced: ${remaining.join(', ')}` : 'waiting for members to join or leave';
+  return `moving to new volumes; ${rest}`;
 }

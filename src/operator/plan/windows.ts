@@ -1,7 +1,7 @@
 /** Healthy members only restart within one of `spec.maintenanceWindows`. */
 import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
-import { gate } from './proposal.ts';
-import type { Gate } from './proposal.ts';
+import { gate, proposal } from './proposal.ts';
+import type { Gate, Proposal } from './proposal.ts';
 import { nextTimeMs } from './schedule.ts';
 
 const MINUTE_MS = 60_000;
@@ -11,11 +11,17 @@ export function windowGate({ maintenanceWindows = [] }: StorageClusterSpec, name
   let opensMs = Infinity;
   for (const [at, window] of maintenanceWindows.entries()) {
     const start = nextTimeMs(window, nowMs - window.durationMinutes * MINUTE_MS, `spec.maintenanceWindows[${at}]`);
-    if (!start.ok) return gate('ValidWindows', null, `${names} cannot restart: ${start.reason}.`, 'Correct the window.');
+    if (!start.ok) return gate('ValidWindows', null, `No maintenance window opens: ${start.reason}.`, 'Correct the window.');
     opensMs = Math.min(opensMs, start.value);
   }
   if (maintenanceWindows.length === 0 || opensMs <= nowMs) return null;
   const time = new Date(opensMs).toISOString().replace('.000', '');
   const message = `${names} will restart with the new version or template in the next maintenance window, which opens at ${time}.`;
   return gate('MaintenanceWindow', null, message, 'Wait, or remove spec.maintenanceWindows to restart them now.');
+}
+
+/** Reports a mistake before an update has to wait for it. */
+export function planWindows(spec: StorageClusterSpec, nowMs: number): Proposal {
+  const closed = windowGate(spec, '', nowMs);
+  return proposal({ blockedBy: closed?.gate === 'ValidWindows' ? [closed] : [] });
 }

@@ -1,7 +1,7 @@
 /** The PodDisruptionBudget of a shard. */
 import type { RenderedObject } from './applied.ts';
 import { renderedObject } from './applied.ts';
-import { membersServiceName, selectorLabels, statefulSetName } from './names.ts';
+import { memberName, membersServiceName, selectorLabels, statefulSetName } from './names.ts';
 import type { ShardName } from './names.ts';
 import type { Shard } from '../shard.ts';
 
@@ -25,6 +25,17 @@ export function disruptionBudget(shard: Shard): RenderedObject {
   return renderedObject(
     shard.cluster,
     { ...DISRUPTION_BUDGET_TYPE, name: disruptionBudgetName(shard) },
-    { maxUnavailable: 1, unhealthyPodEvictionPolicy: 'AlwaysAllow', selector: { matchLabels: selectorLabels(shard) } },
+    { ...limitOf(shard), unhealthyPodEvictionPolicy: 'AlwaysAllow', selector: { matchLabels: selectorLabels(shard) } },
   );
+}
+
+/** The extra pod of a volume change would use up `maxUnavailable` for as long as it can't start. It is listed before it can be ready. */
+function limitOf(shard: Shard): { readonly maxUnavailable: number } | { readonly minAvailable: number } {
+  const { volumeChange, configuration, blockedBy = [] } = shard.status;
+  const { replicas } = shard.cluster.spec;
+  const extra = memberName(shard, replicas);
+  const listed = configuration?.members ?? [];
+  const isOutside = volumeChange !== undefined && listed.length === replicas && listed.every(({ name }) => name !== extra);
+  const isStuck = blockedBy.some(({ gate, member }) => gate === 'ExtraMember' || (gate === 'PodStart' && member === extra));
+  return isOutside && isStuck ? { minAvailable: replicas - 1 } : { maxUnavailable: 1 };
 }

@@ -8,6 +8,9 @@ export const CLAIM_TEMPLATE = 'data';
 /** Annotation with a hash of the applied fields, which also reveals fields that are no longer needed. */
 export const APPLIED_ANNOTATION = 'quorate.io/applied';
 
+/** On a pod: when it got the resources of its revision without a restart. */
+export const RESIZED_AT_ANNOTATION = 'quorate.io/resized-at';
+
 export const SECRET_KEYS = { client: 'password', admin: 'token', peer: 'secret' } as const;
 export type SecretPurpose = keyof typeof SECRET_KEYS;
 

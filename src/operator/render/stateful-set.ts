@@ -23,6 +23,8 @@ export interface StatefulSetShape {
   readonly replicas: number;
   /** Null: there is no StatefulSet yet, so use the value of the resource. */
   readonly claims: StoredClaimTemplate | null;
+  /** Replaces `storage.size` in a new claim template. */
+  readonly claimSize?: string | undefined;
   /** The previous template after a rollback, and the annotation with its reason; null: use the template of the resource. */
   readonly kept: KeptTemplate | null;
   /** Revisions whose pods need no restart for this template. */
@@ -42,7 +44,11 @@ export interface StoredClaimTemplate {
 export interface KeptTemplate {
   readonly template: JsonObject;
   readonly note: string;
+  /** The desired template hasn't failed, but is withheld from new pods. */
+  readonly isHeld?: true;
 }
+
+export const WITHHELD_ANNOTATION = 'quorate.io/withheld';
 
 export function statefulSet(shard: Shard, settings: RenderSettings, shape: StatefulSetShape): RenderedObject {
   const { cluster } = shard;
@@ -57,15 +63,17 @@ export function statefulSet(shard: Shard, settings: RenderSettings, shape: State
     revisionHistoryLimit: 10,
     selector: { matchLabels: selectorLabels(shard) },
     template: inheritingTemplate(template, cluster.spec.inheritedMetadata),
-    volumeClaimTemplates: [claimTemplate(shard, shape.claims)],
+    volumeClaimTemplates: [claimTemplate(shard, shape)],
   };
   const object = renderedObject(cluster, { apiVersion: 'apps/v1', kind: 'StatefulSet', name: statefulSetName(shard) }, spec);
   // The hash does not include replicas, the size of claims and inherited metadata: none of them makes the pods outdated.
   const annotations = {
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
     [ASKED_STORAGE_ANNOTATION]: JSON.stringify(askedStorageOf(cluster.spec, shape.claims)),
-    ...(shape.kept === null ? {} : { [ANNOTATIONS.rolledBack]: shape.kept.note }),
-    ...(shape.kept === null && cluster.spec.image === undefined ? { [VERSION_IMAGE_ANNOTATION]: imageOf(shard, settings) } : {}),
+    ...(shape.kept === null ? {} : { [shape.kept.isHeld ? WITHHELD_ANNOTATION : ANNOTATIONS.rolledBack]: shape.kept.note }),
+    ...((shape.kept === null || shape.kept.isHeld) && cluster.spec.image === undefined
+      ? { [VERSION_IMAGE_ANNOTATION]: imageOf(shard, settings) }
+      : {}),
     ...(shape.sameRevisions?.length ? { [SAME_REVISIONS_ANNOTATION]: shape.sameRevisions.join(',') } : {}),
     ...(settings.openshift === true ? { [OPENSHIFT_ANNOTATION]: 'true' } : {}),
   };
@@ -81,7 +89,7 @@ export function claimLabels(shard: Shard): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(labels), ...selectorLabels(shard) };
 }
 
-function claimTemplate(shard: Shard, stored: StoredClaimTemplate | null): JsonObject {
+function claimTemplate(shard: Shard, { claims: stored, claimSize }: StatefulSetShape): JsonObject {
   const { storage } = shard.cluster.spec;
   const { storageClassName } = stored ?? storage;
   return {
@@ -92,7 +100,7 @@ function claimTemplate(shard: Shard, stored: StoredClaimTemplate | null): JsonOb
       : inheriting({ name: CLAIM_TEMPLATE, labels: claimLabels(shard) }, shard.cluster.spec.inheritedMetadata),
     spec: {
       accessModes: ['ReadWriteOnce'],
-      resources: { requests: { storage: stored?.size ?? storage.size } },
+      resources: { requests: { storage: stored?.size ?? claimSize ?? storage.size } },
       ...(storageClassName === undefined ? {} : { storageClassName }),
     },
   };

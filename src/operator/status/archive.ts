@@ -11,6 +11,7 @@ import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { copyAllowanceMs } from '../plan/copy-time.ts';
+import { withNeededSize } from '../plan/restore-size.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
 export const ARCHIVER_SILENT_MS_MAX = 120_000;
@@ -114,5 +115,6 @@ function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): 
     return { ...stateOf(undefined, 'Restoring', silence, nowMs), memberId, time };
   const isOverdue = previous?.state === 'Failing' || nowMs - Date.parse(previous?.since ?? '') >= ARCHIVER_SILENT_MS_MAX;
   const isFailing = report ? report.problem !== null : isOverdue && !mayHibernate(facts);
-  return { ...stateOf(previous, isFailing ? 'Failing' : 'Restoring', report?.problem ?? silence ?? null, nowMs), memberId, time };
+  const problem = report?.problem && withNeededSize(facts.cluster.spec, report.problem);
+  return { ...stateOf(previous, isFailing ? 'Failing' : 'Restoring', problem ?? silence ?? null, nowMs), memberId, time };
 }

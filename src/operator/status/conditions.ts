@@ -18,7 +18,7 @@ import { quorumOf, takesPart, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import { membersToGrow } from '../plan/growth.ts';
 import { awaitsLastWrites } from '../plan/last-writes.ts';
-import { answerOf, memberNamed } from '../plan/observation.ts';
+import { answerOf, isEndpoint, memberNamed } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { Gate } from '../plan/proposal.ts';
@@ -112,6 +112,13 @@ function quorumAvailable(snapshot: Snapshot): Finding<'QuorumAvailable'> {
     return { status: 'False', reason: 'Hibernated', message: `All pods are stopped. ${volumes}` };
   }
   if (leader !== null) {
+    const obstacle = obstacleForClients(snapshot);
+    if (obstacle !== null)
+      return {
+        status: 'False',
+        reason: 'NoEndpoints',
+        message: `The members have a quorum, but clients cannot connect: ${obstacle}.`,
+      };
     const voters = votersOf(configuration ?? { index: 0, members: [] }).length;
     const message = `${leader.member.name} is the leader and has a quorum; ${caughtUp.size} of ${voters} voters are caught up.`;
     return { status: 'True', reason: 'QuorumConfirmed', message };
@@ -121,6 +128,18 @@ function quorumAvailable(snapshot: Snapshot): Finding<'QuorumAvailable'> {
     return { status: 'False', reason: 'NotCreated', message: 'The cluster has not been created yet.' };
   }
   return quorumWithoutLeader(snapshot, configuration === null ? [] : votersOf(configuration).map(({ name }) => name));
+}
+
+function obstacleForClients({ facts: { observation, cluster }, shared }: Snapshot): string | null {
+  const { name } = cluster.metadata;
+  const service = shared?.children.find((child) => child.kind === 'Service' && child.name === name);
+  if (service?.state === 'missing') return `the Service ${name} is missing`;
+  if (service?.state === 'taken') return `the Service ${name} belongs to another owner`;
+  if (observation.otherShards?.hasReadyPod === true || observation.members.some(isEndpoint)) return null;
+  const [cause = ''] = observation.members.flatMap((member) =>
+    member.pod?.sidecarProblem ? ` (${member.name}: ${member.pod.sidecarProblem})` : [],
+  );
+  return `no pod is ready${cause}`;
 }
 
 export function votersWithoutClaim({ configuration, observation }: Facts): readonly string[] {
@@ -182,7 +201,8 @@ function readiness(snapshot: Snapshot, quorum: Finding<'QuorumAvailable'>, nowMs
     };
   }
   if (quorum.status === 'Unknown') return { status: 'Unknown', reason: 'MembersUnreachable', message: quorum.message };
-  if (quorum.status === 'False') return { status: 'False', reason: 'NoQuorum', message: quorum.message };
+  if (quorum.status === 'False' && quorum.reason !== 'NoEndpoints')
+    return { status: 'False', reason: 'NoQuorum', message: quorum.message };
   const lacking = desiredMembers(facts).filter((name) => !isReadyMember(facts, name));
   if (lacking.length > 0) return { status: 'False', reason: 'MembersNotReady', message: `Not ready: ${listOf(lacking)}.` };
   return (
@@ -203,7 +223,7 @@ function specMismatch(snapshot: Snapshot): Finding<'Ready'> | null {
   if (taken) return { status: 'False', reason: 'NameTaken', message: `${taken.message} ${taken.unblock}` };
   const children = [...(snapshot.shared?.children ?? []), ...observation.children];
   const missing = children.filter(({ state }) => state === 'missing').map(({ kind, name }) => `${kind} ${name}`);
-  if (missing.length > 0) return updating(`Not created yet: ${listOf(missing)}.`);
+  if (missing.length > 0) return { status: 'False', reason: 'Updating', message: `Not created yet: ${listOf(missing)}.` };
   if (cluster.spec.paused) return null;
   const invalid = gateNamed(snapshot, 'ValidUsers');
   if (invalid) return { status: 'False', reason: 'InvalidUsers', message: `The cluster is available. ${invalid.message}` };
@@ -284,6 +304,8 @@ function unfinishedGrowth(snapshot: Snapshot): string | null {
   const isBeginning = snapshot.plan.steps.some(({ type }) => type === 'record-volume-change');
   const change = isBeginning ? 'moving to new volumes' : unfinishedVolumeChange(snapshot.facts);
   if (change !== null) return `It is ${change}.`;
+  const modifying = snapshot.gates.find(({ gate }) => gate === 'VolumeAttributes');
+  if (modifying) return modifying.message;
   const growing = membersToGrow(snapshot.facts).map(({ name }) => name);
   return growing.length === 0
     ? null
@@ -335,6 +357,9 @@ function updated(snapshot: Snapshot): Finding<'Updated'> {
   const rolledBack = gateNamed(snapshot, 'RolledBack');
   if (rolledBack) return { status: 'False', reason: 'RolledBack', message: `${rolledBack.message} ${rolledBack.unblock}` };
   const outdated = outdatedMembers(facts);
+  const { canary } = snapshot.plan;
+  if (outdated?.length === 0 && canary !== undefined)
+    return { status: 'False', reason: 'UpdateInProgress', message: `${canary} is not healthy with the new template yet.` };
   // A restarted pod has the same template, so the update and its timers do not start over (S16).
   if ((outdated === null ? facts.statefulSet !== null : outdated.length === 0) && wasTrue(facts, 'Updated')) return ALL_UPDATED;
   if (outdated === null)
@@ -422,6 +447,8 @@ function degraded(
   // A replaced member is no longer a voter, but its successor may be unable to start.
   const missing = desiredMembers(facts).filter((name) => !voters.includes(name) && gates.some((gate) => gate.member === name));
   if (lacking.length === 0 && missing.length > 0) return worst('MembersNotReady', `Cannot join the cluster: ${listOf(missing)}.`);
+  const invalidWindows = gates.find(({ gate }) => gate === 'ValidWindows');
+  if (lacking.length === 0 && invalidWindows) return worst('InvalidWindows', invalidWindows.message);
   if (lacking.length === 0) return { status: 'False', reason: 'AsExpected', message: 'Every voter is ready.' };
   const silent = members.filter((member) => lacking.includes(member.name) && isSilent(member)).map(({ name }) => name);
   if (silent.length > 0) return worst('MembersUnreachable', `No answer from: ${listOf(silent)}.`);

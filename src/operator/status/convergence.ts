@@ -25,6 +25,8 @@ export const stallingGates: Partial<Record<BlockingGate, ConditionReason<'Stalle
   ClaimDeletion: 'ProgressDeadlineExceeded',
   ConfirmedLeader: 'ProgressDeadlineExceeded',
   DeadMemberEvidence: 'ProgressDeadlineExceeded',
+  ExtraMember: 'ProgressDeadlineExceeded',
+  VolumeAttributes: 'ProgressDeadlineExceeded',
   Eviction: 'ProgressDeadlineExceeded',
   FeatureLevel: 'ProgressDeadlineExceeded',
   LeadershipTransfer: 'ProgressDeadlineExceeded',

@@ -123,11 +123,12 @@ function identityOf(facts: Facts, { recorded }: Outcome): StorageClusterStatus {
 
 /** Like the initial members, these are kept until they are explicitly removed (S9). */
 function keptOf({ shard, configuration, volumeChange: change }: Facts, { written }: Outcome): StorageClusterStatus {
-  const { retainedVolumes = [], replaceRequests = [], autoscale, volumeChange } = { ...shard.status, ...written };
+  const { retainedVolumes = [], replaceRequests = [], autoscale } = { ...shard.status, ...written };
+  const volumeChange = written.volumeChange ?? (change?.isComplete === false ? change.record : undefined);
   const requests = withWithdrawals(replaceRequests, shard, configuration);
   return {
     ...(retainedVolumes.length === 0 ? {} : { retainedVolumes }),
-    ...(volumeChange === undefined || change?.isComplete === true ? {} : { volumeChange }),
+    ...(volumeChange === undefined ? {} : { volumeChange }),
     ...(autoscale === undefined ? {} : { autoscale }),
     ...(requests.length === 0 ? {} : { replaceRequests: requests }),
   };
@@ -143,6 +144,7 @@ function provenOf(facts: Facts, { lastHealthyTemplate }: StorageClusterStatus): 
   const relevant = observation.members.filter(({ name, ordinal }) => ordinal < facts.target && !isHandsOff(facts, name));
   const isProven =
     revision !== null &&
+    statefulSet?.heldRevision === undefined &&
     isFullyScaled(facts) &&
     relevant.length > 0 &&
     relevant.every((member) => member.pod?.revision === revision && isSteady(facts, member));

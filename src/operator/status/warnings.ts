@@ -14,6 +14,7 @@ export function placementWarningOf({
   shard,
   configuration,
   observation,
+  volumeChange,
 }: Facts): Pick<StorageClusterStatus, 'placementWarning'> {
   const voters = votersOf(configuration ?? { index: 0, members: [] });
   const nodes = voters.flatMap(({ name }) => memberNamed(observation, name)?.pod?.nodeName ?? []);
@@ -21,11 +22,12 @@ export function placementWarningOf({
     const countIn = (place: string): number => places.filter((other) => other === place).length;
     const place = places.find((each) => voters.length - countIn(each) < quorumOf(voters.length));
     if (place === undefined || cluster.spec.replicas === 1) return undefined;
-    return `${countIn(place)} of ${voters.length} members run on the ${kind} ${place}. If it fails, the cluster is unavailable. Make room elsewhere, then delete their pods one at a time, or replace members whose volumes cannot move (annotation quorate.io/replace).`;
+    return `${countIn(place)} of ${voters.length} members run on the ${kind} ${place}. If it fails, the cluster is unavailable. Make room elsewhere, then replace one of them (annotation quorate.io/replace). Deleting its pod only helps if its volume can leave the ${kind}.`;
   };
   const zones = nodes.flatMap((node) => observation.zones?.get(node) ?? []);
-  // While members join or restart, their final places are not known.
-  const isSettled = nodes.length === cluster.spec.replicas && voters.length === nodes.length;
+  // While members join, move or restart, their final places are not known.
+  const isSettled =
+    nodes.length === cluster.spec.replicas && voters.length === nodes.length && volumeChange?.isComplete !== false;
   const placementWarning = isSettled ? (crowded('node', nodes) ?? crowded('zone', zones)) : shard.status.placementWarning;
   return placementWarning === undefined ? {} : { placementWarning };
 }

@@ -50,6 +50,7 @@ import { rollOfShards, shardsAndBack } from './shards.ts';
 import { classChanged, shrunkAndTakenBack } from './volumes-changed.ts';
 import { maintenanceWindow } from './maintenance-window.ts';
 import { resized } from './resized.ts';
+import { editsInZones, editsWithoutRoom } from './several-edits.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   bootstrap,
@@ -110,4 +111,6 @@ export const SCENARIOS: readonly Scenario[] = [
   everyKindRejected,
   canaryRejected,
   hibernateWithArchive,
+  editsInZones,
+  editsWithoutRoom,
 ];

@@ -87,6 +87,9 @@ describe('docs/reference/events.md', () => {
       ...{
         'create-secret': true,
         'own-secret': true,
+        'hold-template': true,
+        'release-template': true,
+        'modify-claim': true,
         'generate-password': true,
         'own-password': true,
         'write-user-secret': true,

@@ -5,6 +5,7 @@ import { CLAIMS, ORDERS, SETS, ShardedModel } from './shards/sharded-model.ts';
 
 const MIB = 1024 * 1024;
 const GIB = 1024 * MIB;
+const storageGrowthTimes = expect.any(Array);
 
 let model: ShardedModel;
 beforeEach(() => {
@@ -35,7 +36,10 @@ test('the memory grows once with the data, the volumes grow with it, and the spe
   model.nodes.usage = { dataBytes: 170 * MIB };
   await model.until('the memory has grown', () => memory() === '768Mi' && claimSize() === '1178Mi');
   await model.untilReconciled();
-  expect([model.status().autoscale, count('Autoscaled')]).toEqual([{ memory: '768Mi', storageSize: '1178Mi' }, 1]);
+  expect([model.status().autoscale, count('Autoscaled')]).toEqual([
+    { memory: '768Mi', storageSize: '1178Mi', storageGrowthTimes },
+    1,
+  ]);
   expect(field(model.get(ORDERS), 'metadata.generation')).toBe(1);
 
   model.change({ autoscale: { memoryMax: '600Mi' } });
@@ -56,7 +60,7 @@ test('the volumes of members that use more than 40% of their memory grow for tha
   await model.untilReconciled();
   model.nodes.usage = { dataBytes: 1100 * MIB, dataBytesMax: 1280 * MIB };
   await model.until('the memory has grown', () => memory() === '3Gi');
-  expect(model.status().autoscale).toEqual({ memory: '3Gi', storageSize: '6400Mi' });
+  expect(model.status().autoscale).toEqual({ memory: '3Gi', storageSize: '6400Mi', storageGrowthTimes });
 });
 
 test('if the volume limits the data, only the volumes grow for it, and then shards are added', async () => {
@@ -64,11 +68,11 @@ test('if the volume limits the data, only the volumes grow for it, and then shar
   model.nodes.usage = { dataBytes: 340 * MIB, dataBytesMax: 420 * MIB, isLimitedByVolume: true };
   await model.until('the claim has grown', () => claimSize() === '1536Mi');
   await model.untilReconciled();
-  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi' });
+  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi', storageGrowthTimes });
   model.nodes.usage = { dataBytes: 700 * MIB, dataBytesMax: 840 * MIB, isLimitedByVolume: true };
   await model.until('there are two shards', () => model.slots().length === 2);
   await model.untilReconciled();
-  expect(model.status().autoscale).toEqual({ storageSize: '2Gi', shards: 2 });
+  expect(model.status().autoscale).toEqual({ storageSize: '2Gi', storageGrowthTimes, shards: 2 });
 });
 
 test('full volumes grow up to their bound, and not again while they are being resized', async () => {
@@ -76,7 +80,7 @@ test('full volumes grow up to their bound, and not again while they are being re
   model.nodes.usage = { diskTotalBytes: GIB, diskFreeBytes: 100 * MIB };
   await model.until('the claim has grown', () => claimSize() === '1536Mi');
   await model.untilReconciled();
-  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi' });
+  expect(model.status().autoscale).toEqual({ storageSize: '1536Mi', storageGrowthTimes });
   model.nodes.usage = { diskTotalBytes: 1.5 * GIB, diskFreeBytes: 0 };
   await model.until('the claim has its bound', () => claimSize() === '2Gi');
   model.nodes.usage = { diskTotalBytes: 2 * GIB, diskFreeBytes: 0 };

@@ -150,9 +150,11 @@ describe('settings of the operator', () => {
     const first = model.run('first');
     await model.deploy();
     model.sync({ version: '0.1.1' });
-    await model.until('the canary exists', () => ofPods('spec.containers.0.image').includes('registry.example/quorate:0.1.1'));
-    await first.stop();
+    const image = 'registry.example/quorate:0.1.1';
+    await model.until('the template is new', () => field(model.get(SET), 'spec.template.spec.containers.0.image') === image);
     const { spec } = model.get(SET);
+    await model.until('the canary exists', () => ofPods('spec.containers.0.image').includes(image));
+    await first.stop();
     model.run('second', undefined, { rendering: { imageRepository: 'mirror.example/quorate', openshift: true } });
     await model.untilReason('Reconciling', 'Reconciled');
     expect(model.get(SET).spec).toEqual(spec);

@@ -144,11 +144,11 @@ test('a mistyped class can be corrected', async () => {
   await expectMoved(world, 1, 'fast 10Gi');
 });
 
-test('an update waits until the members have moved', async () => {
+test('members that move get a new template without a restart', async () => {
   const world = await cluster(3);
   world.change({ version: '0.1.1', storage: { storageClassName: 'fast' } });
   await expectMoved(world, 3, 'fast 10Gi');
-  await world.untilReady(3);
+  expect([world.status.version, world.disruptions.filter((each) => each.startsWith('evict'))]).toEqual(['0.1.1', []]);
 });
 
 test('without an edit, a claim of another size stays', async () => {
@@ -157,4 +157,50 @@ test('without an edit, a claim of another size stays', async () => {
   await world.writesOf(30);
   expect(world.disruptions).toEqual([]);
   expect(world.pods()).toHaveLength(3);
+});
+
+test('claims that were enlarged by hand keep their size until the spec lowers it', async () => {
+  const world = await cluster(3);
+  for (const name of world.claims())
+    world.objects.change(CLAIMS, name, { spec: { resources: { requests: { storage: '100Gi' } } } });
+  await world.writesOf(10);
+  world.annotatePod(1, { 'quorate.io/replace': 'true' });
+  await world.until('the member is replaced', () => removals(world) === 1 && votersOf(world) === 2);
+  await world.untilReady(3);
+  for (const storageClassName of [DEFAULT_CLASS, null]) {
+    world.change({ storage: { storageClassName } });
+    await expectMoved(world, 3, `${DEFAULT_CLASS} 100Gi`);
+  }
+  expect(removals(world)).toBe(1);
+  world.change({ storage: { storageClassName: 'fast' } });
+  await expectMoved(world, 3, 'fast 100Gi');
+  world.change({ storage: { size: '5Gi' } });
+  await expectMoved(world, 3, 'fast 5Gi');
+});
+
+test.each([
+  [{ storageClassName: 'fast' }, 'fast 10Gi'],
+  [{ size: '4Gi' }, `${DEFAULT_CLASS} 4Gi`],
+])('a scale-out does not use kept volumes that have missed the change %j', async (storage, claim) => {
+  const world = await cluster(3);
+  for (const change of [{ replicas: 1 }, { storage }]) {
+    world.change(change);
+    await world.untilReady(1);
+  }
+  world.change({ replicas: 3 });
+  await world.untilReady(3);
+  await expectMoved(world, 3, claim);
+});
+
+test('a VolumeAttributesClass reaches present and new volumes without a copy', async () => {
+  const world = await cluster(1);
+  world.setResizing(false);
+  world.change({ storage: { volumeAttributesClassName: 'gold' } });
+  await world.writesOf(5);
+  expect([world.condition('Ready'), world.status.blockedBy]).toMatchObject(['False Updating', [{ gate: 'VolumeAttributes' }]]);
+  world.setResizing(true);
+  world.change({ replicas: 3 });
+  await world.untilReady(3);
+  const modified = { status: { currentVolumeAttributesClassName: 'gold' } };
+  expect([world.objects.all(CLAIMS), world.disruptions]).toMatchObject([[modified, modified, modified], []]);
 });

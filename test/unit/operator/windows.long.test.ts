@@ -58,8 +58,17 @@ test('repairs and scaling never wait', async () => {
 test('a mistake in a window stalls the update, and names its field', async () => {
   const { world } = await clusterWithWindow();
   world.change({ maintenanceWindows: [{ schedule: '0 2 * * *', timeZone: 'Mars/Olympus', durationMinutes: 60 }] });
-  await world.until('it is stalled', () => world.condition('Stalled') === 'True Blocked');
+  await world.until('it is stalled', () => world.condition('Stalled') === 'True Degraded');
   expect(world.status.blockedBy).toMatchObject([{ gate: 'ValidWindows', message: expect.stringContaining('[0].timeZone') }]);
   world.change({ maintenanceWindows: null });
   await world.untilReady(3);
+});
+
+test('a mistake in a window shows before any update waits for it', async () => {
+  const world = new OperatorWorld();
+  world.create({ version: '0.1.0', replicas: 1 });
+  await world.untilReady(1);
+  world.change({ maintenanceWindows: [{ schedule: '0 2 * * SAT', timeZone: 'Europe/Berlim', durationMinutes: 60 }] });
+  await world.pass();
+  expect([world.condition('Degraded'), world.condition('Ready')]).toEqual(['True InvalidWindows', 'True AllMembersReady']);
 });

@@ -15,6 +15,7 @@ import { claimOfVolume } from './ephemeral-volumes.ts';
 import { CLAIMS, CLASSES, collectionAt, NODES, PODS, VOLUMES } from './kind-places.ts';
 import { matchesNodeSelector } from './node-fit.ts';
 import { isTerminalPod } from './pod-template.ts';
+import { stringAt } from '../../../base/json.ts';
 
 export const SELECTED_NODE = 'volume.kubernetes.io/selected-node';
 const BIND_COMPLETED = 'pv.kubernetes.io/bind-completed';
@@ -185,6 +186,15 @@ export class VolumeController implements Controller {
       return;
     }
     this.#grow(claim, volume);
+    this.#modify(claim);
+  }
+
+  /** The model has no VolumeAttributesClasses, so a driver that resizes volumes accepts any name. */
+  #modify(claim: Claim): void {
+    const wanted = stringAt(claim.spec, 'volumeAttributesClassName');
+    if (wanted === undefined || wanted === stringAt(claim.status, 'currentVolumeAttributesClassName')) return;
+    if (this.#settings.provisioners.get(this.#classOf(claim)?.provisioner ?? '')?.resizes !== true) return;
+    this.#client.mergeStatus(CLAIMS, keyOf(claim), { currentVolumeAttributesClassName: wanted });
   }
 
   /** Grows the volume. The node grows the file system later, while a pod is using it (`finishResize`). */

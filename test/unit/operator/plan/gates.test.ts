@@ -188,6 +188,8 @@ const closed: Readonly<Record<BlockingGate, Scene | StorageClusterStatus | reado
   VolumeSize: healthy(3, { storage: { size: '2Gi' } }, (ordinal) => ({
     node: answered(nodeStatus(ordinal, { dataBytes: 2 ** 31 })),
   })),
+  VolumeAttributes: healthy(3, { storage: { volumeAttributesClassName: 'gold' } }),
+  ExtraMember: withoutRoom(),
   UpdatePaused: outdated({ update: { strategy: 'Paused' } }),
   PodDeletion: outdated({ update: { strategy: 'OnDelete' } }),
   Canary: healthy(3, {}, (ordinal) => ({
@@ -225,6 +227,21 @@ const closed: Readonly<Record<BlockingGate, Scene | StorageClusterStatus | reado
   ShardRestore: withLostShard(),
   NameTaken: { ...healthy(3), shared: { children: [{ kind: 'Service', name: 'orders', state: 'taken', uid: 'theirs' }] } },
 };
+
+function withoutRoom(): Observation {
+  const { shard, members, ...rest } = healthy(3, { storage: { storageClassName: 'faster' } });
+  const pod = podOf(3, {
+    ready: false,
+    createdAtMs: NOW_MS,
+    problem: { kind: 'pending', message: 'Insufficient cpu', lacks: 'node' },
+  });
+  return {
+    ...rest,
+    shard: { ...shard, status: { ...shard.status, volumeChange: { formerClasses: [] } } },
+    statefulSet: statefulSetOf(4, { claimClass: 'faster' }),
+    members: [...members, { name: nameOf(3), ordinal: 3, pod, claim: claimOf(3, { storageClassName: 'faster' }), node: SILENT }],
+  };
+}
 
 function statusOf(scene: (typeof closed)[BlockingGate]): StorageClusterStatus {
   if ('conditions' in scene) return scene;

@@ -3,6 +3,7 @@ import type { Pod, StatefulSet } from '../../../../src/kubernetes/objects.ts';
 import type { KubernetesApi } from '../../../../src/kubernetes/api.ts';
 import { observeResizes } from '../../../../src/operator/observe/resizes.ts';
 import { answered, healthy, nameOf, nodeStatus, NOW_MS, podOf, stepsOf } from '../../../support/operator-observation.ts';
+import { podObservation } from '../../../../src/operator/observe/objects.ts';
 
 const MIB = 2 ** 20;
 const SMALL = { requests: { cpu: '100m' }, limits: { memory: '512Mi' } };
@@ -70,4 +71,27 @@ test.each<[string, Case, readonly string[]]>([
   ['a member that does not see its new limit', { asked: LARGE, given: LARGE }, EVICT],
 ])('resizing with %s', async (_name, given, steps) => {
   expect(await stepsFor(given)).toEqual(steps);
+});
+
+test('a resized pod is a canary, although it has been ready for long', () => {
+  const stepsAfter = (ms: number): readonly string[] =>
+    stepsOf(
+      healthy(3, {}, (ordinal) => ({ pod: podOf(ordinal, ordinal === 2 ? { resizedAtMs: NOW_MS - ms } : { revision: 'old' }) })),
+    );
+  expect([stepsAfter(9_000), stepsAfter(10_000)]).toEqual([[], [`evict-pod ${nameOf(1)} pod-1`]]);
+});
+
+test('a pod whose pending resize could not be taken back stays outdated if the spec is set back', () => {
+  const revisionWith = (resources: object): string | null => {
+    const pod = {
+      metadata: { labels: { 'controller-revision-hash': 'old' }, annotations: { 'quorate.io/resize-refused': 'new' } },
+      spec: { containers: [{ name: 'node', resources }] },
+      status: {
+        containerStatuses: [{ name: 'node', resources: SMALL }],
+        conditions: [{ type: 'PodResizePending', status: 'True' }],
+      },
+    };
+    return podObservation(pod as unknown as Pod, null).revision;
+  };
+  expect([revisionWith(LARGE), revisionWith(SMALL)]).toEqual([null, 'old']);
 });

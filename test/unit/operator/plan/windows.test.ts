@@ -30,6 +30,15 @@ describe('a window', () => {
     expect(stateAt('2027-03-27T12:00:00Z', [skipped])).toMatch(/^2027-03-28T/);
   });
 
+  test.each([
+    ['0 2 */1 * SAT', '09'],
+    ['0 2 ? * SAT', '09'],
+    ['0 2 20 * */1', '20'],
+    ['0 2 */2 * SAT', '05'],
+  ])('with the schedule %s opens on the same day as a CronJob', (schedule, day) => {
+    expect(stateAt('2027-01-03T12:00:00Z', [{ schedule, durationMinutes: 60 }])).toBe(`2027-01-${day}T02:00:00Z`);
+  });
+
   test('of several, the earliest counts, and without any nothing waits', () => {
     const daily = { schedule: '0 4 * * *', durationMinutes: 10 };
     expect(stateAt('2027-01-01T12:00:00Z', [saturday, daily])).toBe('2027-01-02T04:00:00Z');

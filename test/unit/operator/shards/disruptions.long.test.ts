@@ -169,3 +169,14 @@ describe('placement', () => {
     expect(model.nodes.calls.filter((call) => call.startsWith('transfer'))).toHaveLength(2);
   });
 });
+
+test('no shard is added with a template that fails its trial', async () => {
+  await ready({ replicas: 3, update: { canary: { steadySeconds: 2, deadlineSeconds: 30 } } });
+  model.change({ shards: 2, version: '9.9.9' });
+  await model.until('the rollback', () => model.eventReasons().includes('RolledBack'));
+  await model.clock.advance(15_000);
+  expect(model.podNames()).toHaveLength(3);
+  model.change({ version: '0.2.0' });
+  await model.untilReconciled();
+  expect(model.podNames()).toHaveLength(6);
+});

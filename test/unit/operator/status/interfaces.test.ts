@@ -165,7 +165,7 @@ describe('status with two shards', () => {
 describe('autoscaling', () => {
   const planFor = (report: Partial<NodeStatus>, autoscale: NonNullable<StorageClusterSpecInput['autoscale']>) => {
     const observation = observed(report, { autoscale, storage: { size: '2Gi' } });
-    return planAutoscale(observation.shard.cluster, [observation]);
+    return planAutoscale(observation.shard.cluster, [observation], NOW_MS);
   };
 
   test('grows a volume before uploads fail, although more than half of it is free', () => {

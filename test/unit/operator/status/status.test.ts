@@ -171,8 +171,8 @@ describe('S20: conditions', () => {
     [
       'a missing Service',
       { ...healthy(3), shared: { children: [{ kind: 'Service', name: 'orders', state: 'missing', uid: null }] } },
-      { Ready: 'False Updating' },
-      'Updating',
+      { Ready: 'False Updating', QuorumAvailable: 'False NoEndpoints' },
+      'Unavailable',
     ],
     [
       'volumes that are still growing',

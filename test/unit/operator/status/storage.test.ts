@@ -49,7 +49,7 @@ test('the numbers cause a write at most once a minute, and none if they hardly c
 test('the memory grows for misses, within its bounds and once for each rollout', () => {
   const plan = (cache: Partial<NodeCache>, spec: StorageClusterSpecInput = {}, dataBytesMax?: number) => {
     const observation = observed(cache, { storage: { size: '10Gi' }, autoscale: { memoryMax: '4Gi' }, ...spec }, dataBytesMax);
-    const planned = planAutoscale(observation.shard.cluster, [observation]);
+    const planned = planAutoscale(observation.shard.cluster, [observation], NOW_MS);
     return planned?.type === 'grow' ? planned.decisions : (planned?.because ?? null);
   };
   const small = { isTooSmall: true };
@@ -61,6 +61,7 @@ test('the memory grows for misses, within its bounds and once for each rollout',
   expect(plan(small, { storage: { size: '1Gi' }, autoscale: { memoryMax: '4Gi', storageSizeMax: '2Gi' } })).toEqual({
     memory: '768Mi',
     storageSize: '1178Mi',
+    storageGrowthTimes: [expect.any(String)],
   });
   const raised = { podTemplate: { spec: { resources: { limits: { memory: '768Mi' } } } } };
   expect(plan({ ...small, memoryLimitBytes: 768 * MIB }, raised)).toBeNull();
@@ -76,7 +77,7 @@ test.each([
   const observation = healthy(3, { autoscale: { memoryMax: '4Gi', shardsMax: 20 } }, (ordinal) => ({
     node: answered(nodeStatus(ordinal, report)),
   }));
-  const planned = planAutoscale(observation.shard.cluster, [observation]);
+  const planned = planAutoscale(observation.shard.cluster, [observation], NOW_MS);
   expect(planned?.type === 'grow' ? planned.decisions : planned).toEqual(expected);
 });
 

@@ -1,0 +1,100 @@
+/**
+ * Decides which template a new pod gets, whether an update, a volume change, scaling, a repair or Kubernetes itself creates it (S8). An
+ * untested template goes to one pod. While that pod is on trial, and while the rollout is paused, the StatefulSet holds the previous one.
+ */
+import { isRejected } from './awaited.ts';
+import { staysBroken } from './broken-pods.ts';
+import { isUntested, judgeTrial, mostCommonRevision } from './canary.ts';
+import type { Facts } from './facts.ts';
+import { isSteady, outdatedMembers } from './outdated.ts';
+import { NOTHING, proposal } from './proposal.ts';
+import type { Proposal } from './proposal.ts';
+import type { Step } from './step.ts';
+
+/** Puts the right template into the StatefulSet first, and postpones the concerns whose pods would get the wrong one. */
+export function withTemplateOfNewPods(facts: Facts, concerns: readonly Proposal[], nowMs: number): readonly Proposal[] {
+  const template = planTemplate(facts, nowMs);
+  let allowed = newPodsMax(facts, template, nowMs);
+  const admitted = concerns.map((concern) => {
+    if (!concern.steps.some(createsPod)) return concern;
+    allowed -= 1;
+    return allowed >= 0 ? concern : { ...concern, steps: concern.steps.filter(isJoining), events: [] };
+  });
+  return [template, ...admitted];
+}
+
+function createsPod(step: Step): boolean {
+  if (step.type === 'apply-stateful-set') return step.replicas > (step.replicasBefore ?? 0);
+  return step.type === 'evict-pod' || step.type === 'delete-broken-pod';
+}
+
+function isJoining({ type }: Step): boolean {
+  return type === 'join-node' || type === 'add-learner' || type === 'promote';
+}
+
+/** Without a leader, no canary can pass, and the new template may be the fix. */
+function newPodsMax(facts: Facts, template: Proposal, nowMs: number): number {
+  const { leader, statefulSet } = facts;
+  if (leader === null || statefulSet === null) return Infinity;
+  if (template.steps.length > 0 || statefulSet.updateRevision === null) return 0;
+  if (statefulSet.heldRevision !== undefined || !isUntested(facts, nowMs)) return Infinity;
+  return isPodComing(facts, nowMs) ? 0 : 1;
+}
+
+/** A pod that outlasts its grace period may be on a lost machine, and never come back. */
+function isPodComing({ observation, statefulSet }: Facts, nowMs: number): boolean {
+  return observation.members.some(
+    ({ ordinal, pod }) =>
+      ordinal < (statefulSet?.replicas ?? 0) && (pod === null || (pod.terminating && nowMs <= (pod.deletionMs ?? nowMs))),
+  );
+}
+
+function planTemplate(facts: Facts, nowMs: number): Proposal {
+  const { statefulSet, cluster } = facts;
+  if (!statefulSet?.updateRevision || statefulSet.rolledBack !== null) return NOTHING;
+  const trial = judgeTrial(facts, nowMs);
+  if (trial.kind === 'failed') return NOTHING;
+  const { replicas, resourceVersion, heldRevision, updateRevision: withheld } = statefulSet;
+  const reason =
+    cluster.spec.update.strategy === 'Paused'
+      ? holdWhilePaused(facts, nowMs)
+      : holdForCanary(facts, trial.kind === 'under-way' ? trial.canary : null, nowMs);
+  if (reason === null) {
+    const because = 'new pods may get the new template';
+    return proposal({
+      steps: heldRevision === undefined ? [] : [{ type: 'release-template', replicas, resourceVersion, because }],
+    });
+  }
+  const revision = heldRevision === undefined ? workingRevision(facts) : null;
+  if (revision === null) return NOTHING;
+  const because = `${reason}, so new pods get the previous template`;
+  return proposal({ steps: [{ type: 'hold-template', revision, withheld, replicas, resourceVersion, because }] });
+}
+
+function holdForCanary(facts: Facts, canary: string | null, nowMs: number): string | null {
+  const hasPod = facts.observation.members.some(({ name, pod }) => name === canary && pod !== null);
+  return hasPod && (facts.leader !== null || !needsFix(facts, nowMs)) ? `${canary ?? ''} is on trial` : null;
+}
+
+function holdWhilePaused(facts: Facts, nowMs: number): string | null {
+  const { statefulSet, observation, leader } = facts;
+  const updated = observation.members.filter(({ pod }) => pod?.revision === statefulSet?.updateRevision);
+  if (needsFix(facts, nowMs) && (leader === null || updated.every((member) => isSteady(facts, member)))) return null;
+  // A broken pod that was deleted for the new template must get it.
+  const holds = isPodComing(facts, nowMs) ? statefulSet?.heldRevision !== undefined : outdatedMembers(facts)?.length !== 0;
+  return holds ? 'the rollout is paused' : null;
+}
+
+/** A member doesn't start with a previous template either. */
+function needsFix(facts: Facts, nowMs: number): boolean {
+  const isBroken = outdatedMembers(facts)?.some((member) => staysBroken(member, nowMs)) === true;
+  return isBroken || facts.observation.members.some((member) => member.ordinal < facts.target && isRejected(facts, member));
+}
+
+/** A template with which a member runs, so it can read the data (S16), and Kubernetes still has its revision. */
+function workingRevision(facts: Facts): string | null {
+  const proven = facts.shard.status.lastHealthyTemplate?.revision;
+  if (proven === undefined || proven === facts.statefulSet?.updateRevision) return null;
+  const ready = (outdatedMembers(facts) ?? []).filter(({ pod }) => pod?.ready === true);
+  return ready.some(({ pod }) => pod?.revision === proven) ? proven : mostCommonRevision(ready);
+}

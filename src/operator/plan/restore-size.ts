@@ -1,0 +1,34 @@
+/** What a cluster needs for an archive that its empty members have refused as too large. */
+import { DATA_VOLUME_FRACTION, memoryBytesFor, volumeBytesMin } from '../../api/sizing.ts';
+import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
+import { misfitIn } from './old-releases.ts';
+import { roundedUp } from './volume-size.ts';
+
+/** For what a file system keeps of its volume, and for the next writes. */
+const MARGIN = 1.1;
+
+/** For this much data in one shard. Only the limit of a cache follows its memory. */
+export function sizesFor(
+  spec: StorageClusterSpec,
+  dataBytes: number,
+): { readonly volumeBytes: number; readonly memoryBytes: number } {
+  const bytes = dataBytes * MARGIN;
+  if ((spec.eviction?.policy ?? 'noeviction') === 'noeviction')
+    return { volumeBytes: bytes / DATA_VOLUME_FRACTION, memoryBytes: 0 };
+  const memoryBytes = memoryBytesFor(bytes);
+  return { volumeBytes: MARGIN * volumeBytesMin(bytes), memoryBytes };
+}
+
+/** The problem of a restore, with the fields to raise if it is about the size. */
+export function withNeededSize(spec: StorageClusterSpec, problem: string): string {
+  const misfit = misfitIn(problem);
+  if (misfit === null) return problem;
+  if (misfit === 'objects') return `${problem}; raise spec.storage.size (${spec.storage.size})`;
+  const { volumeBytes, memoryBytes } = sizesFor(spec, misfit.dataBytes);
+  const memory = memoryBytes === 0 ? '' : ` and the memory limit to ${roundedUp(memoryBytes)}`;
+  const raised =
+    spec.limits.dataBytesMax === undefined
+      ? `spec.storage.size to at least ${roundedUp(volumeBytes)}${memory}`
+      : `spec.limits.dataBytesMax to at least ${roundedUp(misfit.dataBytes * MARGIN)}`;
+  return `the data has ${misfit.dataBytes} bytes, but limits.dataBytesMax is ${misfit.dataBytesMax}; raise ${raised}`;
+}
