@@ -134,7 +134,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, namespace: shop, cluster: orders, condition: QuorumAvailable }
             exp_annotations:
-              summary: shop/orders has no confirmed quorum
+              summary: shop/orders has no confirmed quorum, or no endpoint for clients
               runbook_url: http://localhost:8642/runbooks#quorateunavailable
       - eval_time: 20m
         alertname: QuorateAlmostFull
