@@ -240,8 +240,8 @@ spec:
                     size:
                       description: >-
                         Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time,
-                        provided that the data fits. By default, keys and values may use 40% of it. It must be at least three
-                        times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.
+                        provided that the data fits. By default, keys and values may use 40% of it. Without
+                        spec.limits.dataBytesMax, it must be at least 1.2 times the memory limit plus 256Mi.
                       type: string
                       default: 10Gi
                       maxLength: 32
@@ -1890,9 +1890,9 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
-                        OOM, unless spec.eviction makes room; deletes still work. It can be up to a third of the volume, whatever
-                        the memory. The default is 40% of the volume. With spec.eviction, it is what fits into memory: 40% of
-                        512Mi, and up to 70% of a higher limit.
+                        OOM, unless spec.eviction makes room; deletes still work. The default and the maximum are 40% of the
+                        volume, whatever the memory. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70%
+                        of a higher limit.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3444,13 +3444,25 @@ spec:
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
                     (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
-                    isQuantity(self.limits.maxDataBytes))) || quantity(self.storage.size).asApproximateFloat() >=
-                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
-                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    isQuantity(self.limits.maxDataBytes))) || (has(self.limits.dataBytesMax) || has(self.limits.maxDataBytes)) &&
+                    (!has(self.version) || !self.version.matches('^0[.][1-4][.]')) ||
+                    quantity(self.storage.size).asApproximateFloat() >= (has(self.limits.dataBytesMax) ?
+                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) ?
+                    quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) * 3.0 + 268435456.0
                   message: >-
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
                     the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve
+                  fieldPath: .storage.size
+                - rule: >-
+                    !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
+                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
+                    isQuantity(self.limits.maxDataBytes))) || !(has(self.limits.dataBytesMax) || has(self.limits.maxDataBytes)) ||
+                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
+                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
+                    quantity(self.storage.size).asApproximateFloat() * 0.4
+                  message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it'
                   fieldPath: .storage.size
                 - rule: >-
                     !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
@@ -3686,6 +3698,10 @@ spec:
                   type: integer
                   minimum: 0
                   format: int32
+                contentComparedAt:
+                  description: End of the last pass in which all members of this shard had the same content.
+                  type: string
+                  maxLength: 64
                 slots:
                   description: >-
                     Number of slots that this shard owns, out of 16384. Absent in a cluster with one shard, and while the shard
@@ -3981,6 +3997,11 @@ spec:
                         maxLength: 64
                       lag:
                         description: Number of log entries that it is behind the leader, rounded up to a power of ten.
+                        type: integer
+                        minimum: 0
+                        format: int64
+                      damagesFound:
+                        description: Number of damaged pages and files that it has found since its start.
                         type: integer
                         minimum: 0
                         format: int64

@@ -258,6 +258,10 @@ spec:
                   type: integer
                   minimum: 0
                   format: int32
+                contentComparedAt:
+                  description: End of the last pass in which all members of this shard had the same content.
+                  type: string
+                  maxLength: 64
                 slots:
                   description: >-
                     Number of slots that this shard owns, out of 16384. Absent in a cluster with one shard, and while the shard
@@ -321,6 +325,11 @@ spec:
                         maxLength: 64
                       lag:
                         description: Number of log entries that it is behind the leader, rounded up to a power of ten.
+                        type: integer
+                        minimum: 0
+                        format: int64
+                      damagesFound:
+                        description: Number of damaged pages and files that it has found since its start.
                         type: integer
                         minimum: 0
                         format: int64

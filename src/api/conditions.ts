@@ -78,6 +78,8 @@ export const CONDITION_REASONS = {
     'MembersUnreachable',
     'VolumesTerminating',
     'MembersHalted',
+    'DiskDamaged',
+    'WritesStopped',
     'Full',
     'ChunksLackCopies',
     'ChunksLost',
@@ -164,7 +166,7 @@ export const BLOCKING_GATES = [
   'VolumeExpansion',
   /** A claim requests more than the size of its volume, and the storage driver has not resized it yet. */
   'VolumeResize',
-  /** The data doesn't fit into volumes of the lowered size. */
+  /** The data doesn't fit into volumes of the lowered size, or an upgrade needs larger ones. */
   'VolumeSize',
   /** The storage driver has not applied the VolumeAttributesClass yet. */
   'VolumeAttributes',

@@ -40,6 +40,7 @@ export const EVENT_REASONS = [
   'RolledBack',
   'VolumeLost',
   'WritesDiscarded',
+  'DiskDamaged',
   // Shards.
   'AddShard',
   'RemoveShard',

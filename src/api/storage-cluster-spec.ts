@@ -16,7 +16,13 @@ import { podTemplateSchema } from './pod-template.ts';
 import { bytes } from './quantity-field.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly, ValidationRule } from './schema.ts';
-import { DATA_MEMORY_FRACTION, STORAGE_SIZE_MIN, VOLUME_BYTES_FIXED, VOLUME_BYTES_PER_DATA_BYTE } from './sizing.ts';
+import {
+  DATA_MEMORY_FRACTION,
+  DATA_VOLUME_FRACTION,
+  STORAGE_SIZE_MIN,
+  VOLUME_BYTES_FIXED,
+  VOLUME_BYTES_PER_DATA_BYTE,
+} from './sizing.ts';
 import { siteRules, sitesField } from './site-fields.ts';
 import { backupSettingsSchema, restoreFromSchema } from './archive-fields.ts';
 import { restoreInPlaceField } from './restore-fields.ts';
@@ -59,7 +65,7 @@ const storageSizeRules: readonly ValidationRule[] = [
 const storageSchema = z.object({
   size: field(
     bytes().default(DEFAULT_STORAGE_SIZE),
-    "Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time, provided that the data fits. By default, keys and values may use 40% of it. It must be at least three times spec.limits.dataBytesMax plus 256Mi; without that limit, 1.2 times the memory limit plus 256Mi.",
+    "Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time, provided that the data fits. By default, keys and values may use 40% of it. Without spec.limits.dataBytesMax, it must be at least 1.2 times the memory limit plus 256Mi.",
     { rules: storageSizeRules },
   ),
   storageClassName: field(
@@ -125,6 +131,8 @@ const memoryBytes = `quantity(${memoryLimit}).asApproximateFloat()`;
 const DATA_LIMITS = ['dataBytesMax', 'maxDataBytes'] as const;
 const dataBytes = `(${DATA_LIMITS.map((name) => `has(self.limits.${name}) ? quantity(self.limits.${name}).asApproximateFloat() : `).join('')}${memoryBytes} * ${DATA_MEMORY_FRACTION})`;
 const areQuantities = `isQuantity(self.storage.size) && isQuantity(${memoryLimit}) && ${DATA_LIMITS.map((name) => `(!has(self.limits.${name}) || isQuantity(self.limits.${name}))`).join(' && ')}`;
+const hasDataLimit = `(${DATA_LIMITS.map((name) => `has(self.limits.${name})`).join(' || ')})`;
+const hasPages = "!has(self.version) || !self.version.matches('^0[.][1-4][.]')";
 const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYTES_FIXED}.0`;
 
 const specRules: readonly ValidationRule[] = [
@@ -149,15 +157,20 @@ const specRules: readonly ValidationRule[] = [
     message: "set either spec.version (the tag in the operator's own image repository) or spec.image, but not both",
   },
   {
-    rule: `!(${areQuantities}) || !has(self.version) || !self.version.matches('^0[.][1-4][.]') || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
+    rule: `!(${areQuantities}) || ${hasPages} || ${dataBytes} <= ${memoryBytes} * ${DATA_MEMORY_FRACTION}`,
     message:
       'limits.dataBytesMax must be at most 40% of podTemplate.spec.resources.limits.memory: all members hold the same data and would run out of memory at the same time',
     fieldPath: '.limits.dataBytesMax',
   },
   {
-    rule: `!(${areQuantities}) || quantity(self.storage.size).asApproximateFloat() >= ${volumeMin}`,
+    rule: `!(${areQuantities}) || ${hasDataLimit} && (${hasPages}) || quantity(self.storage.size).asApproximateFloat() >= ${volumeMin}`,
     message:
       'storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve',
+    fieldPath: '.storage.size',
+  },
+  {
+    rule: `!(${areQuantities}) || !${hasDataLimit} || ${dataBytes} <= quantity(self.storage.size).asApproximateFloat() * ${DATA_VOLUME_FRACTION}`,
+    message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it',
     fieldPath: '.storage.size',
   },
   ...interfaceRules,
@@ -304,7 +317,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It can be up to a third of the volume, whatever the memory. The default is 40% of the volume. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. The default and the maximum are 40% of the volume, whatever the memory. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

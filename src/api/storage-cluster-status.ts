@@ -107,6 +107,9 @@ const memberStatusSchema = z.object({
   lag: field(count().optional(), 'Number of log entries that it is behind the leader, rounded up to a power of ten.', {
     format: 'int64',
   }),
+  damagesFound: field(count().optional(), 'Number of damaged pages and files that it has found since its start.', {
+    format: 'int64',
+  }),
   discardedWrites: field(
     count().optional(),
     'With PrimaryReplica: number of log entries with writes that it discarded after the last failover, because the new primary had not received them.',
@@ -240,6 +243,10 @@ export const storageClusterStatusSchema = field(
       {
         format: 'int32',
       },
+    ),
+    contentComparedAt: field(
+      z.string().max(64).optional(),
+      'End of the last pass in which all members of this shard had the same content.',
     ),
     slots: slotsField,
     sharding: shardingField,

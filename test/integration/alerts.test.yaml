@@ -163,6 +163,8 @@ tests:
       - { series: 'quorate_operator_cluster_condition{namespace="shop",cluster="orders",condition="Degraded"}', values: 1x60 }
       - { series: 'quorate_raft_has_leader{pod="orders-0"}', values: 0x60 }
       - { series: 'quorate_full{pod="orders-0"}', values: 1x60 }
+      - { series: 'quorate_writes_stopped{pod="orders-0"}', values: 1x60 }
+      - { series: 'quorate_scrub_damages{pod="orders-0"}', values: 0x30 1x30 }
       - { series: 'quorate_discarded_commands{pod="orders-0"}', values: 0+1x60 }
       - { series: 'quorate_raft_leaderships_won{pod="orders-0"}', values: 0+1x60 }
     alert_rule_test:
@@ -180,6 +182,20 @@ tests:
             exp_annotations:
               summary: orders-0 rejects writes that add data, because its memory or disk is full
               runbook_url: http://localhost:8642/runbooks#quoratefull
+      - eval_time: 60m
+        alertname: QuorateWritesStopped
+        exp_alerts:
+          - exp_labels: { severity: critical, pod: orders-0 }
+            exp_annotations:
+              summary: orders-0 cannot write to its volume
+              runbook_url: http://localhost:8642/runbooks#quoratewritesstopped
+      - eval_time: 60m
+        alertname: QuorateDiskDamaged
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: orders-0 }
+            exp_annotations:
+              summary: orders-0 has found damage on its disk
+              runbook_url: http://localhost:8642/runbooks#quoratediskdamaged
       - eval_time: 60m
         alertname: QuorateLostWrites
         exp_alerts:

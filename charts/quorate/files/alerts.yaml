@@ -30,6 +30,19 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} rejects writes that add data, because its memory or disk is full'
           runbook_url: http://localhost:8642/runbooks#quoratefull
+      - alert: QuorateWritesStopped
+        expr: quorate_writes_stopped == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.pod }} cannot write to its volume'
+          runbook_url: http://localhost:8642/runbooks#quoratewritesstopped
+      - alert: QuorateDiskDamaged
+        expr: quorate_pages_damaged == 1 or increase(quorate_scrub_damages[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.pod }} has found damage on its disk'
+          runbook_url: http://localhost:8642/runbooks#quoratediskdamaged
       - alert: QuorateAlmostFull
         expr: >-
           (quorate_data_bytes - quorate_evictable_bytes or quorate_data_bytes) > 0.85 * quorate_data_bytes_max

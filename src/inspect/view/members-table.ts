@@ -73,7 +73,12 @@ function rowFromStatus(status: NodeStatus, leader: ConfirmedLeader | null): Omit
     dataBytes: replication === null ? null : status.dataBytes,
     clients: status.clients,
     version: status.version,
-    message: status.halt === null ? (status.ready ? null : status.readyReason) : `${status.halt.reason}: ${status.halt.message}`,
+    message:
+      status.halt === null
+        ? status.ready
+          ? (status.damage?.message ?? null)
+          : status.readyReason
+        : `${status.halt.reason}: ${status.halt.message}`,
   };
 }
 

@@ -37,6 +37,7 @@ import { inTurn, unlessFailedElsewhere } from './turns.ts';
 import { planVolumeChange } from './volume-change.ts';
 import { withTemplateOfNewPods } from './new-pods.ts';
 import { planVolumeAttributes } from './volume-attributes.ts';
+import { planDiskDamage } from './disk-damage.ts';
 
 export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
   readonly steps: readonly Step[];
@@ -107,6 +108,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     ...withTemplateOfNewPods(facts, members, nowMs),
     inTurn(facts, planProtocol(facts)),
     planDiscardedWrites(facts),
+    planDiskDamage(facts),
     planFeatureLevel(facts, nowMs),
     planRoles(facts),
     planClaims(facts),

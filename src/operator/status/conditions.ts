@@ -36,6 +36,7 @@ import type { ArchiveStatuses } from './archive.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { unfinishedVolumeChange } from '../plan/volume-change.ts';
 import type { SharedObservation } from '../plan/shared-observation.ts';
+import { damageOf } from '../plan/disk-damage.ts';
 
 export interface Finding<Type extends ConditionType> {
   readonly status: ConditionStatus;
@@ -389,6 +390,7 @@ const gatesOfUpdates: ReadonlySet<BlockingGate> = new Set([
   'Maintenance',
   'ClaimDeletion',
   'ValidWindows',
+  'VolumeSize',
 ]);
 
 /** A clock that differs from the cluster's log time by more than this is reported (S13). */
@@ -421,6 +423,10 @@ function degraded(
   if (halted !== '') return worst('MembersHalted', halted);
   const { chunksLackingCopies = 0, chunksWithoutCopies = 0 } = facts.leader?.status.objects ?? {};
   if (chunksWithoutCopies > 0) return worst('ChunksLost', lostText(chunksWithoutCopies));
+  const damaged = said((member) => prefixed(`${member.name}: `, damageOf(member)));
+  if (damaged !== '') return worst('DiskDamaged', damaged);
+  const stopped = said((member) => prefixed(`${member.name} cannot write: `, answerOf(member)?.writesStopped));
+  if (stopped !== '') return worst('WritesStopped', stopped);
   const full = said((member) => fullOf(member));
   if (full !== '') return worst('Full', full);
   if (chunksLackingCopies > 0) return worst('ChunksLackCopies', lackingText(chunksLackingCopies));
@@ -453,6 +459,10 @@ function degraded(
   const silent = members.filter((member) => lacking.includes(member.name) && isSilent(member)).map(({ name }) => name);
   if (silent.length > 0) return worst('MembersUnreachable', `No answer from: ${listOf(silent)}.`);
   return worst('MembersNotReady', `Not ready: ${listOf(lacking)}.`);
+}
+
+function prefixed(prefix: string, text: string | null | undefined): string | null {
+  return text ? prefix + text : null;
 }
 
 function haltOf(member: MemberObservation, selects: (reason: string) => boolean): string | null {

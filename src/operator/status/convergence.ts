@@ -48,7 +48,13 @@ const passingProblems: ReadonlySet<ConditionReason<'Degraded'>> = new Set([
 ]);
 
 /** A change in progress may be the fix for these. */
-const fixableProblems: ReadonlySet<ConditionReason<'Degraded'>> = new Set(['Full', 'ClockSkew', 'StateDiverged']);
+const fixableProblems: ReadonlySet<ConditionReason<'Degraded'>> = new Set([
+  'Full',
+  'WritesStopped',
+  'DiskDamaged',
+  'ClockSkew',
+  'StateDiverged',
+]);
 
 export function convergence(
   snapshot: Snapshot,

@@ -199,6 +199,7 @@ function leadershipOf(facts: Facts): StorageClusterStatus {
   const version = lowestVersion(facts);
   const featureLevel = leader?.status.featureLevel ?? shard.status.featureLevel;
   const protocol = leader?.status.guarantees.protocol ?? shard.status.protocol;
+  const contentComparedAt = leader?.status.check?.comparedAt ?? shard.status.contentComparedAt;
   const reads = readsOf(facts);
   return {
     ...(leader === null ? {} : { leader: leader.member.name, term: leader.replication.term }),
@@ -207,6 +208,7 @@ function leadershipOf(facts: Facts): StorageClusterStatus {
     ...(protocol === undefined ? {} : { protocol: truncate(protocol, 64) }),
     ...(reads === undefined ? {} : { reads }),
     ...(featureLevel === undefined ? {} : { featureLevel }),
+    ...(contentComparedAt === undefined ? {} : { contentComparedAt }),
   };
 }
 

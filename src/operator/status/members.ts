@@ -8,6 +8,7 @@ import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import { truncate } from './text.ts';
 import { catchUpText } from '../../api/catch-up-text.ts';
+import { damageOf, damagesFound } from '../plan/disk-damage.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 
@@ -29,6 +30,7 @@ function memberStatus(facts: Facts, member: MemberObservation): MemberStatus {
   const volumeUid = memberId === undefined ? null : volumeUidToRecord(facts, member, memberId);
   const message = messageOf(facts, member);
   const discarded = discardedWrites(member);
+  const damages = damagesFound(facts, member);
   return {
     name: member.name,
     ...(memberId === undefined ? {} : { memberId }),
@@ -37,6 +39,7 @@ function memberStatus(facts: Facts, member: MemberObservation): MemberStatus {
     ...(status === null ? {} : { version: truncate(status.version, 64) }),
     ...(lag === null ? {} : { lag }),
     ...(discarded === 0 ? {} : { discardedWrites: discarded }),
+    ...(damages === 0 ? {} : { damagesFound: damages }),
     ...(member.pod?.nodeName ? { node: member.pod.nodeName } : {}),
     ...(volumeUid === null ? {} : { volumeUid }),
     ...(member.claim?.capacity ? { volumeSize: truncate(member.claim.capacity, 64) } : {}),
@@ -87,6 +90,9 @@ function messageOf(facts: Facts, member: MemberObservation): string | null {
   if (status === null) return 'does not answer';
   if (status.halt !== null) return `${status.halt.reason}: ${status.halt.message}`;
   if (pod.sidecarProblem !== undefined) return pod.sidecarProblem;
+  const damage = damageOf(member);
+  if (damage !== null) return damage;
+  if (status.writesStopped) return `cannot write: ${status.writesStopped}`;
   const catchUp = facts.leader?.replication.progress.find(({ id }) => id === status.memberId)?.catchUp ?? status.catchUp;
   if (catchUp) return catchUpText(catchUp);
   if (status.full !== 'no')

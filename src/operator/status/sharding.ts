@@ -51,6 +51,8 @@ const DEGRADED_RANKS: Partial<Record<AnyFinding['reason'], number>> = {
   MembersHalted: 1,
   SlotsUnclaimed: 1,
   ChunksLost: 1,
+  DiskDamaged: 1,
+  WritesStopped: 1,
   Full: 2,
   ChunksLackCopies: 2,
 };

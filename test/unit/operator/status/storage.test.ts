@@ -1,6 +1,6 @@
 /** What the operator reports and decides about volumes and caches. */
 import { expect, test } from '@jest/globals';
-import type { NodeCache } from '../../../../src/api/node-status.ts';
+import type { NodeCache, NodeStatus } from '../../../../src/api/node-status.ts';
 import type { SizedMember } from '../../../../src/api/sizing.ts';
 import type { StorageClusterSpecInput, StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
 import { clusterView } from '../../../../src/inspect/view/cluster-view.ts';
@@ -13,7 +13,7 @@ import { firstShard } from '../../../../src/operator/shard.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
-import { answered, healthy, nodeStatus, NOW_MS, planOf } from '../../../support/operator-observation.ts';
+import { answered, healthy, nodeStatus, NOW_MS, planOf, podOf, stepsOf } from '../../../support/operator-observation.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const WARM: NodeCache = { hitRatio: 1, waitShare: 0, isTooSmall: false, memoryLimitBytes: 512 * MIB };
@@ -89,4 +89,42 @@ test('a restore in place may have as much data as a new member accepts, whatever
   expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB }), restorableMib({}, 3)]).toEqual([4096, 4096, 205]);
   expect(restorableMib({ limits: { dataBytesMax: '1Gi' } }, 4)).toBe(1024);
   expect(restorableMib({ eviction: { policy: 'allkeys-lru' } }, 4, { dataBytesMax: 4 * GIB, isLimitedByVolume: true })).toBe(205);
+});
+
+const withReport = (report: Partial<NodeStatus>) =>
+  healthy(3, {}, (ordinal) => (ordinal === 1 ? { node: answered(nodeStatus(1, report)) } : {}));
+
+test.each([
+  ['WritesStopped', { writesStopped: 'its volume has no room for the log' }, 'cannot write: its volume has no room for the log'],
+  [
+    'DiskDamaged',
+    { damage: { message: 'page 7 is damaged', step: 'no-intact-member', isStopped: false } },
+    'page 7 is damaged; no intact member',
+  ],
+] as const)('%s is in the conditions and beside the member', (reason, report, text) => {
+  const { conditions, members } = statusOf(withReport(report));
+  expect(conditions?.find(({ type }) => type === 'Degraded')).toMatchObject({ reason, message: expect.stringContaining(text) });
+  expect(members?.[1]?.message).toContain(text);
+});
+
+test('damage causes one event, even if it is already repaired', () => {
+  const seen = withReport({ scrub: { passes: 0, damagesFound: 1, damaged: null } });
+  expect(planOf(seen).events).toMatchObject([{ reason: 'DiskDamaged' }]);
+  expect(planOf({ ...seen, shard: firstShard({ ...seen.shard.cluster, status: statusOf(seen) }) }).events).toEqual([]);
+});
+
+test('no member of 0.4.0 restarts into a later release until all have room for pages', () => {
+  const upgrading = (version: string, freeMib: number) =>
+    healthy(3, { version }, (ordinal) => ({
+      pod: podOf(ordinal, { revision: 'old' }),
+      ...(ordinal === 1 && {
+        node: answered(nodeStatus(1, { featureLevelMax: 3, dataBytes: 517 * MIB, diskFreeBytes: freeMib * MIB })),
+      }),
+    }));
+  expect(planOf(upgrading('0.6.0', 870))).toMatchObject({
+    steps: [],
+    blockedBy: [{ unblock: 'Raise spec.storage.size to 3200Mi, or delete data.' }],
+  });
+  for (const fits of [upgrading('0.6.0', 1700), upgrading('0.4.0', 870)])
+    expect(stepsOf(fits)).toEqual([expect.stringContaining('evict-pod')]);
 });
