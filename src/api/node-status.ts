@@ -179,7 +179,7 @@ export type CheckReport = Readonly<z.output<typeof checkReport>>;
 const damageReport = z.object({
   /** Names the pages, and what they hold once that is known. */
   message: printableText,
-  /** `waiting`: for its turn, or for a quorum without it. With `no-intact-member`, a person has to act. */
+  /** `waiting`: for its turn, for a quorum without it, or for a voter that may be intact. With `no-intact-member`, a person has to act. */
   step: z.enum(['waiting', 'repairing', 'no-intact-member']),
   /** It serves nothing, because its pages are missing or the next entry needs a damaged one. */
   isStopped: z.boolean(),

@@ -9,9 +9,13 @@ export interface PassState {
   readonly message: string;
 }
 
+/** Members that differ first find out in which keys. */
+const VERDICT_MS_MAX = 10_000;
+
 /** One shard's pass, as seen from outside. */
 export class PassWatch {
   readonly #before: MemberStatuses;
+  #endedAtMs: number | null = null;
 
   constructor(before: MemberStatuses) {
     this.#before = before;
@@ -21,12 +25,11 @@ export class PassWatch {
   membersToAsk(now: MemberStatuses): readonly string[] {
     const isFirst = now === this.#before;
     return [...now].flatMap(([name, status]) => {
-      const isInCharge = status?.check && (!status.check.compares || status.replication?.role === 'leader');
-      return isInCharge && (isFirst || !status.check.running) && !this.#hasEnded(name, status) ? [name] : [];
+      return isInCharge(status) && (isFirst || !status?.check?.running) && !this.#hasEnded(name, status) ? [name] : [];
     });
   }
 
-  stateAt(now: MemberStatuses): PassState {
+  stateAt(now: MemberStatuses, nowMs: number): PassState {
     const problems = [...now].flatMap(([name, status]) => {
       const problem = status && this.#problemOf(name, status);
       return problem ? [`${name}: ${problem}`] : [];
@@ -35,8 +38,9 @@ export class PassWatch {
     const absent = [...now].flatMap(([name, status]) => (status?.check ? [] : [name]));
     if (absent.length > 0 || now.size === 0)
       return { result: 'incomplete', message: `not serving, or older than 0.6.0: ${absent.join(', ') || 'all members'}` };
-    const checks = [...now.values()].flatMap((status) => status?.check ?? []);
-    if ([...now].some(([name, status]) => !this.#hasEnded(name, status))) {
+    const inCharge = [...now].filter(([, status]) => isInCharge(status));
+    const checks = inCharge.flatMap(([, status]) => status?.check ?? []);
+    if (checks.length === 0 || inCharge.some(([name, status]) => !this.#hasEnded(name, status))) {
       const shares = checks.flatMap(({ running }) => (running ? [running.doneBytes / Math.max(1, running.totalBytes)] : []));
       return { result: 'running', message: `checked ${shares.length === 0 ? 0 : Math.floor(100 * Math.min(...shares))}%` };
     }
@@ -45,8 +49,10 @@ export class PassWatch {
         result: 'intact',
         message: 'all pages are intact; only a primary at feature level 5 also compares its members on request',
       };
-    return checks.every(({ comparedAt, endedAt }) => comparedAt === endedAt)
-      ? { result: 'equal', message: 'all pages are intact, and all members have the same content' }
+    if (checks.every(({ comparedAt, endedAt }) => comparedAt === endedAt))
+      return { result: 'equal', message: 'all pages are intact, and all members have the same content' };
+    return nowMs - (this.#endedAtMs ??= nowMs) < VERDICT_MS_MAX
+      ? { result: 'running', message: 'waiting for the members to name a difference' }
       : { result: 'incomplete', message: 'a member has missed a part of the pass; run the command again' };
   }
 
@@ -62,4 +68,8 @@ export class PassWatch {
       halt?.message ?? divergence ?? damage?.message ?? scrub?.damaged ?? (hasFound ? 'it has found and repaired damage' : null)
     );
   }
+}
+
+function isInCharge(status: NodeStatus | null): boolean {
+  return status?.check !== undefined && (!status.check.compares || status.replication?.role === 'leader');
 }

@@ -320,6 +320,9 @@ export class RunningMember implements PeerHandler {
       log: parts.log,
     });
     this.check = new ContentCheck({
+      save: () => {
+        if (this.volume.replacedBytes > 0) this.volumeKeeper.save();
+      },
       replica,
       commands,
       walker,

@@ -236,6 +236,14 @@ export class Tree implements Shape, TreeRoot {
     }
   }
 
+  /** Whether the record exists. @throws PageDamagedError also if its range might fall to a damaged page, so that it couldn't be put back */
+  probeRemoval(order: number, key: Buffer): boolean {
+    if (!this.locate(order, key)) return false;
+    const rank = path.rank();
+    if (countOf(path.at(path.depth)) === 1) for (const other of [rank - 1, rank + 1]) this.locateRank(other);
+    return true;
+  }
+
   /** Deletes the located record. */
   remove(): void {
     this.#resume();

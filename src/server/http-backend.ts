@@ -54,6 +54,7 @@ import { CALLER_OFFSET_MS_MAX, setTimeBack } from '../member/writes/time-back.ts
 import { TIME_BACK_LEVEL } from '../store/changes/time-back-entry.ts';
 import { scratchPages } from '../disk/scratch-pages.ts';
 import { RestoreScratch } from './restore-scratch.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 export interface HttpBackendParts {
   readonly node: StorageNode;
@@ -96,6 +97,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
     'a member does not support this feature level or is not connected, or this site is a standby (S16)',
   'feature-level-skipped': 'the feature level can only be raised by one (S16)',
   'clocks-differ': `nowMs is more than ${CALLER_OFFSET_MS_MAX} ms from the members' clocks; correct the clocks first (S13)`,
+  'more-damage': 'further pages are damaged, so nothing was changed; see the status, and ask again to give up those, too',
   'no-lasting-damage': 'the leader knows of no damaged page, or can still be repaired',
   'cannot-give-up':
     'only ranges of Redis keys can be given up: at feature level 5, without a slot move, on a primary that serves, and with up to 2 MiB of ' +
@@ -141,7 +143,7 @@ export class NodeHttpBackend implements HttpBackend {
     return {
       ...describeNode(node, confirmed),
       ...(interfaces.length === 0 ? {} : { interfaces }),
-      ...this.#parts.interfaces.reduce((all, each) => ({ ...all, ...each.describe() }), {}),
+      ...this.#parts.interfaces.reduce((all, each) => ({ ...all, ...unlessDamaged({}, () => each.describe()) }), {}),
       tls: this.tls?.status,
       users: this.#parts.users?.status(this.adminToken()),
     };

@@ -15,6 +15,7 @@ import { ETCD_METRICS, ETCD_REQUEST_METRICS } from '../etcd/interface.ts';
 import type { Interface } from '../member/interface.ts';
 import { measure } from '../member/metric.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
 
 // prettier-ignore
 const MEMBER_METRICS: Metrics<RunningMember> = {
@@ -227,7 +228,7 @@ export class NodeMetrics {
       measure(MEMORY_METRICS, node.memory),
       measure(CONFIRMATION_METRICS, confirmations),
       measure(TLS_METRICS, tls),
-      ...interfaces.map((each) => each.measure()),
+      ...interfaces.map((each) => unlessDamaged({}, () => each.measure())),
     ];
     this.#values = Object.fromEntries(parts.flatMap((each) => Object.entries(each)));
     return { contentType: this.registry.contentType, text: await this.registry.metrics() };

@@ -18,7 +18,6 @@ import type { Pace } from './pace.ts';
 import { NO_TOMBSTONES, Tombstones } from './tombstones.ts';
 import type { TombstoneRoots } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
-import { NO_PAGE } from '../pages/layout.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
 
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
@@ -115,10 +114,8 @@ export class Database {
   /**
    * Gives a key another record, or none. The caller looks after the pages of both values. Returns the accounted bytes that this adds. The
    * deadlines change last, so that an undo is possible after any damaged page.
-   *
-   * @param damagedPage for such an undo
    */
-  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined, damagedPage = NO_PAGE): number {
+  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): number {
     const { records, dataBytes } = this;
     const place = records.locateAgain(key.position, key.bytes);
     if (after) {
@@ -132,13 +129,8 @@ export class Database {
     const [listedBeforeMs, listedAfterMs] = [listedMsOf(before), listedMsOf(after)];
     const listed = Number(listedAfterMs !== null) - Number(listedBeforeMs !== null);
     if (listed !== 0) this.#add(key, listed * entryBytes(key.bytes.length, 0, false));
-    if (damagedPage === NO_PAGE) {
-      this.deadlines.move(beforeMs, afterMs, key.bytes);
-      this.fieldDeadlines.move(listedBeforeMs, listedAfterMs, key.bytes);
-    } else {
-      this.deadlines.moveBack(beforeMs, afterMs, key.bytes, damagedPage);
-      this.fieldDeadlines.moveBack(listedBeforeMs, listedAfterMs, key.bytes, damagedPage);
-    }
+    this.deadlines.move(beforeMs, afterMs, key.bytes);
+    this.fieldDeadlines.move(listedBeforeMs, listedAfterMs, key.bytes);
     return this.dataBytes - dataBytes;
   }
 

@@ -24,6 +24,8 @@ export class Deadlines {
   readonly tree: Tree;
   /** Keys up to here have expired, but their pages are damaged, so they can't be removed. Null if there is none. */
   #skipped: { readonly order: number; readonly key: Buffer } | null = null;
+  /** The record of this key has another deadline, but it is still listed here. */
+  #unmoved: { readonly order: number | null; readonly key: Buffer } | null = null;
 
   constructor(pages: Pages, root: TreeRoot) {
     this.tree = new Tree(pages, UNDONE_BY_RECORD, root);
@@ -33,28 +35,23 @@ export class Deadlines {
     return this.tree.size;
   }
 
-  /** @param beforeMs null if the key had none. @param afterMs null if it has none now */
+  /** After damage, nothing has changed, and the next move of this key is its undo. @param beforeMs null if the key had none. @param afterMs null if it has none now */
   move(beforeMs: number | null, afterMs: number | null, key: Buffer, start = 0, end = key.length): void {
-    if (beforeMs === afterMs) return;
-    if (beforeMs !== null) this.tree.delete(orderOf(beforeMs), key, start, end);
-    if (afterMs === null) return;
-    this.tree.locate(orderOf(afterMs), key, start, end);
-    this.tree.put(0, 0);
-  }
-
-  /** Undoes a `move` that this page may have interrupted, or prevented. What needs that page hasn't happened. */
-  moveBack(beforeMs: number | null, afterMs: number | null, key: Buffer, damagedPage: number): void {
-    for (const [fromMs, toMs] of beforeMs === afterMs
-      ? []
-      : ([
-          [beforeMs, null],
-          [null, afterMs],
-        ] as const)) {
-      try {
-        this.move(fromMs, toMs, key);
-      } catch (error) {
-        if (!(error instanceof PageDamagedError && error.page === damagedPage)) throw error;
-      }
+    const { tree } = this;
+    let before = beforeMs === null ? null : orderOf(beforeMs);
+    const after = afterMs === null ? null : orderOf(afterMs);
+    if (this.#unmoved?.key.compare(key, start, end) === 0) [before, this.#unmoved] = [this.#unmoved.order, null];
+    if (before === after) return;
+    const { size } = tree;
+    try {
+      // In this order, because a damaged page may take over the range of a leaf that becomes empty.
+      if (after !== null && !tree.locate(after, key, start, end)) tree.put(0, 0);
+      if (before !== null) tree.delete(before, key, start, end);
+    } catch (error) {
+      if (!(error instanceof PageDamagedError)) throw error;
+      if (after !== null && tree.size > size) tree.delete(after, key, start, end);
+      this.#unmoved = { order: before, key: Buffer.from(key.subarray(start, end)) };
+      throw error;
     }
   }
 

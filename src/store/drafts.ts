@@ -33,7 +33,6 @@ import type { DirectCall } from './direct.ts';
 import type { Journal } from '../pages/journal.ts';
 import { ANY_ROOM } from './entry-space.ts';
 import type { EntryRoom } from './entry-space.ts';
-import { NO_PAGE } from '../pages/layout.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -275,8 +274,8 @@ export class Drafts {
     }
   }
 
-  /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. @param damagedPage has interrupted the open one */
-  undo(sealedCount = this.#sealed.length, damagedPage = NO_PAGE): void {
+  /** Undoes the open entry, and the newest sealed ones. By default, that is all of them. */
+  undo(sealedCount = this.#sealed.length): void {
     const keyspace = this.#keyspace;
     keyspace.endRecording(true);
     this.#earlierBytes = this.recordedBytes;
@@ -287,7 +286,7 @@ export class Drafts {
     // The pin of a checkpoint that waits for them would make the undo copy their pages.
     for (const { onEnded } of undone) onEnded?.(null);
     for (const { undo } of undone.reverse()) {
-      undo.revert(keyspace, 0, damagedPage);
+      undo.revert(keyspace);
       keyspace.pages.rollBack(undo.journal);
     }
     this.#forgetIfNone();

@@ -410,7 +410,10 @@ export class LeaderExecutor extends Executor {
     try {
       return this.#failed.get(waiter.command) ?? super.runWaiter(waiter);
     } catch (error) {
-      if (error instanceof PageDamagedError) this.#failed.set(waiter.command, damagedDisk(error));
+      if (error instanceof PageDamagedError) {
+        this.#failed.set(waiter.command, damagedDisk(error));
+        throw new WaiterMetDamage(error.page, error.stamp, error.reason);
+      }
       if (!(error instanceof NoSpaceForEntry && error.isTooLarge)) throw error;
       this.#failed.set(waiter.command, NO_DISK_FOR_CHANGE);
       throw new NoSpaceForEntry(false);
@@ -510,3 +513,6 @@ export class LeaderExecutor extends Executor {
     return this.budget.hasRoom(bytes) && !(hasLongName && !this.budget.hasMemory(bytes / 2));
   }
 }
+
+/** See `runWaiter`. */
+export class WaiterMetDamage extends PageDamagedError {}

@@ -145,7 +145,7 @@ export class Expiry {
     for (const [at, name] of names.entries()) {
       const key = new Key(name, database);
       if (at >= coldMax && records.missingFor(key.position, name)) return false;
-      if (maySkip && !unlessDamaged(null, () => records.locate(key.position, name))) deadlines.skipFirst();
+      if (maySkip && !unlessDamaged(false, () => records.probeRemoval(key.position, name))) deadlines.skipFirst();
       else this.#keyspace.expire(key);
     }
     return true;

@@ -44,7 +44,6 @@ import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
 import { ANY_ROOM, EntrySpace } from './entry-space.ts';
-import { NO_PAGE } from '../pages/layout.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -274,7 +273,10 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   endRecording(isAbandoned = false): void {
     this.pages.checkSpace = null;
     this.entrySpace.room = ANY_ROOM;
-    if (isAbandoned) this.#values.forget();
+    if (isAbandoned) {
+      this.#values.forget();
+      this.#databases.recount();
+    }
     this.settle();
     this.#undo = this.changes = this.pages.journal = this.#scripts.journal = this.spaces.changes = this.spacesBefore = null;
   }
@@ -566,8 +568,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.changes?.out.number(count);
   }
 
-  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined, damagedPage = NO_PAGE): void {
-    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after, damagedPage);
+  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): void {
+    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after);
     if (!after) return;
     const { deadlineMs, fieldDeadlineMs } = after;
     if (deadlineMs !== null) this.expiry.expect(deadlineMs);
@@ -584,10 +586,9 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return (this.#undo?.memoryBytes ?? 0) + (this.changes?.out.length ?? 0);
   }
 
-  /** Undoes a change of a key. The journal looks after the pages of its values. @param damagedPage see `Database.replace` */
-  revertRecord(key: Key, earlier: KeyRecord | undefined, damagedPage: number): void {
-    if (damagedPage !== NO_PAGE) this.#databases.recount();
-    this.#replace(key, this.held(key), earlier, damagedPage);
+  /** Undoes a change of a key. The journal looks after the pages of its values. */
+  revertRecord(key: Key, earlier: KeyRecord | undefined): void {
+    this.#replace(key, this.held(key), earlier);
   }
 
   remove(key: Key): boolean {
@@ -600,6 +601,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   discard(key: Key, kind: number = CHANGE.remove): Entry | undefined {
     const before = this.held(key);
     if (!before) return undefined;
+    if (this.#undo && this.pages.cache.damaged.size > 0)
+      this.databaseAt(key.database).records.probeRemoval(key.position, key.bytes);
     this.#recorder()?.keys(kind, key);
     this.#undo?.addRecord(key, before);
     this.#values.release(before);

@@ -20,7 +20,7 @@ export async function checkCluster(access: Access, cluster: string, json: boolea
     for (const [shard, now] of await statusesOf(access, name)) {
       const watch = watches.get(shard) ?? new PassWatch(now);
       watches.set(shard, watch);
-      const state = watch.stateAt(now);
+      const state = watch.stateAt(now, clock.monotonicMs());
       shards.push({ shard, ...state });
       for (const member of state.result === 'running' ? watch.membersToAsk(now) : []) {
         const answer = await access.proxy.check(member, token);

@@ -11,6 +11,7 @@ import { PROGRESS_INTERVAL_MS } from './limits.ts';
 import { method } from './method.ts';
 import type { Call, Method } from './method.ts';
 import type { HistoryRead } from '../store/watches.ts';
+import { unlessDamaged } from '../../pages/page-file.ts';
 
 /** etcd's Go client matches this exact text. */
 const DENIED = `rpc error: code = PermissionDenied desc = ${PERMISSION_DENIED.message}`;
@@ -96,16 +97,23 @@ export class WatchService {
     const { serving } = this.#backend.node;
     if (serving === this.#serving) return;
     this.#serving = serving;
-    for (const call of this.#streams.keys()) {
+    this.#endStreams();
+  }
+
+  /** @param only by default, it ends all */
+  #endStreams(only?: WatchStream): true {
+    for (const [call, stream] of this.#streams) {
+      if (only && stream !== only) continue;
       call.end(NO_LEADER);
       this.#forget(call);
     }
+    return true;
   }
 
   /** Call after each entry, before a later one can compact its revisions. It leaves slow watches to a later turn. */
   onChange(): void {
     const store = this.#currentStore();
-    if (store && (this.watches.sendNew(store) || this.watches.isWaiting)) this.#schedule();
+    if (store && (unlessDamaged(true, () => this.watches.sendNew(store)) || this.watches.isWaiting)) this.#schedule();
   }
 
   /** Null if there is nothing to do. */
@@ -122,7 +130,9 @@ export class WatchService {
     clock.schedule(Math.max(0, Math.floor(this.#pausedUntilMs - clock.monotonicMs())), () => {
       const [store, startMs] = [this.#currentStore(), clock.monotonicMs()];
       this.#isScheduled = false;
-      const hasMore = store !== null && this.watches.advance(store, this.#readHistory);
+      const advanced = unlessDamaged(null, () => store !== null && this.watches.advance(store, this.#readHistory));
+      // Another member may have that history (rule S32).
+      const hasMore = advanced ?? this.#endStreams(this.watches.nextSlowStream);
       this.#pausedUntilMs = 2 * clock.monotonicMs() - startMs;
       if (hasMore) this.#schedule();
     });

@@ -90,6 +90,11 @@ export class Watches {
     return this.#behind.size;
   }
 
+  /** That of the watch which catches up next. */
+  get nextSlowStream(): WatchStream | undefined {
+    return [...this.#behind].find(({ stream }) => !stream.output.isBlocked)?.stream;
+  }
+
   /** Whether `advance` may have work to do even though the store hasn't changed. */
   get isWaiting(): boolean {
     return this.#behind.size + this.#awaitingProgress.size > 0;

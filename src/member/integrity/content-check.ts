@@ -44,6 +44,8 @@ export interface ContentCheckParts {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly log: Log;
+  /** Takes a checkpoint if pages were replaced since the last one. */
+  readonly save: () => void;
 }
 
 export class ContentCheck implements ReplicaComponent {
@@ -87,7 +89,7 @@ export class ContentCheck implements ReplicaComponent {
     };
   }
 
-  /** Starts a pass, or speeds up the running one. False if only the leader can do that. */
+  /** Starts a pass, unless a requested one is running. False if only the leader can do that. */
   request(): boolean {
     if (!this.#isInCharge) return false;
     this.#isRequested = true;
@@ -146,7 +148,8 @@ export class ContentCheck implements ReplicaComponent {
 
   /** The running pass, or a new one. */
   #continued(progress: CheckProgress): CheckProgress {
-    if (progress.next) return { ...progress, isRequested: progress.isRequested || this.#isRequested };
+    // What an unasked pass has checked may be days old, so a request starts over.
+    if (progress.next && (progress.isRequested || !this.#isRequested)) return progress;
     const startedAtMs = Math.floor(this.#parts.replica.timeMs());
     return { ...progress, startedAtMs, next: CONTENT_START, doneBytes: 0, isRequested: this.#isRequested, isUnanimous: true };
   }
@@ -218,6 +221,8 @@ export class ContentCheck implements ReplicaComponent {
     const { next, isUnanimous, doneBytes, endedAtMs } = progress;
     if (endedAtMs !== this.#progress.endedAtMs && !next)
       log.info({ event: 'content-checked', bytes: doneBytes, isCompared: isUnanimous }, 'finished a pass through all data');
+    // A restart also needs the pages that were replaced since the checkpoint, which no walk sees.
+    if (endedAtMs !== this.#progress.endedAtMs && !next) this.#parts.save();
     this.#progress = progress;
     if (progress.isRequested) this.#isRequested = false;
     if (!next) this.#absentSinceMs.clear();

@@ -70,8 +70,7 @@ export class DamageKeeper {
 
   /** Whether a command that has met damage on this leader should be sent again, because another member may lead by then. */
   get expectsHandover(): boolean {
-    const hasPeers = voterIds(this.#parts.replica.status.configuration).length > 1;
-    return this.#canRebuild || (hasPeers && (!this.#hasListened || this.#peersThatAre('intact').length > 0));
+    return this.#canRebuild || (this.step === 'waiting' && (!this.#hasListened || this.#peersThatAre('intact').length > 0));
   }
 
   /** True shortly before no quorum would take further entries. The rest of their room is for the entry that ends the damage. */
@@ -81,7 +80,11 @@ export class DamageKeeper {
   }
 
   get step(): DamageReport['step'] {
-    return this.expectsHandover ? 'waiting' : 'no-intact-member';
+    const { id, configuration } = this.#parts.replica.status;
+    // One that doesn't answer may be intact.
+    const mayHelp = (voter: MemberId): boolean =>
+      voter !== id && ['intact', 'repairing', undefined].includes(this.#reports.get(voter)?.health);
+    return this.#canRebuild || voterIds(configuration).some(mayHelp) ? 'waiting' : 'no-intact-member';
   }
 
   onReport(from: PeerAddress, report: HealthFrame): void {

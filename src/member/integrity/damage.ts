@@ -9,6 +9,7 @@ import type { ContentGap } from '../../store/content/walk.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { Log } from '../log.ts';
 import { NoteFile } from './note-file.ts';
+import { contentParts } from '../../store/content/parts.ts';
 
 /** Release 0.5.0 repairs its pages at the start if this file exists. */
 const FILE = 'pages-damaged';
@@ -33,7 +34,7 @@ export class Damage {
   rebuiltAtMs = -Infinity;
   failedAtMs = -Infinity;
   isRepairing = false;
-  /** The file is too short, or most of the data lies below a damaged root. */
+  /** The file is too short, or the roots of all keys and rows are damaged. */
   #missingPage = NO_PAGE;
   readonly #pages = new Map<number, DamagedPage>();
   readonly #file: NoteFile<DamagedPage[]>;
@@ -68,19 +69,22 @@ export class Damage {
   }
 
   /** Call this before the state applies an entry. @param isCheckpoint otherwise all its pages are new */
-  async onOpened({ pages, trees }: StateMachine, isCheckpoint: boolean): Promise<void> {
+  async onOpened({ pages, offlineKeyspace }: StateMachine, isCheckpoint: boolean): Promise<void> {
     const saved = (await this.#file.read()) ?? [];
     this.#savedText = JSON.stringify(saved);
     for (const page of saved) if (!this.#pages.has(page.number)) this.#pages.set(page.number, page);
-    if (!isCheckpoint) this.#pages.clear();
+    // Those without a stamp stand for a short file, which is checked below.
+    for (const { number, stamp } of this.pages) if (!isCheckpoint || stamp === 0) this.#pages.delete(number);
     this.#missingPage = NO_PAGE;
     await this.recheck(pages);
-    const [largest] = trees.toSorted((left, right) => right.size - left.size);
-    if (!isCheckpoint || !largest || largest.size === 0) return;
-    const root = { number: largest.number, stamp: largest.stamp };
-    const reason = await pages.store.background.probe(root);
-    if (reason !== null) pages.cache.onDamage((this.#missingPage = root.number), root.stamp, reason);
-    else if (pages.store.fileBytes < pages.ownEnd * PAGE_BYTES)
+    if (!isCheckpoint) return;
+    const roots = contentParts(offlineKeyspace).flatMap(({ kind, tree }) =>
+      kind === 'keys' || kind === 'rows' ? [tree.root] : [],
+    );
+    const reasons = await Promise.all(roots.map((root) => pages.store.background.probe(root)));
+    const [[root], [reason]] = [roots, reasons];
+    if (root && reason && !reasons.includes(null)) pages.cache.onDamage((this.#missingPage = root.number), root.stamp, reason);
+    else if (root && pages.store.fileBytes < pages.ownEnd * PAGE_BYTES)
       this.#add({
         number: (this.#missingPage = pages.ownEnd - 1),
         stamp: 0,

@@ -20,7 +20,7 @@ import type { Leader } from '../writes/leader.ts';
 import type { DamageKeeper } from './damage-keeper.ts';
 
 /** The number of keys that are gone. */
-type Outcome = Result<number, 'not-leader' | 'busy' | 'unknown' | 'no-lasting-damage' | 'cannot-give-up'>;
+type Outcome = Result<number, 'not-leader' | 'busy' | 'unknown' | 'no-lasting-damage' | 'cannot-give-up' | 'more-damage'>;
 
 const READY_MS_MAX = 5000;
 
@@ -57,9 +57,12 @@ export class GiveUp {
   }
 
   async #run(): Promise<Outcome> {
-    const { leader } = this.#parts;
+    const { leader, replica } = this.#parts;
+    const { damaged } = replica.state.pages.cache;
+    const knownCount = damaged.size;
     const losses = this.#refusal ?? (await this.#find());
     if ('ok' in losses) return losses;
+    if (damaged.size > knownCount) return refuse('more-damage');
     for (let leftMs = READY_MS_MAX; !leader.isReady && leftMs > 0; leftMs -= TICK_MS) await this.#pause(TICK_MS);
     if (!leader.isReady) return refuse('busy');
     return new Promise((resolve) =>

@@ -406,8 +406,10 @@ export class ReadHandler implements ReplicaComponent {
       const reply = this.#readIntact(command, nowMs, bytesMax);
       if (!reply) {
         cursor.endPart();
-        this.#readElsewhere(command, forPart(done, run.slice(cursor.done, cursor.done + 1)));
-        return cursor.done + 1 < run.count ? run.slice(cursor.done + 1) : null;
+        // A leader sends all of them on, to keep their order.
+        const end = this.#replica.status.role === 'leader' ? run.count : cursor.done + 1;
+        this.#readElsewhere(command, forPart(done, run.slice(cursor.done, end)));
+        return end < run.count ? run.slice(end) : null;
       }
       const outcome = outcomeOfRead(reply, bytesMax);
       cursor.add(outcome, outcome.type === 'refused' ? run.count - cursor.done : 1);

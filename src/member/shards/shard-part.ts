@@ -35,6 +35,7 @@ import type { Subscriptions } from '../channels/subscriptions.ts';
 import type { KeyChanges } from '../key-changes.ts';
 import { commandsIn } from './requests.ts';
 import type { ShardRequest } from './requests.ts';
+import { unlessDamaged } from '../../pages/page-file.ts';
 
 export interface ShardPartOptions {
   readonly replica: Replica;
@@ -243,7 +244,9 @@ export class ShardPart implements ReplicaComponent {
     const { spaces, catalog } = this.#parts.replica.state;
     const view = spaces.view('objects');
     if (this.number !== 0 || !this.state || view.bytes === 0) return {};
-    const used = catalog.spaces.objects.usedShards?.(view) ?? new Map<number, number>();
+    // If that can't be read, any shard may have content.
+    const all = new Map(this.state.directory.shards.map(({ number }) => [number, 0]));
+    const used = unlessDamaged(all, () => catalog.spaces.objects.usedShards?.(view)) ?? new Map<number, number>();
     const numbers = [...new Set([...used.keys(), ...this.state.openShards])].filter((number) => number !== 0);
     return { objectShards: numbers.map((number) => ({ number, blobs: used.get(number) ?? 0 })) };
   }

@@ -23,7 +23,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import type { Freeze } from './freeze.ts';
-import { operationBytes, waitingPart } from './operations.ts';
+import { connectionOf, operationBytes, waitingPart } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import { ReplyGrants } from './reply-grants.ts';
 import type { RequestNumbers } from './request-numbers.ts';
@@ -42,8 +42,8 @@ import { loggedReply } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { NoSpaceForEntry } from '../../store/entry-space.ts';
 import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
-import { NO_PAGE } from '../../pages/layout.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
+import { WaiterMetDamage } from '../../store/executor.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -102,6 +102,8 @@ export class Leader implements ReplicaComponent {
   #appliedTerm = 0;
   #isAccepting = false;
   #isBeginning = false;
+  /** The connections with a command that has met damage, and waits for the next leader. */
+  readonly #sentOn = new Set<string>();
   /** Uncommitted entries that no operation may overtake: one that raises the feature level, and those of `whenAlone` and `follow`. */
   #barriers = 0;
   /** Ends the script that has paused in the open entry; null if there is none. */
@@ -175,8 +177,9 @@ export class Leader implements ReplicaComponent {
       return { count: operation.type === 'run' ? operation.run.count : 1, replyBytes: 0 };
     }
     const count = operation.type === 'run' ? operation.run.count : 1;
-    if (waiting.outcome) {
-      this.#holdReply(waiting, waiting.outcome);
+    const outcome = waiting.outcome ?? (this.#awaitsHandover(waiting) ? HANDING_OVER : null);
+    if (outcome) {
+      this.#holdReply(waiting, outcome === HANDING_OVER ? this.#sendOn(waiting) : outcome);
       return { count, replyBytes: 0 };
     }
     try {
@@ -204,7 +207,7 @@ export class Leader implements ReplicaComponent {
       : relief
         ? { shortages: shortages + 1 }
         : { outcome: NO_DISK_SPACE };
-    const round = this.#undoOpen(isDamage ? error.page : NO_PAGE);
+    const round = this.#undoOpen();
     this.#cursor = null;
     for (const each of [{ ...culprit, ...verdict }, ...later])
       round.waiters.push((failure) => (failure === UNDONE ? this.onUndone(each) : each.done(failure ?? UNDONE)));
@@ -213,14 +216,27 @@ export class Leader implements ReplicaComponent {
     this.#replica.wake();
   }
 
-  /** Undefined if the upkeep at the start of the entry has met it, so that the operation can run again without that. */
+  /** Undefined if a woken command or the upkeep at the start of the entry has met it, so that the operation can run again without that. */
   #outcomeOfDamage(error: PageDamagedError): Outcome | undefined {
     const { state } = this.#replica;
     if (this.#isBeginning) state.pauseUpkeep();
-    const mayRepeat = this.#isBeginning && state.featureLevel > 1;
+    const mayRepeat = error instanceof WaiterMetDamage || (this.#isBeginning && state.featureLevel > 1);
     this.#isBeginning = false;
     if (mayRepeat) return undefined;
     return this.#parts.damageKeeper.expectsHandover ? HANDING_OVER : { type: 'replied', reply: damagedDisk(error) };
+  }
+
+  /** The later commands of its connection must not overtake it (rule S14). */
+  #sendOn(waiting: WaitingOperation): Outcome {
+    if (waiting.ticket) this.#sentOn.add(connectionOf(waiting));
+    return HANDING_OVER;
+  }
+
+  #awaitsHandover(waiting: WaitingOperation): boolean {
+    if (this.#sentOn.size === 0 || !waiting.ticket) return false;
+    const { isDamaged, expectsHandover } = this.#parts.damageKeeper;
+    if (!isDamaged || !expectsHandover) this.#sentOn.clear();
+    return this.#sentOn.has(connectionOf(waiting));
   }
 
   #executeOne(waiting: WaitingOperation, operation: Operation, isArriving: boolean): number {
@@ -250,7 +266,10 @@ export class Leader implements ReplicaComponent {
       if (!this.#runDirect(cursor)) {
         const reply = this.#run(cursor.command(), isArriving, this.#grants.hasRoom(waiting));
         if (!reply) break;
-        cursor.add(this.#outcomeOf(waiting, reply), reply === REPLY_UNWANTED ? run.count - cursor.done : 1);
+        cursor.add(
+          this.#outcomeOf(waiting, reply),
+          reply === REPLY_UNWANTED || reply === READ_ELSEWHERE ? run.count - cursor.done : 1,
+        );
       }
       // The log gets only the replies of writes.
       if (origin && cursor.next?.definition.isWrite !== next.definition.isWrite) cursor.endPart();
@@ -262,7 +281,7 @@ export class Leader implements ReplicaComponent {
   }
 
   #outcomeOf(waiting: WaitingOperation, reply: Reply): Outcome {
-    if (reply === READ_ELSEWHERE) return HANDING_OVER;
+    if (reply === READ_ELSEWHERE) return this.#sendOn(waiting);
     if (reply !== REPLY_UNWANTED) {
       this.#grants.spend(waiting, encodedBytes(reply));
       return { type: 'replied', reply };
@@ -466,20 +485,20 @@ export class Leader implements ReplicaComponent {
   }
 
   /** The caller must end the round. */
-  #undoOpen(damagedPage = NO_PAGE): Round {
+  #undoOpen(): Round {
     this.#cursor?.endPart();
     const { round } = this;
     this.#current = null;
-    this.#undo(0, damagedPage);
+    this.#undo(0);
     if (!this.#replica.isBroken) this.#replica.state.recheckWaiters();
     this.onStateChanged();
     return round;
   }
 
   /** See `Drafts.undo`. */
-  #undo(sealedCount?: number, damagedPage = NO_PAGE): void {
+  #undo(sealedCount?: number): void {
     try {
-      if (!this.#replica.isBroken) this.#replica.state.drafts.undo(sealedCount, damagedPage);
+      if (!this.#replica.isBroken) this.#replica.state.drafts.undo(sealedCount);
     } catch (error) {
       if (!isPageError(error)) throw error;
       this.#isAccepting = false;

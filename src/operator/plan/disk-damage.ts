@@ -7,10 +7,10 @@ import { proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 
 const STEPS: Readonly<Record<DamageReport['step'], string>> = {
-  waiting: 'it is repaired once the others can do without it',
+  waiting: 'its repair waits for its turn, or for the members that are down',
   repairing: 'it is being repaired',
   'no-intact-member':
-    'no intact member answers, so restore a backup, or see the runbook QuorateDiskDamaged to give up these keys',
+    'no intact member exists, so restore a backup, or keep the rest with `kubectl quorate check` as in the runbook QuorateDiskDamaged',
 };
 
 /** Since its start. A member that is being repaired doesn't report the count. */

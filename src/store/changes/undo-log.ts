@@ -6,7 +6,6 @@ import { Key } from '../key.ts';
 import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
 import type { KeyCursor } from '../key-cursor.ts';
 import type { Keyspace } from '../keyspace.ts';
-import { NO_PAGE } from '../../pages/layout.ts';
 
 /** It may run more than once, on forks, so it must change nothing but the keyspace that it gets. */
 type Inverse = (keyspace: Keyspace) => void;
@@ -119,8 +118,8 @@ export class UndoLog {
     return start;
   }
 
-  /** Undoes the changes after a position, the last one first. The log and its journal stay as they are. @param damagedPage has interrupted the last change */
-  revert(keyspace: Keyspace, position = 0, damagedPage = NO_PAGE): void {
+  /** Undoes the changes after a position, the last one first. The log and its journal stay as they are. */
+  revert(keyspace: Keyspace, position = 0): void {
     for (let at = this.length - 1; at >= position; at -= 1) {
       const [step, start = NO_RECORD] = [this.#steps[at], this.#starts[at]];
       keyspace.pace.count(1);
@@ -129,7 +128,6 @@ export class UndoLog {
         keyspace.revertRecord(
           typeof step === 'number' ? this.#unpack(step) : step,
           start === NO_RECORD ? undefined : this.#recordAt(start),
-          damagedPage,
         );
     }
   }

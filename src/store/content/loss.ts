@@ -61,6 +61,8 @@ export function readLoss(database: number, reader: ChangeReader): Loss {
 
 /** It is never undone. The pages below a damaged one stay in use until the member gets a new copy. */
 export function applyLoss(keyspace: Keyspace, loss: Loss): void {
+  // That is the feed of Redis replicas, which then start over.
+  if (keyspace.pages.journal) throw new MalformedBytesError('keys were given up, whose names are unknown');
   const { database, ranges } = loss;
   keyspace.databaseAt(database).tombstones.raiseFloor(keyspace.revision);
   const { roots } = keyspace.databaseAt(database);

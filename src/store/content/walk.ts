@@ -1,6 +1,7 @@
 /**
  * The one walk through a keyspace (rule S33). It checks all pages, and digests keys, values and deadlines, including those that have expired.
- * The digest and the end of a range depend neither on the pages, nor on revisions, nor on the leftovers of sorted sets. Members of different
+ * The digest and the end of a range depend neither on the pages nor on revisions. Of a sorted set's leftovers, which every copy keeps, only the size counts.
+ * Members of different
  * releases compare digests, so changing them takes a feature level.
  */
 import { crc32 } from 'node:zlib';

@@ -142,7 +142,7 @@ test('check waits for a new pass each time, and gives up nothing of intact membe
   for (const turn of [1, 2]) {
     const { code, out } = await run(['check', 'orders']);
     expect([code, out]).toEqual([0, 'orders: all pages are intact, and all members have the same content\n']);
-    expect(ends.add((await cluster.status(await follower()))?.check?.comparedAt).size).toBe(turn);
+    expect(ends.add((await cluster.status(await cluster.leader()))?.check?.comparedAt).size).toBe(turn);
   }
   expect(await run(['check', 'orders', '--give-up-damaged-keys'])).toMatchObject({
     code: 1,

@@ -92,7 +92,7 @@ test.each([1, 2])('an entry that meets a damaged page is undone without a trace 
       cache.damaged.clear();
     } catch (error) {
       if (!(error instanceof PageDamagedError)) throw error;
-      state.drafts.undo(0, error.page);
+      state.drafts.undo(0);
       cache.damaged.clear();
       undone += 1;
       expect({ digest: digestOf(state), dataBytes: state.dataBytes }).toEqual(before);

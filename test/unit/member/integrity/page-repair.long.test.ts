@@ -3,6 +3,8 @@ import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
 import { PAGE_BYTES, seal } from '../../../../src/pages/layout.ts';
+import { path } from '../../../../src/pages/path.ts';
+import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import { describeNode } from '../../../../src/member/describe.ts';
@@ -115,6 +117,15 @@ describe('S32: with other members', () => {
     for (const member of group.members) expect(await group.run(member, 'GET', 'n')).toBe('1');
   });
 
+  test('a pipeline that meets one on the leader keeps its order', async () => {
+    const group = await withCheckpoints(3);
+    const client = new MemberClient(group, present(group.followers()[0], 'of three'));
+    flipBit(present(group.leader(), 'elected'));
+    await client.send('APPEND k7 !', 'SET k20 x');
+    await group.time.advance(2000);
+    expect(client.take()).toEqual([':1501', '+OK']);
+  });
+
   test('the check finds a lost write that no client needs', async () => {
     const group = await withCheckpoints(3);
     const victim = present(group.followers()[0], 'of three');
@@ -223,6 +234,16 @@ describe('S32: giving up', () => {
     for (const member of group.members) expect(statusOf(member)).toMatchObject({ keys: 0, dataBytes: 0, ready: true });
   });
 
+  test('nothing is given up while a member that may be intact is down', async () => {
+    const group = await withCheckpoints(3);
+    const [down, other] = group.followers() as [GroupMember, GroupMember];
+    await group.kill(down);
+    for (const member of [other, present(group.leader(), 'elected')]) flipBit(member);
+    await group.run(other, 'GET', 'k7');
+    await group.time.advance(5000);
+    expect([statusOf(other).damage?.step, await giveUp(group)]).toEqual(['waiting', { ok: false, reason: 'no-lasting-damage' }]);
+  });
+
   test.each([['DEL', 'long'], ['SET', 'long', 'new'], ['FLUSHALL']].map((words) => [words]))(
     '%s ends damage in a value',
     async (words) => {
@@ -261,6 +282,49 @@ describe('S32: a single member', () => {
     expect(statusOf(member).damage).toMatchObject({ step: 'no-intact-member', isStopped: false });
     expect(statusOf(member).damage?.message).toContain(`it holds ${wrong.length} of the keys of database 0, in the slots from`);
     expect(member.fatal).toEqual([]);
+  });
+
+  test('fails deletes beside the damage without opening its data again, and fails only the blocked command that meets it', async () => {
+    const group = await withCheckpoints(1);
+    const member = present(group.members[0], 'of one');
+    flipBit(member);
+    const before = await valuesAt(group, member);
+    const intact = ALL.flatMap((value, key) => (before[key] === value ? [`k${key}`] : []));
+    expect(await group.run(member, 'DEL', ...intact, 'k7')).toMatch(/^ERR the disk/);
+    expect([await valuesAt(group, member), member.logged.includes('pages-reopening')]).toEqual([before, false]);
+    const client = new MemberClient(group, member);
+    await client.send('BLMOVE source k7 LEFT LEFT 0');
+    expect(await group.run(member, 'RPUSH', 'source', 'a')).toBe('1');
+    await group.time.advance(200);
+    expect(client.take()).toEqual([expect.stringContaining('the disk of this member is damaged')]);
+  });
+
+  test('keeps all deadlines if commands fail at a damaged page of them', async () => {
+    const keys = Array.from({ length: 600 }, (_, at) => `key${at}`);
+    const group = await withCheckpoints(1, (each) =>
+      each.run(
+        present(each.leader(), 'elected'),
+        'EVAL',
+        "for n = 1, #KEYS do redis.call('set', KEYS[n], n, 'ex', 1000 + n) end",
+        '600',
+        ...keys,
+      ),
+    );
+    const member = present(group.members[0], 'of one');
+    group.servingOf(member).replica.state.offlineKeyspace.databaseAt(0).deadlines.tree.locateRank(300);
+    member.disk.flipBit(PAGES_FILE, path.at(path.depth).number * PAGE_BYTES + 99, 1);
+    await restart(group, member);
+    const { dataBytes } = statusOf(member);
+    for (const words of [
+      ['EXPIRE', 'key300', '9999'],
+      ['SET', 'key300', 'longer'],
+      ['EXPIRE', 'key0', '1300'],
+      ['DEL', ...keys],
+    ]) {
+      expect(await group.run(member, ...words)).toMatch(words[0] === 'DEL' ? /^(ERR the disk|LOADING)/ : /^ERR the disk/);
+      await group.time.advance(1000);
+      expect(group.servingOf(member).replica.state).toMatchObject({ keysWithDeadline: 600, dataBytes });
+    }
   });
 
   test('writes a damaged page again that is still cached', async () => {
