@@ -158,6 +158,7 @@ export const archiveStatusSchema = z.object({
     'Starting until the archiver has verified the archive, then Archiving or Failing. Stopped while the cluster is hibernated or not created yet.',
   ),
   since: timeField('When the state last changed.'),
+  silentSince: timeField('When the archiver stopped answering in the middle of its start.'),
   message: field(z.string().max(1024).optional(), 'Why the state is not Archiving.'),
   ...recoverableSchema.shape,
 });

@@ -4059,6 +4059,10 @@ spec:
                       description: When the state last changed.
                       type: string
                       format: date-time
+                    silentSince:
+                      description: When the archiver stopped answering in the middle of its start.
+                      type: string
+                      format: date-time
                     message:
                       description: Why the state is not Archiving.
                       type: string

@@ -199,6 +199,7 @@ export interface ClaimDetails {
   readonly growable: boolean | null;
   readonly classMissing: boolean;
   readonly hasDefaultClass?: boolean | undefined;
+  readonly hasProvisioner?: boolean | undefined;
 }
 
 export const UNKNOWN_DETAILS: ClaimDetails = { volume: { kind: 'unknown' }, growable: null, classMissing: false };
@@ -206,7 +207,7 @@ export const UNKNOWN_DETAILS: ClaimDetails = { volume: { kind: 'unknown' }, grow
 export function claimObservation(
   claim: PersistentVolumeClaim,
   cluster: StorageCluster,
-  { volume, growable, classMissing, hasDefaultClass }: ClaimDetails,
+  { volume, growable, classMissing, hasDefaultClass, hasProvisioner }: ClaimDetails,
 ): ClaimObservation {
   const { metadata, spec, status } = claim;
   const owners = metadata.ownerReferences ?? [];
@@ -228,6 +229,7 @@ export function claimObservation(
     growable,
     classMissing,
     hasDefaultClass,
+    hasProvisioner,
     attributesClass: {
       asked: stringAt(spec, 'volumeAttributesClassName'),
       current: stringAt(status, 'currentVolumeAttributesClassName'),

@@ -13,6 +13,7 @@ import { NODES, STORAGE_CLASSES, VOLUMES } from '../../kubernetes/resources.ts';
 import { UNKNOWN_DETAILS } from './objects.ts';
 import type { ClaimDetails } from './objects.ts';
 import type { VolumeObservation } from '../plan/observation.ts';
+import { valueAt } from '../../base/json.ts';
 
 export const VOLUMES_CHECK_INTERVAL_MS = 300_000;
 /** Number of cached claims; when it is reached, the cache is cleared. */
@@ -70,19 +71,20 @@ export async function observeVolumes(
   claims: readonly PersistentVolumeClaim[],
   isSuspect: (claim: PersistentVolumeClaim) => boolean,
   signal: AbortSignal,
-  formerClasses: readonly string[] = [],
+  formerClasses?: readonly string[],
 ): Promise<ReadonlyMap<string, ClaimDetails>> {
   const found = await Promise.all(
     claims.map(async (claim): Promise<readonly [string, ClaimDetails]> => {
       const className = claim.spec?.storageClassName ?? '';
-      const isUnnamed = cluster.spec.storage.storageClassName === undefined && formerClasses.includes(className);
-      const [volume, growable, classMissing, hasDefaultClass] = await Promise.all([
+      const isUnnamed = cluster.spec.storage.storageClassName === undefined && formerClasses?.includes(className) === true;
+      const [volume, growable, classMissing, hasDefaultClass, hasProvisioner] = await Promise.all([
         isHibernating(cluster, claim) ? UNKNOWN_DETAILS.volume : observeVolume(world, claim, isSuspect(claim), signal),
         observeClass(world.api, cluster, claim, signal),
         isClassMissing(world.api, claim, signal),
         isUnnamed ? isDefaultClass(world.api, className, signal) : undefined,
+        formerClasses && provisionsVolumes(world.api, className, signal),
       ]);
-      return [claim.metadata.name, { volume, growable, classMissing, hasDefaultClass }];
+      return [claim.metadata.name, { volume, growable, classMissing, hasDefaultClass, hasProvisioner }];
     }),
   );
   return new Map(found);
@@ -221,6 +223,12 @@ async function isClassMissing(api: ReadOnlyApi, { spec }: PersistentVolumeClaim,
   const name = spec?.storageClassName ?? '';
   if (name === '' || (spec?.volumeName ?? '') !== '') return false;
   return unlessForbidden(false, async () => (await api.find(STORAGE_CLASSES, { namespace: null, name }, { signal })) === null);
+}
+
+async function provisionsVolumes(api: ReadOnlyApi, name: string, signal: AbortSignal): Promise<boolean> {
+  const stored =
+    name === '' ? null : await unlessForbidden(null, () => api.find(STORAGE_CLASSES, { namespace: null, name }, { signal }));
+  return stored !== null && valueAt(stored, 'provisioner') !== 'kubernetes.io/no-provisioner';
 }
 
 async function isDefaultClass(api: ReadOnlyApi, name: string, signal: AbortSignal): Promise<boolean> {

@@ -1,6 +1,6 @@
 /**
  * Decides which template a new pod gets, whether an update, a volume change, scaling, a repair or Kubernetes itself creates it (S8). An
- * untested template goes to one pod. While that pod is on trial, and while the rollout is paused, the StatefulSet holds the previous one.
+ * untested template goes to one pod. While that pod is on trial, and while the rollout is paused or waits, the StatefulSet holds the previous one.
  */
 import { isRejected } from './awaited.ts';
 import { staysBroken } from './broken-pods.ts';
@@ -10,10 +10,12 @@ import { isSteady, outdatedMembers } from './outdated.ts';
 import { NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
+import { upgradeRoomGate } from './upgrade-room.ts';
+import { windowGate } from './windows.ts';
 
 /** Puts the right template into the StatefulSet first, and postpones the concerns whose pods would get the wrong one. */
 export function withTemplateOfNewPods(facts: Facts, concerns: readonly Proposal[], nowMs: number): readonly Proposal[] {
-  const template = planTemplate(facts, nowMs);
+  const template = planTemplate(facts, concerns, nowMs);
   let allowed = newPodsMax(facts, template, nowMs);
   const admitted = concerns.map((concern) => {
     if (!concern.steps.some(createsPod)) return concern;
@@ -49,7 +51,7 @@ function isPodComing({ observation, statefulSet }: Facts, nowMs: number): boolea
   );
 }
 
-function planTemplate(facts: Facts, nowMs: number): Proposal {
+function planTemplate(facts: Facts, concerns: readonly Proposal[], nowMs: number): Proposal {
   const { statefulSet, cluster } = facts;
   if (!statefulSet?.updateRevision || statefulSet.rolledBack !== null) return NOTHING;
   const trial = judgeTrial(facts, nowMs);
@@ -58,7 +60,8 @@ function planTemplate(facts: Facts, nowMs: number): Proposal {
   const reason =
     cluster.spec.update.strategy === 'Paused'
       ? holdWhilePaused(facts, nowMs)
-      : holdForCanary(facts, trial.kind === 'under-way' ? trial.canary : null, nowMs);
+      : (holdForCanary(facts, trial.kind === 'under-way' ? trial.canary : null, nowMs) ??
+        holdWhileWaiting(facts, concerns, nowMs));
   if (reason === null) {
     const because = 'new pods may get the new template';
     return proposal({
@@ -74,6 +77,17 @@ function planTemplate(facts: Facts, nowMs: number): Proposal {
 function holdForCanary(facts: Facts, canary: string | null, nowMs: number): string | null {
   const hasPod = facts.observation.members.some(({ name, pod }) => name === canary && pod !== null);
   return hasPod && (facts.leader !== null || !needsFix(facts, nowMs)) ? `${canary ?? ''} is on trial` : null;
+}
+
+/** This may last for days, in which several pods could be lost at once. A resize needs no window, so the rollout has to say that it waits. */
+function holdWhileWaiting(facts: Facts, concerns: readonly Proposal[], nowMs: number): string | null {
+  if (!isUntested(facts, nowMs) || needsFix(facts, nowMs)) return null;
+  if (upgradeRoomGate(facts) !== null) return 'the volumes have no room for the upgrade';
+  const isWaiting =
+    facts.statefulSet?.heldRevision === undefined
+      ? concerns.some(({ blockedBy }) => blockedBy.some(({ gate }) => gate === 'MaintenanceWindow'))
+      : facts.cluster.spec.update.strategy === 'Rolling' && windowGate(facts.cluster.spec, '', nowMs) !== null;
+  return isWaiting ? 'no maintenance window is open' : null;
 }
 
 function holdWhilePaused(facts: Facts, nowMs: number): string | null {

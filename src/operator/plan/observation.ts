@@ -185,6 +185,8 @@ export interface ClaimObservation {
   readonly classMissing: boolean;
   /** Only checked if the spec has stopped naming its class. */
   readonly hasDefaultClass?: boolean | undefined;
+  /** Whether its class can make another volume; only read during a volume change. */
+  readonly hasProvisioner?: boolean | undefined;
   /** The VolumeAttributesClass in its spec and in its status, and how far the driver is with a change. */
   readonly attributesClass?: Readonly<Record<'asked' | 'current' | 'progress', string | undefined>>;
   /** The user chose the content of its volume: a snapshot or another data source, or a volume by selector. */

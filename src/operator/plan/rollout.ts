@@ -79,12 +79,13 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
     return proposal({ blockedBy: [gate('UpdatePaused', null, message, 'Set spec.update.strategy to Rolling.')] });
   if (spec.update.strategy === 'OnDelete')
     return proposal({ blockedBy: [gate('PodDeletion', null, message, 'Delete their pods one at a time, the leader last.')] });
-  if (facts.statefulSet?.heldRevision !== undefined) return proposal({ activity: updating(outdated) });
-  const resize = planResize(facts, outdated, nowMs);
+  const isHeld = facts.statefulSet?.heldRevision !== undefined;
+  const resize = isHeld ? null : planResize(facts, outdated, nowMs);
   if (resize !== null) return resize;
   // Going back to the previous template is a repair.
   const closed = facts.statefulSet?.rolledBack === null ? windowGate(spec, namesOf(outdated), nowMs) : null;
   if (closed !== null) return proposal({ blockedBy: [closed] });
+  if (isHeld) return proposal({ activity: updating(outdated) });
   // A restart would make a new member copy the data again.
   const voters = outdated.filter((member) => isVoter(facts, member));
   return planRestartOf(facts, outdated, voters);

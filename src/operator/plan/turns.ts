@@ -23,6 +23,13 @@ export function unlessFailedElsewhere({ observation, cluster, statefulSet }: Fac
   const shard = observation.otherShards?.rolledBack ?? null;
   if (shard === null || (observation.statefulSet?.rolledBack ?? null) !== null) return update;
   const revision = observation.shard.status.lastHealthyTemplate?.revision;
+  // It has finished that update, and may still have to move to new volumes.
+  if (
+    revision !== undefined &&
+    revision === statefulSet?.updateRevision &&
+    observation.members.every(({ pod }) => pod === null || pod.revision === revision)
+  )
+    return update;
   // Otherwise, a pod that is deleted for any reason would come back with the failed template.
   if (
     statefulSet?.updateRevision &&

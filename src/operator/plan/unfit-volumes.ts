@@ -55,8 +55,9 @@ export function volumeChangeOf(observation: Observation, configuration: Configur
   const isExtraGone = !hasExtraPod && extra.every(({ name, pod, claim }) => !pod && !(claim && name === record.extraMember));
   const crowded = crowdedMembers(observation, record.spread);
   const hasMoved = isReady && remaining.length === 0 && areHealthy && isExtraGone;
-  // The scheduler may have no better place.
-  const misplaced = hasMoved && misplacedClaims.length < replicas - 1 ? crowded : [];
+  // The scheduler may have no better place. No extra member proves that another volume can be had.
+  const misplaced =
+    hasMoved && misplacedClaims.length < replicas - 1 ? crowded.filter(({ claim }) => claim?.hasProvisioner === true) : [];
   return {
     record,
     unfit,

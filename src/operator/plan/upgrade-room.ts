@@ -10,10 +10,10 @@ import { roundedUp } from './volume-size.ts';
 const OLD_BYTES_PER_DATA_BYTE = 2;
 const FILE_SYSTEM_SHARE = 0.93;
 
-export function upgradeRoomGate({ cluster, shard, observation, statefulSet }: Facts): Gate | null {
+export function upgradeRoomGate({ cluster, observation, statefulSet }: Facts): Gate | null {
   const { version, image } = cluster.spec;
-  // The release of another image is unknown.
-  const mayGetPages = version === undefined ? image !== shard.status.lastHealthyTemplate?.image : !/^0\.[1-4]\./.test(version);
+  // An image without such a tag may be of any release.
+  const mayGetPages = !/(^|:v?)0\.[1-4]\./.test(version ?? image ?? '');
   const [short] = observation.members
     .flatMap((member) => answerOf(member) ?? [])
     .filter(

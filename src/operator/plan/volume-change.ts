@@ -59,7 +59,8 @@ function planEdit(facts: Facts): Proposal | null {
 
 function recordOfEdit(facts: Facts, { claimClass, askedSize }: StatefulSetObservation, isShrunk: boolean): VolumeChangeStatus {
   const { cluster, shard, observation } = facts;
-  const before = shard.status.volumeChange ?? firstRecord(facts);
+  // Only the claim of an extra member shows whether the new class works.
+  const { noRoomFor: _, ...before } = shard.status.volumeChange ?? firstRecord(facts);
   const left = claimClass === null || claimClass === cluster.spec.storage.storageClassName ? [] : [claimClass];
   const extra = memberName(shard, cluster.spec.replicas);
   return {

@@ -25,6 +25,9 @@ export type ArchiveStatuses = Pick<
   'backup' | 'hibernation' | 'restore' | 'restoreInPlace' | 'restoreDrill'
 >;
 
+/** Beyond the time for a copy of the data. */
+const COPYING_MS_MAX = 12 * 3_600_000;
+
 export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): ArchiveStatuses {
   // They concern the whole cluster.
   if (facts.shard.number > 0) return {};
@@ -86,10 +89,15 @@ function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
   if (isStopped) return is('Stopped', stoppedText(facts.shard.status));
   if (report && report.problem !== null) return is('Failing', report.problem);
   if (report?.recoverable) return is('Archiving', null);
-  if (report?.isCopying === true) return is('Starting', COPYING_TEXT);
-  // The previous call was answered, so a silence begins now.
-  if (!report && previous?.message === COPYING_TEXT) return { ...is('Starting', silence ?? null), since: timestampOf(nowMs) };
   const startingMs = previous?.state === 'Starting' ? nowMs - Date.parse(previous.since ?? '') : 0;
+  if (report?.isCopying === true) {
+    const isEndless = startingMs >= COPYING_MS_MAX + copyAllowanceMs(facts.observation.members);
+    // An archiver that is killed during each start always makes progress.
+    return is(isEndless || previous?.state === 'Failing' ? 'Failing' : 'Starting', COPYING_TEXT);
+  }
+  const silentSince = previous?.message === COPYING_TEXT ? timestampOf(nowMs) : previous?.silentSince;
+  if (!report && previous?.state === 'Starting' && nowMs - Date.parse(silentSince ?? '') < ARCHIVER_SILENT_MS_MAX)
+    return { ...is('Starting', silence ?? null), silentSince };
   const isOverdue =
     previous?.state === 'Failing' ||
     startingMs >= (report ? ARCHIVER_STARTING_MS_MAX + copyAllowanceMs(facts.observation.members) : ARCHIVER_SILENT_MS_MAX);

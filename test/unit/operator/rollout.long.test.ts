@@ -101,6 +101,21 @@ describe('a mistake in the template', () => {
     expect(world.status.canary?.member).toBe('orders-shard-0-4');
   });
 
+  test('reaches no pod that is lost while the maintenance window is closed', async () => {
+    const world = await cluster();
+    world.change({ ...TYPO, maintenanceWindows: [{ schedule: '7 7 29 2 *', durationMinutes: 5 }] });
+    await world.writesOf(10);
+    for (const ordinal of [1, 2])
+      world.model.call(
+        'DELETE',
+        `/api/v1/namespaces/${world.objects.all(PODS)[0]?.metadata.namespace}/pods/orders-shard-0-${ordinal}`,
+      );
+    await world.writesOf(20);
+    expect([mistaken(world), world.status.ready, hasGate(world, 'MaintenanceWindow')]).toEqual([0, '3/3', true]);
+    world.change({ maintenanceWindows: null });
+    await settle(world, 'False RolledBack');
+  });
+
   test('reaches no pod while the rollout is paused, and no member moves', async () => {
     const world = await cluster();
     world.change({ ...FAST, ...TYPO, replicas: 5, update: { strategy: 'Paused' } });
@@ -144,21 +159,25 @@ describe('the members end in three zones', () => {
     expect([zones(world), world.status.version]).toEqual([3, '0.1.1']);
   });
 
-  test('after a scale-in has removed the only members of a zone', async () => {
-    const world = await cluster({}, 1);
-    for (const [replicas, unschedulable] of [
-      [3, true],
-      [5, false],
-    ] as const) {
-      world.objects.change(NODES, 'worker-3', { spec: { unschedulable } });
-      world.change({ replicas });
-      await world.untilReady(replicas);
-    }
-    expect(zones(world)).toBe(2);
-    world.change({ replicas: 3 });
-    await settle(world);
-    expect(zones(world)).toBe(3);
-  });
+  test.each([true, false])(
+    'after a scale-in has removed the only members of a zone, if new volumes exist: %s',
+    async (hasClass) => {
+      const world = await cluster({}, 1);
+      for (const [replicas, unschedulable] of [
+        [3, true],
+        [5, false],
+      ] as const) {
+        world.objects.change(NODES, 'worker-3', { spec: { unschedulable } });
+        world.change({ replicas });
+        await world.untilReady(replicas);
+      }
+      expect(zones(world)).toBe(2);
+      if (!hasClass) world.objects.remove(STORAGE_CLASSES, DEFAULT_CLASS);
+      world.change({ replicas: 3 });
+      await settle(world);
+      expect(zones(world)).toBe(hasClass ? 3 : 2);
+    },
+  );
 
   test('unless a zone is closed: then the change ends with a warning', async () => {
     const world = await cluster();
@@ -205,4 +224,13 @@ test('a mistyped class costs no member, blocks no drain, and is not blamed on th
   world.change({ version: '0.1.1', storage: { storageClassName: 'fats' } });
   await world.writesOf(70);
   expect([world.disruptions, drainsAllowed(world), hasGate(world, 'RolledBack')]).toEqual([[], 1, false]);
+});
+
+test('a mistyped class costs no member, even after there was no room for an extra one', async () => {
+  const world = await cluster(cores('3'));
+  world.change(FAST);
+  await until(world, 'no room', () => world.status.volumeChange?.noRoomFor !== undefined);
+  world.change({ storage: { storageClassName: 'fats' } });
+  await world.writesOf(90);
+  expect(classes(world).slice(0, 3)).not.toContain('fats');
 });

@@ -73,7 +73,7 @@ describe('status.backup', () => {
   test.each([
     ['the archiver', copying],
     ['that of another shard', withSecondShard(reporting({ recoverable: {}, directory: null }), copying)],
-  ])('a start of %s may take any time while it makes progress', (_, report) => {
+  ])('a start of %s may take hours while it makes progress', (_, report) => {
     const later = after(after(base.shard.cluster.status, report), report, 9 * HOUR_MS);
     const [unanswered, stuck] = [after(later, refuse('timeout'), 9 * HOUR_MS), after(later, reporting({}), 9 * HOUR_MS)];
     const silent = after(unanswered, refuse('timeout'), 9 * HOUR_MS + ARCHIVER_SILENT_MS_MAX);
@@ -94,6 +94,13 @@ describe('status.backup', () => {
     expect(
       after(base.shard.cluster.status, withSecondShard(first, reporting({ recoverable: {}, isCopying }))).backup?.state,
     ).toBe(state);
+  });
+
+  test('an archiver that dies during each start is failing in the end, and stays so', () => {
+    let status = after(base.shard.cluster.status, copying);
+    for (let hour = 1; hour < 15; hour += 1)
+      status = after(after(status, refuse('no pod'), hour * HOUR_MS), copying, hour * HOUR_MS + 1000);
+    expect(status.backup?.state).toBe('Failing');
   });
 
   test('a reported problem reaches the metrics', async () => {
