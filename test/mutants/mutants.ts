@@ -257,7 +257,7 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M51',
     'src/member/replica.ts',
-    'this.stop();\n        if (isPageError(error)) this.onPagesFailed(error);\n        else this.#events.poisoned(entry.index, error);\n        return;',
+    'this.stop();\n        if (isPageError(error)) this.onPagesFailed(error, entry.index);\n        else this.#events.poisoned(entry.index, error);\n        return;',
     'void error;',
   ),
   one(
@@ -288,8 +288,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M57',
     'src/disk/snapshot-files.ts',
-    'await file.datasync();\n      return await this.#publish(temporaryName, header, fileBytes);',
-    'return await this.#publish(temporaryName, header, fileBytes);',
+    'await file.datasync();\n      return await this.#publish(temporaryName, header, fileBytes, mark);',
+    'return await this.#publish(temporaryName, header, fileBytes, mark);',
   ),
   one(
     'M58',
@@ -456,7 +456,7 @@ export const MUTANTS: readonly Mutant[] = [
     'clock - startedAt < leaseTicks(options)',
     'clock - startedAt < 20 * leaseTicks(options)',
   ),
-  one('M98', leader, 'this.#replica.state.drafts.undo();', ''),
+  one('M98', leader, 'this.#undo();', ''),
   one(
     'M99',
     leader,
