@@ -53,6 +53,8 @@ const FILE_MODE = 0o644;
 
 function volumeWithDefaults(volume: JsonObject): JsonObject {
   if (Object.keys(volume).length === 1) return { ...volume, emptyDir: {} };
+  if (volume['ephemeral'] !== undefined)
+    return withDefaultsAt(volume, { 'ephemeral.volumeClaimTemplate.spec.volumeMode': 'Filesystem' });
   let result = volume;
   for (const source of ['secret', 'configMap', 'projected', 'downwardAPI']) {
     if (valueAt(result, source) !== undefined) result = withDefaultsAt(result, { [`${source}.defaultMode`]: FILE_MODE });

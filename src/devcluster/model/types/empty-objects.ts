@@ -17,7 +17,7 @@ const byKind: Readonly<Record<string, JsonObject>> = {
   'v1 PersistentVolumeClaim': { spec: { resources: {} }, status: {} },
   'v1 Event': { involvedObject: {}, source: {} },
   'events.k8s.io/v1 Event': { regarding: {}, deprecatedSource: {} },
-  'apps/v1 StatefulSet': { spec: { template, updateStrategy: {} }, status: {} },
+  'apps/v1 StatefulSet': { spec: { serviceName: '', template, updateStrategy: {} }, status: {} },
   'apps/v1 Deployment': { spec: { template, strategy: {} }, status: {} },
   'apps/v1 ReplicaSet': { spec: { template }, status: {} },
   'policy/v1 PodDisruptionBudget': { spec: {}, status: {} },
