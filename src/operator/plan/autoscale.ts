@@ -122,7 +122,8 @@ function planRestore(
     const fitsVolume = dataBytesOfVolume(size) / DATA_MEMORY_FRACTION;
     const memory = quantityOf(Math.min(memoryBytes, bytesOf(spec.autoscale?.memoryMax), fitsVolume));
     if (bytesOf(memory) > given) return growing({ memory }, `the memory grows to ${memory}`);
-    const expected = memoryBytes === 0 ? size * DATA_VOLUME_FRACTION : Math.min(mostDataBytesOf(given), dataBytesOfVolume(size));
+    const inMemory = spec.interfaces?.s3?.enabled === true ? given * DATA_MEMORY_FRACTION : mostDataBytesOf(given);
+    const expected = memoryBytes === 0 ? size * DATA_VOLUME_FRACTION : Math.min(inMemory, dataBytesOfVolume(size));
     // The member doesn't have all of that yet.
     if (misfit.dataBytes <= expected || limit < expected * (1 - SIZE_TOLERANCE)) return null;
   }

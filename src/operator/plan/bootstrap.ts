@@ -25,7 +25,9 @@ import { gate, proposal } from './proposal.ts';
 import type { Activity, Proposal } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
 import type { InitialMember, Step } from './step.ts';
-import { problemCodeOf } from './old-releases.ts';
+import { misfitIn, problemCodeOf } from './old-releases.ts';
+import { membersToGrow } from './growth.ts';
+import type { MemberObservation } from './observation.ts';
 
 export const FIRST_EPOCH = 1;
 
@@ -248,12 +250,18 @@ function planNew(facts: Facts): Proposal {
 
 /** The spec may have changed to fix a failed restore, and no rollout runs before the shard exists. */
 function planEmptyRestart(facts: Facts): Proposal | null {
-  const [outdated] = outdatedMembers(facts) ?? [];
+  const { observation, statefulSet } = facts;
+  const problem = observation.archiver?.ok === true ? (observation.archiver.value.problem ?? '') : '';
+  const isTooLarge = (misfitIn(problem) ?? 'objects') !== 'objects';
+  // An empty member measures its volume when it starts. Each new size recreates the StatefulSet.
+  if (isTooLarge && membersToGrow(facts).some(({ claim }) => claim?.growable !== false)) return null;
+  const isOlder = ({ pod }: MemberObservation): boolean => (pod?.createdAtMs ?? Infinity) < (statefulSet?.createdAtMs ?? 0);
+  const outdated = outdatedMembers(facts)?.[0] ?? (isTooLarge ? observation.members.findLast(isOlder) : undefined);
   if (!outdated?.pod) return null;
-  const because = `${outdated.name} is outdated, and has no data yet`;
+  const because = `${outdated.name} started with an earlier spec, and has no data yet`;
   return proposal({
     steps: [{ type: 'delete-broken-pod', member: outdated.name, uid: outdated.pod.uid, because }],
-    activity: { reason: 'Bootstrapping', message: `restarting ${outdated.name} with the current template` },
+    activity: { reason: 'Bootstrapping', message: `restarting ${outdated.name} with the current spec` },
   });
 }
 

@@ -1,5 +1,5 @@
 /** What a cluster needs for an archive that its empty members have refused as too large. */
-import { DATA_VOLUME_FRACTION, memoryBytesFor, volumeBytesMin } from '../../api/sizing.ts';
+import { DATA_MEMORY_FRACTION, DATA_VOLUME_FRACTION, memoryBytesFor, volumeBytesMin } from '../../api/sizing.ts';
 import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
 import { misfitIn } from './old-releases.ts';
 import { roundedUp } from './volume-size.ts';
@@ -15,7 +15,7 @@ export function sizesFor(
   const bytes = dataBytes * MARGIN;
   if ((spec.eviction?.policy ?? 'noeviction') === 'noeviction')
     return { volumeBytes: bytes / DATA_VOLUME_FRACTION, memoryBytes: 0 };
-  const memoryBytes = memoryBytesFor(bytes);
+  const memoryBytes = spec.interfaces?.s3?.enabled === true ? bytes / DATA_MEMORY_FRACTION : memoryBytesFor(bytes);
   return { volumeBytes: MARGIN * volumeBytesMin(bytes), memoryBytes };
 }
 

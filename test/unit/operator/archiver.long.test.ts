@@ -70,6 +70,20 @@ describe('a new cluster with spec.backup', () => {
     expect([model.status.clusterId, container('args.1')]).toEqual([undefined, 'seed']);
   });
 
+  test('gets larger volumes for an archive that does not fit, and its empty member restarts once', async () => {
+    restoring = succeed({ task: 'restore', problem: null });
+    model.sync({ replicas: 1, backup, autoscale: { storageSizeMax: '100Gi' } });
+    await model.until('the archiver exists', () => model.exists(ARCHIVER));
+    restoring = succeed({ task: 'restore', problem: `the data has ${16 * 2 ** 30} bytes, but limits.dataBytesMax is 1000` });
+    const uids = new Set<string>();
+    for (let second = 0; second < 40; second += 1) {
+      for (const { metadata } of model.get('/api/v1/namespaces/shop/pods').items)
+        if (metadata.name === 'orders-shard-0-0') uids.add(metadata.uid);
+      await model.clock.advance(1000);
+    }
+    expect([model.status.members?.[0]?.volumeSize, uids.size]).toEqual(['55Gi', 2]);
+  });
+
   test('starts empty once spec.backup is removed', async () => {
     restoring = refuse('timeout');
     model.sync({ replicas: 1, backup });
