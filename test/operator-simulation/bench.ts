@@ -35,6 +35,7 @@ const RECORDS: ReadonlySet<string> = new Set([
   'generation',
   'bootstrap',
   'retainedVolumes',
+  'volumeChange',
   'replaceRequests',
   'restoreInPlace',
 ]);
