@@ -100,10 +100,10 @@ export function rootsOf(keyspace: Keyspace): readonly Tree[] {
   return [...keyspace.allDatabases.flatMap(({ trees }) => trees), ...keyspace.spaces.stored().map(({ tree }) => tree.records)];
 }
 
-/** The most that the file of a checkpoint takes, without the parts of a long entry. */
+/** The most that the two files of a checkpoint take, without the parts of a long entry. */
 export function checkpointBytesMaxOf({ pages, scripts, allDatabases }: Keyspace): number {
   const slots = allDatabases.reduce((sum, { records }) => sum + Math.min(SLOTS, records.size), 0);
-  return OTHER_BYTES_MAX + Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES;
+  return OTHER_BYTES_MAX + 2 * (Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES);
 }
 
 function encodeRoots({ databases, spaces, pages, featureLevel }: Keyspace): Buffer {

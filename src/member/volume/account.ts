@@ -14,7 +14,6 @@ const MIB = 1024 * KIB;
 
 /** Beside its own segments, the log needs a spare one, and a start needs another one once that is taken. */
 const EXTRA_SEGMENTS = 2;
-const CHECKPOINT_FILES = 2;
 /** The reserve for changes grows with the pages, up to a limit. */
 const RESERVE_SHARE = 1 / 16;
 const GROWING_RESERVE_BYTES_MAX = 1024 * MIB;
@@ -60,7 +59,7 @@ export class VolumeAccount {
     const { disk, pages, log, snapshots, replica } = this.#parts;
     const takenBytes = (): number =>
       (this.#occupiedBytes = pages.occupiedBytes()) + log.diskBytes + log.spareBytes + log.kept.bytes + snapshots.unfinishedBytes;
-    this.#checkpointBytes = CHECKPOINT_FILES * replica.state.checkpointBytesMax;
+    this.#checkpointBytes = replica.state.checkpointBytesMax;
     try {
       const before = takenBytes();
       const { freeBytes, totalBytes } = await disk.space();

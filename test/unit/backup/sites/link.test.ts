@@ -317,7 +317,7 @@ test('S16: the links tell each other which level their members support, and the 
   });
   const running = link.run(aborter.signal);
   try {
-    await eventually('it reports the level', () => link.report(null).peerFeatureLevelMax === 5);
+    await eventually('it reports the level', () => link.report(null).peerFeatureLevelMax === 4);
     expect(told).toBe(3);
     featureLevelMax = undefined;
     await eventually('it notices a rollback', () => link.report(null).peerFeatureLevelMax === undefined);

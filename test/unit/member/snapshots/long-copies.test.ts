@@ -106,6 +106,7 @@ describe.each(PROTOCOL_NAMES)('%s', (protocol) => {
     await absence.group.kill(absence.away);
     await absence.group.start(absence.away);
     await absence.caughtUp();
+    await absence.group.until('it knows the leader', () => Boolean(absence.away.node?.serving?.replica.status.leader));
     expect(await absence.group.run(absence.away, 'GETRANGE', `k${KEYS - 1}`, '0', '1')).toBe('aa');
   });
 });
