@@ -372,6 +372,11 @@
           fieldsType: FieldsV1
           fieldsV1:
             f:status:
+              f:backup:
+                .: {}
+                f:silentSince: {}
+                f:state: {}
+              f:contentComparedAt: {}
               f:volumeChange:
                 .: {}
                 f:askedSize: {}
@@ -448,6 +453,10 @@
         strategy: Rolling
       version: 0.1.0
     status:
+      backup:
+        silentSince: <time>
+        state: Starting
+      contentComparedAt: <time>
       observedGeneration: 0
       volumeChange:
         askedSize: 10Gi

@@ -1079,6 +1079,7 @@
                     f:name: {}
                     f:role: {}
               f:confirmations: {}
+              f:contentComparedAt: {}
               f:featureLevel: {}
               f:generation:
                 .: {}
@@ -1122,6 +1123,16 @@
               f:term: {}
               f:updatedReplicas: {}
               f:version: {}
+              f:volumeChange:
+                .: {}
+                f:formerClasses: {}
+                f:misplacedClaims: {}
+                f:onlySpreads: {}
+                f:spread:
+                  .: {}
+                  f:nodes: {}
+                  f:zones: {}
+                f:volumeSize: {}
           manager: quorate-operator
           operation: Update
           subresource: status
@@ -1172,6 +1183,7 @@
           since: <time>
           state: Armed
           value: a
+      contentComparedAt: <time>
       featureLevel: 1
       generation:
         id: '0000000000000000'
@@ -1207,6 +1219,15 @@
       term: 1
       updatedReplicas: 1
       version: 0.1.0
+      volumeChange:
+        formerClasses: []
+        misplacedClaims:
+          - a
+        onlySpreads: true
+        spread:
+          nodes: 3
+          zones: 0
+        volumeSize: 1Gi
   code: 200
   step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1/status?fieldManager=quorate-operator
   warnings: []
@@ -1276,6 +1297,7 @@
                         f:name: {}
                         f:role: {}
                   f:confirmations: {}
+                  f:contentComparedAt: {}
                   f:featureLevel: {}
                   f:generation:
                     .: {}
@@ -1319,6 +1341,16 @@
                   f:term: {}
                   f:updatedReplicas: {}
                   f:version: {}
+                  f:volumeChange:
+                    .: {}
+                    f:formerClasses: {}
+                    f:misplacedClaims: {}
+                    f:onlySpreads: {}
+                    f:spread:
+                      .: {}
+                      f:nodes: {}
+                      f:zones: {}
+                    f:volumeSize: {}
               manager: quorate-operator
               operation: Update
               subresource: status
@@ -1369,6 +1401,7 @@
               since: <time>
               state: Armed
               value: a
+          contentComparedAt: <time>
           featureLevel: 1
           generation:
             id: '0000000000000000'
@@ -1404,6 +1437,15 @@
           term: 1
           updatedReplicas: 1
           version: 0.1.0
+          volumeChange:
+            formerClasses: []
+            misplacedClaims:
+              - a
+            onlySpreads: true
+            spread:
+              nodes: 3
+              zones: 0
+            volumeSize: 1Gi
       type: MODIFIED
   step: watch /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards?resourceVersion=$first
 - body:
@@ -1478,6 +1520,7 @@
                     f:id: {}
                     f:name: {}
                     f:role: {}
+              f:contentComparedAt: {}
               f:featureLevel: {}
               f:generation:
                 .: {}
@@ -1535,6 +1578,7 @@
           - id: 00000000000000aa
             name: orders-shard-1-0
             role: voter
+      contentComparedAt: <time>
       featureLevel: 1
       generation:
         id: '0000000000000000'
@@ -1615,6 +1659,7 @@
                     f:id: {}
                     f:name: {}
                     f:role: {}
+              f:contentComparedAt: {}
               f:featureLevel: {}
               f:generation:
                 .: {}
@@ -1673,6 +1718,7 @@
           - id: 00000000000000aa
             name: orders-shard-1-0
             role: voter
+      contentComparedAt: <time>
       featureLevel: 1
       generation:
         id: '0000000000000000'
@@ -1779,6 +1825,7 @@
                         f:id: {}
                         f:name: {}
                         f:role: {}
+                  f:contentComparedAt: {}
                   f:featureLevel: {}
                   f:generation:
                     .: {}
@@ -1837,6 +1884,7 @@
               - id: 00000000000000aa
                 name: orders-shard-1-0
                 role: voter
+          contentComparedAt: <time>
           featureLevel: 1
           generation:
             id: '0000000000000000'
@@ -1921,6 +1969,7 @@
                     f:id: {}
                     f:name: {}
                     f:role: {}
+              f:contentComparedAt: {}
               f:featureLevel: {}
               f:generation:
                 .: {}
@@ -1979,6 +2028,7 @@
           - id: 00000000000000aa
             name: orders-shard-1-0
             role: voter
+      contentComparedAt: <time>
       featureLevel: 1
       generation:
         id: '0000000000000000'

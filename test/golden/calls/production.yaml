@@ -24,6 +24,8 @@
   as: merge
   body:
     status:
+      contentComparedAt: '2020-01-01T00:00:00.000Z'
+      backup: { state: Starting, silentSince: '2020-01-01T00:00:00Z' }
       volumeChange:
         formerClasses: []
         volumeSize: 10Gi

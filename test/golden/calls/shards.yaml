@@ -98,6 +98,9 @@
           volumeSize: 1Gi
           message: is terminating
       retainedVolumes: [{ volume: first, member: *member, memberId: *id }]
+      contentComparedAt: '2020-01-01T00:00:00.000Z'
+      volumeChange:
+        { formerClasses: [], volumeSize: 1Gi, spread: { nodes: 3, zones: 0 }, misplacedClaims: [a], onlySpreads: true }
       lastHealthyTemplate: { revision: orders-shard-1-a, image: 'quorate:0.1.0' }
       confirmations: [{ annotation: quorate.io/lost-shards, value: a, shard: 1, state: Armed, since: *time }]
       blockedBy: [{ gate: CaughtUp, member: *member, since: *time, message: not yet, unblock: wait }]
@@ -119,6 +122,7 @@
       bootstrap: null
       placementWarning: null
       canary: null
+      volumeChange: null
       confirmations: null
 - PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageshards/orders-shard-1?fieldManager=quorate-operator
   as: merge
