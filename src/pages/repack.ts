@@ -83,7 +83,7 @@ function takes(leaf: Page, recordBytes: number): boolean {
   return liveBytesOf(leaf, LEAF_SLOT_BYTES) < FILLED_BYTES && leafHasRoom(leaf, recordBytes);
 }
 
-/** Joins the branch at this index with the one before it. False if they don't fit into one. @throws PageDamagedError, and nothing has changed */
+/** Merges this branch with its left neighbour. Returns false if they don't fit into one page. @throws PageDamagedError before any change */
 export function joinBranches(pages: Pages, parent: Page, at: number): boolean {
   const [left, right] = [childAt(parent, at - 1), childAt(parent, at)];
   const moved = childrenOf(show(pages, right)).map((child, index) =>

@@ -25,7 +25,11 @@ export class ContentDigests {
     );
   }
 
-  /** Call this after an entry with announcements. Those of a pass name a range, and have the members' digest of the one before. @throws MalformedBytesError */
+  /**
+   * Call this after each entry that has announcements. A check entry names the next range, and carries the members' digest of the previous range.
+   *
+   * @throws MalformedBytesError if our digest differs
+   */
   async afterEntry(index: number): Promise<void> {
     const { pages, offlineKeyspace, announcements, stateHash } = this.#state;
     const note = checkNoteIn(announcements);

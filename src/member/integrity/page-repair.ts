@@ -1,6 +1,7 @@
 /**
  * Rule S32: a member with damaged pages closes its log, and gets a snapshot from another member. The vote and the log stay, and so does the
- * checkpoint until that snapshot is durable. Without room for both, the checkpoint goes once a whole snapshot has arrived on trial.
+ * checkpoint until that snapshot is durable. If the volume can't hold both, the member first receives a snapshot without storing it,
+ * and deletes its checkpoint only if that transfer completes.
  *
  * A member that has discarded its outdated data to make room for a snapshot (rule S17) gets that in the same way.
  */

@@ -15,6 +15,8 @@ const WORKING_SHARE = 1 / 10;
 const PAUSE_MS_MIN = 10;
 /** A stall of the process or the disk would otherwise be followed by a much longer pause, with the fork held. */
 const PAUSE_MS_MAX = 1000;
+/** After this long, a range ignores `bytesPerSecond`, because its fork keeps the file from shrinking. */
+const PACED_MS_MAX = 20_000;
 /** Each holds a fork. */
 const RANGES_WAITING_MAX = 3;
 
@@ -83,9 +85,10 @@ export class RangeWalker {
       },
     });
     let [sinceMs, readBytes] = [clock.monotonicMs(), 0];
+    const pacedUntilMs = isUrgent ? -Infinity : sinceMs + PACED_MS_MAX;
     const walked = await readSlowly(fork.pages, reading, async (bytes) => {
       found.pageBytes += PAGE_BYTES;
-      readBytes += isUrgent ? 0 : bytes;
+      readBytes += sinceMs < pacedUntilMs ? bytes : 0;
       const workedMs = clock.monotonicMs() - sinceMs;
       const pauseMs = Math.max(
         Math.min(PAUSE_MS_MAX, workedMs / WORKING_SHARE - workedMs),

@@ -67,7 +67,7 @@ export class Tidier {
     this.#samples = [...this.#samples.slice(-SAMPLED_SECONDS), pages.store.retiredCount - this.#movedCount];
     if (this.#isRunning || this.#isHeldUp) return;
     const isLong =
-      pages.store.allocator.end * PAGE_BYTES > Math.min(account.fileBytesMax, this.#wantedFileBytes + this.#gainBytes / 2);
+      pages.store.allocator.end * PAGE_BYTES > Math.min(account.fileBytesMax, this.#wantedFileBytes + this.#gainBytes / 4);
     // The pages at the end may only wait for a checkpoint.
     if (isLong && (account.replacedBytes > this.#gainBytes / 2 || pages.ownEnd < pages.store.allocator.end)) keeper.save();
     const mustMove = isLong && pages.ownEnd * PAGE_BYTES > this.#wantedFileBytes && account.pageRoomBytes >= account.stepBytes;
@@ -81,6 +81,7 @@ export class Tidier {
     return account.copiesBytes + foreignBytes > this.#gainBytes / 4;
   }
 
+  /** All that the file may waste: half as room for changes, a quarter before it counts as long, and a quarter in leaves. */
   get #gainBytes(): number {
     const { reserveBytes, liveBytes } = this.#parts.account;
     return Math.max(reserveBytes, GAIN_SHARE * liveBytes);
@@ -97,8 +98,8 @@ export class Tidier {
   get #isSparse(): boolean {
     const { account, replica } = this.#parts;
     const { slackBytes, releasedBytes } = replica.state.pages.looseness;
-    if (slackBytes < Math.max(this.#gainBytes / 2, SLACK_SHARE * account.liveBytes)) return false;
-    return releasedBytes >= this.#gainBytes / 2 || account.isFull;
+    if (slackBytes < Math.max(this.#gainBytes / 4, SLACK_SHARE * account.liveBytes)) return false;
+    return releasedBytes >= this.#gainBytes / 4 || account.isFull;
   }
 
   async #run(state: StateMachine): Promise<void> {

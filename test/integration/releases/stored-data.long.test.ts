@@ -188,6 +188,9 @@ describe.each(['0.3.0', '0.4.0', '0.5.0'] as const)('of release %s', (release) =
     // A standby of 0.3.0 has no S3 objects.
     const read = () => (release === '0.3.0' ? readContents(first, level, 's3') : readContents(first, level));
     await start(first);
+    // With a checkpoint, it is also ready during its election.
+    await cluster.leader();
+    await start();
     expect(await read()).toEqual(last);
     await expect(writeRedis(first, [['SET', 'a', 1]])).rejects.toThrow('READONLY');
     const program = buildProgram();

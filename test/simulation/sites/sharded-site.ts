@@ -28,7 +28,7 @@ export async function reconcile(world: TwoSites, site: Site, shards: number): Pr
       number,
       members,
       report: isAwaited ? null : report,
-      dataBytesMax: world.limits.dataBytesMax ?? Infinity,
+      dataBytesMax: world.limits.dataBytesMax,
       featureLevel: 4,
       isSettled: true,
     };

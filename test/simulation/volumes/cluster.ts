@@ -141,7 +141,7 @@ export class VolumeCluster extends ScriptedCluster implements Target {
       const space = `${name}: file of pages ${mib(this.pagesBytes(name))} MiB, free ${mib(capacityBytes - (disk?.usedBytes ?? 0))}`;
       if (!node?.serving) return `${space}, not serving`;
       const { state, status, appliedIndex } = node.serving.replica;
-      return `${space}, data ${mib(state.dataBytes)}, ${status.role}, applied ${appliedIndex}, ready ${node.readiness().ready}`;
+      return `${space}, data ${mib(state.dataBytes)}, ${status.role}, applied ${appliedIndex}, ready ${node.readiness().ready}, pages ${JSON.stringify({ ...state.pages.counts, ...state.pages.looseness })}`;
     });
   }
 
