@@ -3,15 +3,15 @@ import type { FileHandle } from 'node:fs/promises';
 import type { RespConnection } from '../redis/client/connection.ts';
 import type { ReceivedReply } from '../redis/client/reply-parser.ts';
 import { formOfDump, inDialect } from '../redis/rdb/convert-dump.ts';
-import { Crc64 } from '../redis/rdb/crc64.ts';
 import { librariesOfDump } from '../redis/rdb/functions.ts';
-import { PIECE_BYTES, RdbOutput } from '../redis/rdb/output.ts';
+import { RdbOutput } from '../redis/rdb/output.ts';
 import type { Words } from '../redis/rdb/restore.ts';
 import { END_OF_FILE, signatureOf, writeDatabase, writeKey, writeStart } from '../redis/rdb/write-file.ts';
 import type { RdbContent } from '../redis/rdb/write-file.ts';
 import { MODULE_TYPE, RDB_VERSION } from '../redis/rdb/write-value.ts';
 import { CommandError, EXIT_FAILED } from '../system/command.ts';
 import { scratchPages } from '../disk/scratch-pages.ts';
+import { sealRdbFile } from './seal-rdb-file.ts';
 
 /** The values of this many keys are in memory at once. */
 const KEYS_PER_SCAN = 100;
@@ -44,7 +44,7 @@ export async function exportKeyByKey(
     }
   }
   for (const piece of out.byte(END_OF_FILE).take()) await file.writeFile(piece);
-  await finish(file, version);
+  await sealRdbFile(file, signatureOf(version));
 }
 
 /** False after the last database. */
@@ -86,15 +86,4 @@ async function* keysOf(connection: RespConnection): AsyncGenerator<DumpedKey, vo
     }
     cursor = bytesOf(next).toString();
   } while (cursor !== '0');
-}
-
-/** Only now is the version known, and the checksum covers it. */
-async function finish(file: FileHandle, version: number): Promise<void> {
-  const [signature, checksum, buffer] = [signatureOf(version), new Crc64(), Buffer.alloc(PIECE_BYTES)];
-  await file.write(signature, 0, signature.length, 0);
-  for (let position = 0, bytesRead = 1; bytesRead > 0; position += bytesRead) {
-    ({ bytesRead } = await file.read({ buffer, position }));
-    checksum.update(buffer.subarray(0, bytesRead));
-  }
-  await file.writeFile(checksum.digest());
 }

@@ -7,7 +7,6 @@ import { encodeCommand } from '../redis/client/reply-parser.ts';
 import { connectAndAuthenticate } from '../redis/client/server.ts';
 import type { HandshakeOptions, RedisServer } from '../redis/client/server.ts';
 import { RdbParser } from '../redis/rdb/parser.ts';
-import { rdbFile } from '../redis/rdb/write-file.ts';
 import type { RdbContent } from '../redis/rdb/write-file.ts';
 import type { Dialect } from '../redis/rdb/write-value.ts';
 import { SEVERAL_SHARDS } from '../redis/replication/replicas.ts';
@@ -17,6 +16,10 @@ import { countStreamed } from '../system/garbage.ts';
 import { exportKeyByKey } from './export-by-key.ts';
 import { fileReader } from './rdb-file.ts';
 import { ReplicationStream } from './replication-stream.ts';
+import { exportCopy, LATE_SIGNATURE } from '../redis/replication/export-copy.ts';
+import { CHECKSUM_BYTES, sealRdbFile, SIGNATURE_BYTES } from './seal-rdb-file.ts';
+import { signatureOf } from '../redis/rdb/write-file.ts';
+import { RDB_VERSION } from '../redis/rdb/write-value.ts';
 
 /** A member sends something every second. */
 const SILENCE_MS_MAX = 60_000;
@@ -47,8 +50,8 @@ export async function createRdbFile(path: string, write: (file: FileHandle) => P
   const file = await open(part, 'wx+', 0o600);
   try {
     await write(file);
+    const exported = await applyLateSignature(file, await verify(part));
     await file.datasync();
-    const exported = await verify(part);
     await rename(part, path);
     await openNodeDisk(dirname(path)).syncFolder('');
     return exported;
@@ -63,7 +66,7 @@ async function verify(path: string): Promise<Exported> {
   let [keys, jsonKeys, libraries, format] = [0, 0, 0, ''];
   for (let chunk = await read(); chunk !== null; chunk = await read()) {
     countStreamed(chunk.length);
-    format ||= chunk.toString('latin1', 0, 9);
+    format ||= chunk.toString('latin1', 0, SIGNATURE_BYTES);
     parser.push(chunk);
     for (let event = parser.next(); event !== null; event = parser.next()) {
       if (event.type === 'key') keys += 1;
@@ -75,8 +78,19 @@ async function verify(path: string): Promise<Exported> {
   return { keys, jsonKeys, libraries, format, fileBytes: parser.position };
 }
 
+/** If a signature follows the checksum (export-copy.ts), this moves it to the start of the file. */
+async function applyLateSignature(file: FileHandle, verified: Exported): Promise<Exported> {
+  const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(SIGNATURE_BYTES), position: verified.fileBytes });
+  if (bytesRead === 0) return verified;
+  if (!Object.values(RDB_VERSION).some((version) => signatureOf(version).equals(buffer)))
+    throw new Error('the data ends with an unknown RDB version; nothing was saved');
+  await file.truncate(verified.fileBytes - CHECKSUM_BYTES);
+  await sealRdbFile(file, buffer);
+  return { ...verified, format: buffer.toString('latin1') };
+}
+
 export async function exportState(state: StateMachine, format: ExportFormat, file: FileHandle): Promise<void> {
-  for (const piece of rdbFile(state.offlineKeyspace, { ...format, hasKeys: true, hasFunctions: true }))
+  for (const piece of exportCopy(state.offlineKeyspace, { ...format, hasKeys: true, hasFunctions: true }))
     if (piece.length > 0) await file.writeFile(piece);
 }
 
@@ -119,7 +133,11 @@ async function receiveCopy(
   const silence = setTimeout(() => stream.destroy(new Error(`no data for ${SILENCE_MS_MAX / 1000} s`)), SILENCE_MS_MAX);
   const authentication = password === null ? [] : [['AUTH', user ?? 'default', password]];
   const content = format.omitsJson === true ? 'rdb-only-without-json' : 'rdb-only';
-  const commands = [...authentication, ['REPLCONF', 'capa', 'eof', content, '1', ...VERSION_OPTIONS[format.dialect]], ['SYNC']];
+  const commands = [
+    ...authentication,
+    ['REPLCONF', 'capa', 'eof', 'capa', LATE_SIGNATURE, content, '1', ...VERSION_OPTIONS[format.dialect]],
+    ['SYNC'],
+  ];
   stream.write(Buffer.concat(commands.map(encodeCommand)));
   try {
     for await (const chunk of stream as AsyncIterable<Buffer>) {

@@ -5,7 +5,6 @@ import type { Clock } from '../../base/clock.ts';
 import { optionAt, integerAt } from '../../store/arguments.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { rdbFile } from '../rdb/write-file.ts';
-import type { RdbContent } from '../rdb/write-file.ts';
 import { RespParser } from '../resp/parser.ts';
 import type { Feed, FeedReader } from './feed.ts';
 import { REPLICA_INPUT_BYTES_MAX, REPLICA_SILENCE_MS_MAX } from './limits.ts';
@@ -14,6 +13,8 @@ import { errorMessage } from '../../base/error-message.ts';
 import { Spool } from './spool.ts';
 import type { SpoolDisk } from './spool.ts';
 import { longScan } from '../../pages/long-scan.ts';
+import { exportCopy } from './export-copy.ts';
+import type { CopyContent } from './export-copy.ts';
 
 /** Ends a connection's session. Resolves with its socket once earlier replies are sent; further input goes to `onInput`. */
 export type TakeOver = (onInput: (bytes: Buffer) => void) => Promise<Socket>;
@@ -93,18 +94,19 @@ export class ReplicaLink implements FeedReader {
    *
    * @param endMark 40 characters; null if the replica needs the length first, for which the file is encoded twice
    */
-  async spoolCopy(keyspace: Keyspace, content: RdbContent, endMark: string | null): Promise<void> {
+  async spoolCopy(keyspace: Keyspace, content: CopyContent, endMark: string | null): Promise<void> {
     const end = (): void => this.close('the disk has no room for the data that writes have replaced');
     const release = this.#parts.holders.addReader(end);
+    const encode = content.hasLateSignature === true ? exportCopy : rdbFile;
     try {
       let length = 0;
-      for await (const piece of endMark === null ? longScan(keyspace.pages, rdbFile(keyspace, content)) : []) {
+      for await (const piece of endMark === null ? longScan(keyspace.pages, encode(keyspace, content)) : []) {
         length += piece.length;
         await nextTurn();
         if (this.#isClosed) return;
       }
       let start: string | null = endMark === null ? `$${length}\r\n` : `$EOF:${endMark}\r\n`;
-      for await (const piece of longScan(keyspace.pages, rdbFile(keyspace, content))) {
+      for await (const piece of longScan(keyspace.pages, encode(keyspace, content))) {
         if (piece.length > 0) {
           if (start !== null) await this.#copy.add(Buffer.from(start));
           start = null;

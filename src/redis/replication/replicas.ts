@@ -8,13 +8,13 @@ import type { Log } from '../../member/log.ts';
 import type { RunningMember } from '../../member/running-member.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
-import type { RdbContent } from '../rdb/write-file.ts';
 import { CommittedEntries } from './committed-entries.ts';
 import { Feed } from './feed.ts';
 import { backlogBytesMax, PING_MS, REPLICAS_MAX, RESUME_MS_MAX, SPOOLED_PER_DATA_BYTE } from './limits.ts';
 import { ReplicaLink } from './replica-link.ts';
 import type { TakeOver } from './replica-link.ts';
 import type { SpoolDisk } from './spool.ts';
+import type { CopyContent } from './export-copy.ts';
 
 const ID_DIGITS = 40;
 
@@ -32,7 +32,7 @@ const SHARDED = errorReply(
 export interface SyncRequest {
   /** `host:port`, with the port on which the replica listens if it has said so. */
   readonly address: string;
-  readonly content: RdbContent;
+  readonly content: CopyContent;
   readonly knowsEndMark: boolean;
   /** It wants no commands after the copy. */
   readonly isCopyOnly: boolean;

@@ -7,6 +7,7 @@ import { NOT_READY } from '../replication/replicas.ts';
 import type { ClientState } from '../sessions/client-state.ts';
 import { ADMIN_FLAGS, localCommand, NOT_AN_INTEGER, parseInteger, SYNTAX_ERROR } from './local-command.ts';
 import type { Handler, LocalCommand, LocalContext } from './local-command.ts';
+import { LATE_SIGNATURE } from '../replication/export-copy.ts';
 
 /** For commands that wait for other servers or for the disk. */
 export const NOT_IN_TRANSACTION = errorReply('ERR Command not allowed inside a transaction');
@@ -23,6 +24,7 @@ class ReplicaOptions {
   hasKeys = true;
   hasFunctions = true;
   omitsJson = false;
+  hasLateSignature = false;
   /** Only Valkey tells its version. */
   dialect: Dialect = 'redis';
 }
@@ -42,6 +44,7 @@ function setOption(options: ReplicaOptions, name: string, word: Buffer): Reply |
       return number === null ? NOT_AN_INTEGER : null;
     case 'capa':
       options.knowsEndMark ||= text === 'eof';
+      options.hasLateSignature ||= text === LATE_SIGNATURE;
       return null;
     case 'version':
       options.dialect = dialectOfValkey(text);
