@@ -87,7 +87,7 @@ function memoryFields({ registry: { memory } }: SessionEnvironment, facts: NodeF
   return [
     ...withHuman('used_memory', dataBytes),
     ...withHuman('used_memory_rss', rss),
-    ...withHuman('used_memory_peak', Math.max(dataBytes, allocated, process.resourceUsage().maxRSS * 1024)),
+    ...withHuman('used_memory_peak', Math.max(rss, process.resourceUsage().maxRSS * 1024)),
     ['used_memory_overhead', 0],
     ['used_memory_dataset', dataBytes],
     ['used_memory_dataset_perc', '100.00%'],
