@@ -40,10 +40,15 @@ export function readRegisters(bytes: Buffer): Registers | null {
   return isDense(bytes) ? readDense(bytes) : readSparse(bytes);
 }
 
+/** Three bytes of the dense form hold four registers. */
+function fourAt(bytes: Buffer, at: number): number {
+  return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16);
+}
+
 function readDense(bytes: Buffer): Registers {
   const registers = noRegisters();
   for (let at = 0, from = HEADER_BYTES; at < REGISTERS; at += 4, from += 3) {
-    const four = bytes.readUIntLE(from, 3);
+    const four = fourAt(bytes, from);
     for (let part = 0; part < 4; part += 1) registers[at + part] = (four >>> (part * REGISTER_BITS)) & 63;
   }
   return registers;
@@ -51,6 +56,14 @@ function readDense(bytes: Buffer): Registers {
 
 function readSparse(bytes: Buffer): Registers | null {
   const registers = noRegisters();
+  const isValid = forEachRun(bytes, (value, start, end) => {
+    for (let at = start; at < end; at += 1) registers[at] = value;
+  });
+  return isValid ? registers : null;
+}
+
+/** Visits the runs of the sparse form whose value isn't 0. Returns whether all runs add up to the number of registers. */
+function forEachRun(bytes: Buffer, visit: (value: number, start: number, end: number) => void): boolean {
   let next = 0;
   for (let at = HEADER_BYTES; at < bytes.length; at += 1) {
     const byte = bytes[at] ?? 0;
@@ -60,12 +73,12 @@ function readSparse(bytes: Buffer): Registers | null {
       next += (((byte & 0x3f) << 8) | (bytes[at] ?? 0)) + 1;
     } else {
       const end = next + (byte & 3) + 1;
-      if (end > REGISTERS) return null;
-      registers.fill(((byte >>> 2) & 31) + 1, next, end);
+      if (end > REGISTERS) return false;
+      visit(((byte >>> 2) & 31) + 1, next, end);
       next = end;
     }
   }
-  return next === REGISTERS ? registers : null;
+  return next === REGISTERS;
 }
 
 /** @param before the value whose header is kept, if there is one */
@@ -108,16 +121,37 @@ function denseBody(registers: Registers): Buffer {
   return body;
 }
 
-/** Returns whether a register has changed, and so has the estimate. */
-export function addElement(registers: Registers, element: Buffer): boolean {
+/** The register that an element belongs to, and the value that it raises that register to. */
+function observe(element: Buffer): { readonly register: number; readonly value: number } {
   const { low, high } = murmur64(element);
   const register = low & (REGISTERS - 1);
   // The number of zeros after the bits that choose the register, plus one.
   const rest = (low >>> 14) | (high << 18);
   const zeros = rest === 0 ? 32 + trailingZeros((high >>> 14) | (1 << 18)) : trailingZeros(rest);
-  if ((registers[register] ?? 0) > zeros) return false;
-  registers[register] = zeros + 1;
+  return { register, value: zeros + 1 };
+}
+
+/** Returns whether a register has changed, and so has the estimate. */
+export function addElement(registers: Registers, element: Buffer): boolean {
+  const { register, value } = observe(element);
+  if ((registers[register] ?? 0) >= value) return false;
+  registers[register] = value;
   return true;
+}
+
+/** Adds elements to a copy of the dense form, without decoding the other registers. Returns the same buffer if nothing changes. */
+export function denseWith(before: Buffer, elements: readonly Buffer[]): Buffer {
+  let bytes = before;
+  for (const element of elements) {
+    const { register, value } = observe(element);
+    const [at, shift] = [HEADER_BYTES + 3 * (register >>> 2), (register & 3) * REGISTER_BITS];
+    const four = fourAt(bytes, at);
+    if (((four >>> shift) & 63) >= value) continue;
+    if (bytes === before) bytes = Buffer.from(before);
+    bytes.writeUIntLE((four & ~(63 << shift)) | (value << shift), at, 3);
+    bytes[OUTDATED_AT] = (bytes[OUTDATED_AT] ?? 0) | OUTDATED;
+  }
+  return bytes;
 }
 
 function trailingZeros(bits: number): number {
@@ -132,10 +166,40 @@ export function mergeRegisters(into: Registers, from: Registers): void {
 const LARGEST = 50;
 const ALPHA = 0.7213475204444817;
 
-/** The estimate, as in "New cardinality estimation algorithms for HyperLogLog sketches" by Otmar Ertl. */
+/** How many registers have each value. All estimates share it, because allocating it takes longer than counting a small sketch. */
+const counts = new Int32Array(64);
+
+function count(value: number, registers: number): void {
+  counts[value] = (counts[value] ?? 0) + registers;
+}
+
+function countRun(value: number, start: number, end: number): void {
+  count(value, end - start);
+  count(0, start - end);
+}
+
 export function estimate(registers: Registers): number {
-  const counts = new Uint32Array(64);
-  for (const value of registers) counts[value] = (counts[value] ?? 0) + 1;
+  counts.fill(0);
+  for (let at = 0; at < REGISTERS; at += 1) count(registers[at] ?? 0, 1);
+  return estimateOfCounts();
+}
+
+/** Like `estimate`, straight from the stored bytes. Returns null if they are corrupted. */
+export function estimateStored(bytes: Buffer): number | null {
+  counts.fill(0);
+  if (!isDense(bytes)) {
+    count(0, REGISTERS);
+    return forEachRun(bytes, countRun) ? estimateOfCounts() : null;
+  }
+  for (let at = HEADER_BYTES; at < DENSE_BYTES; at += 3) {
+    const four = fourAt(bytes, at);
+    for (let part = 0; part < 4; part += 1) count((four >>> (part * REGISTER_BITS)) & 63, 1);
+  }
+  return estimateOfCounts();
+}
+
+/** As in "New cardinality estimation algorithms for HyperLogLog sketches" by Otmar Ertl. */
+function estimateOfCounts(): number {
   let z = REGISTERS * tau((REGISTERS - (counts[LARGEST + 1] ?? 0)) / REGISTERS);
   for (let value = LARGEST; value >= 1; value -= 1) z = (z + (counts[value] ?? 0)) / 2;
   z += REGISTERS * sigma((counts[0] ?? 0) / REGISTERS);

@@ -15,6 +15,8 @@ import {
   noRegisters,
   readRegisters,
   writeRegisters,
+  denseWith,
+  estimateStored,
 } from './hyperloglog-registers.ts';
 import type { Registers } from './hyperloglog-registers.ts';
 import type { Key } from '../../store/key.ts';
@@ -25,19 +27,21 @@ import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 const NOT_A_HYPERLOGLOG = errorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const CORRUPTED = errorReply('INVALIDOBJ Corrupted HLL object detected');
 
-interface Sketch {
-  /** Null if the key doesn't exist. */
-  readonly bytes: Buffer | null;
-  readonly registers: Registers;
+/** The bytes of a sketch, null if the key doesn't exist, or the error to reply. */
+function sketchAt(view: KeyspaceView, key: Key): Buffer | null | Reply {
+  const entry = view.find(key);
+  if (!entry) return null;
+  const bytes = entry.length <= DENSE_BYTES ? view.partOf(entry.string, 0, entry.length) : Buffer.alloc(0);
+  return isHyperLogLog(bytes) ? bytes : NOT_A_HYPERLOGLOG;
 }
 
-function sketchAt(view: KeyspaceView, key: Key): Sketch | Reply {
-  const entry = view.find(key);
-  if (!entry) return { bytes: null, registers: noRegisters() };
-  const bytes = entry.length <= DENSE_BYTES ? view.partOf(entry.string, 0, entry.length) : Buffer.alloc(0);
-  if (!isHyperLogLog(bytes)) return NOT_A_HYPERLOGLOG;
-  const registers = readRegisters(bytes);
-  return registers ? { bytes, registers } : CORRUPTED;
+/** Returns the same buffer if nothing changes, and null if the sketch is corrupted. */
+function withElements(bytes: Buffer | null, elements: readonly Buffer[]): Buffer | null {
+  if (bytes && isDense(bytes)) return denseWith(bytes, elements);
+  const registers = bytes ? readRegisters(bytes) : noRegisters();
+  if (!registers) return null;
+  const changes = elements.filter((element) => addElement(registers, element)).length;
+  return bytes && changes === 0 ? bytes : writeRegisters(registers, bytes);
 }
 
 /** Writes only the bytes that differ, so that the log doesn't get the whole sketch. */
@@ -51,13 +55,12 @@ function patched(writer: KeyspaceWriter, value: StringValue, before: Buffer, aft
 function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return growingWrite((writer) => {
-    const sketch = sketchAt(writer, key);
-    if ('type' in sketch) return sketch;
-    const { bytes, registers } = sketch;
-    const changes = command.slice(2).filter((element) => addElement(registers, element)).length;
-    if (bytes && changes === 0) return integerReply(0);
+    const bytes = sketchAt(writer, key);
+    if (bytes && 'type' in bytes) return bytes;
+    const changed = withElements(bytes, command.slice(2));
+    if (!changed) return CORRUPTED;
+    if (changed === bytes) return integerReply(0);
     if (!writer.budget.spendGeneratedBytes(DENSE_BYTES)) return writer.budget.noRoomForResult;
-    const changed = writeRegisters(registers, bytes, bytes !== null && isDense(bytes));
     const current = writer.find(key);
     const value =
       current && bytes?.length === DENSE_BYTES && changed.length === DENSE_BYTES
@@ -71,6 +74,7 @@ function parsePfadd(command: CommandArguments, keys: readonly Key[]): Action {
 
 /** Merging a sketch takes about as long as copying this many elements. */
 const ELEMENTS_PER_SKETCH = 128;
+const ELEMENTS_PER_COUNT = 16;
 
 /** The registers of all keys together, or the error to reply. */
 function merged(view: KeyspaceView, keys: readonly Key[]): { readonly registers: Registers; readonly isDense: boolean } | Reply {
@@ -78,16 +82,28 @@ function merged(view: KeyspaceView, keys: readonly Key[]): { readonly registers:
   const registers = noRegisters();
   let hasDense = false;
   for (const key of keys) {
-    const sketch = sketchAt(view, key);
-    if ('type' in sketch) return sketch;
-    hasDense ||= sketch.bytes !== null && isDense(sketch.bytes);
-    mergeRegisters(registers, sketch.registers);
+    const bytes = sketchAt(view, key);
+    if (!bytes) continue;
+    if ('type' in bytes) return bytes;
+    const own = readRegisters(bytes);
+    if (!own) return CORRUPTED;
+    hasDense ||= isDense(bytes);
+    mergeRegisters(registers, own);
   }
   return { registers, isDense: hasDense };
 }
 
+function countOne(view: KeyspaceView, key: Key): Reply {
+  if (!view.budget.spendElements(view.budget.isFormat2 ? ELEMENTS_PER_SKETCH : ELEMENTS_PER_COUNT)) return ELEMENTS_EXCEEDED;
+  const bytes = sketchAt(view, key);
+  if (bytes && 'type' in bytes) return bytes;
+  const count = bytes ? estimateStored(bytes) : 0;
+  return count === null ? CORRUPTED : integerReply(count);
+}
+
 function parsePfcount(_command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
+    if (keys.length === 1) return countOne(view, keyAt(keys, 0));
     const all = merged(view, keys);
     return 'type' in all ? all : integerReply(estimate(all.registers));
   });
