@@ -15,7 +15,7 @@ import {
 } from './limits.ts';
 import { BYTES_PER_ELEMENT } from './pace.ts';
 import { ReplyBudget } from './reply-budget.ts';
-import { OUT_OF_MEMORY, TOO_MANY_CHANGES, TOO_MANY_MESSAGES } from './errors.ts';
+import { OUT_OF_MEMORY, TOO_MANY_CHANGES, TOO_MANY_MESSAGES, NO_MEMORY_FOR_VALUE } from './errors.ts';
 
 /** A script or function with its arguments. */
 export interface Program {
@@ -30,8 +30,9 @@ export interface Budget {
   /** A script of such an entry has called it. */
   readonly isInScript: boolean;
   readonly valueBytesMax: number;
-  /** The reply if `spendGeneratedBytes` or `spendAnnouncedBytes` fails. */
+  /** The reply after `spendGeneratedBytes`, `hasRoom` or `hasMemory` has failed. It names the limit that was reached. */
   readonly noRoomForResult: Reply;
+  /** The reply if `spendAnnouncedBytes` fails. */
   readonly noRoomForMessage: Reply;
   /** A command that would collect more items before it builds its reply must reply REPLY_TOO_LONG. */
   readonly collectedItemsMax: number;
@@ -43,6 +44,8 @@ export interface Budget {
   spendReplyBytes(bytes: number, elements?: number): boolean;
   /** The same for a lazy reply. Unless a client of this member reads it, it is encoded at once. */
   spendLazyBytes?(bytes: number): boolean;
+  /** True if a command whose reply is full won't be run again with more room. One that can return less should then do so. */
+  readonly isReplyLimitFinal?: boolean;
   /** See `SpaceCopier`. Missing if there is no limit. */
   readonly workingBytes?: number;
   /** False if this many more bytes would exceed the limit for data. The command must then reply OUT_OF_MEMORY. */
@@ -80,7 +83,8 @@ const UNCHECKED_BYTES = 1024 * 1024;
 export class CommandBudget implements Budget {
   readonly isFormat2 = false;
   readonly isInScript = false;
-  readonly noRoomForResult = OUT_OF_MEMORY;
+  noRoomForResult = OUT_OF_MEMORY;
+  isReplyLimitFinal = true;
   readonly noRoomForMessage = TOO_MANY_MESSAGES;
   readonly valueBytesMax = VALUE_BYTES_MAX;
   dataBytesMax = Number.MAX_SAFE_INTEGER;
@@ -112,6 +116,7 @@ export class CommandBudget implements Budget {
   /** @param replyBytesMax below REPLY_BYTES_MAX, the only limit for the bytes of the reply */
   reset(replyBytesMax = REPLY_BYTES_MAX): void {
     this.#replyBytesMax = replyBytesMax;
+    this.isReplyLimitFinal = replyBytesMax >= REPLY_BYTES_MAX;
     this.#announcedBytes = 0;
     this.stop = null;
     this.hasHeadroom = this.usesReserve = false;
@@ -156,12 +161,14 @@ export class CommandBudget implements Budget {
 
   /** Gives a command of a script the limits of a whole reply. The previous command's reply is garbage by now. */
   withOwnReply(run: () => Reply): Reply {
-    const [reply, bytesMax] = [this.#reply, this.#replyBytesMax];
+    const [reply, bytesMax, isFinal] = [this.#reply, this.#replyBytesMax, this.isReplyLimitFinal];
+    this.isReplyLimitFinal = true;
     this.#reply = new ReplyBudget();
     this.#replyBytesMax = REPLY_BYTES_MAX;
     const result = run();
     this.#reply = reply;
     this.#replyBytesMax = bytesMax;
+    this.isReplyLimitFinal = isFinal;
     return result;
   }
 
@@ -178,6 +185,7 @@ export class CommandBudget implements Budget {
       return true;
     const isCovered = missingBytes <= this.reserveShare * this.dataBytesMax;
     this.usesReserve ||= isCovered;
+    if (!isCovered) this.noRoomForResult = OUT_OF_MEMORY;
     return isCovered;
   }
 
@@ -188,7 +196,9 @@ export class CommandBudget implements Budget {
 
   hasMemory(bytes: number): boolean {
     const { pages, dataBytes } = this.#keyspace;
-    return bytes <= UNCHECKED_BYTES || bytes <= Math.max(pages.cache.bytesMax - dataBytes, this.workingBytes);
+    if (bytes <= UNCHECKED_BYTES || bytes <= Math.max(pages.cache.bytesMax - dataBytes, this.workingBytes)) return true;
+    this.noRoomForResult = bytes > this.#freeBytes ? OUT_OF_MEMORY : NO_MEMORY_FOR_VALUE;
+    return false;
   }
 
   spendElements(count: number): boolean {

@@ -21,6 +21,7 @@ import { COMPACT_VALUE_BYTES_MAX } from './limits.ts';
 import { LargeValue, valueBytes } from './value.ts';
 import type { StringValue } from './value.ts';
 import type { Weigh } from '../pages/reshape.ts';
+import { willAllocate } from '../base/memory/allocations.ts';
 
 export interface Element {
   readonly order: number;
@@ -114,6 +115,13 @@ export class ElementTree implements Temporary {
 
   has(order: number, key: Buffer): boolean {
     return this.records.locate(order, key) !== null;
+  }
+
+  /** Call this before looking up many elements, so that an attempt (pages/attempts.ts) misses their pages together. */
+  expect(keys: readonly Buffer[], orderOf: (key: Buffer) => number): void {
+    const { records } = this;
+    if (keys.length > 1 && records.pages.cache.wanted && !records.pages.isCached)
+      for (const key of keys) records.expect(orderOf(key), key);
   }
 
   /** The element's value; undefined if there is no such element. Later changes don't affect it. */
@@ -219,24 +227,30 @@ export class ElementTree implements Temporary {
   }
 
   /** The element with `rank` elements before it. */
-  at(rank: number): Element | undefined {
+  at(rank: number, valueBytesMax?: number): Element | undefined {
     const place = this.records.locateRank(rank);
-    return place ? elementAt(this.records.pages, place) : undefined;
+    return place ? elementAt(this.records.pages, place, valueBytesMax) : undefined;
   }
 
-  /** Elements from a rank on, forwards or backwards. Don't change the tree during the iteration. */
+  /**
+   * Elements from a rank on, forwards or backwards. Don't change the tree during the iteration.
+   *
+   * @param valueBytesMax values are cut off at this length; with 0, only the keys are read
+   */
   *from(rank = 0, isBackwards = false, valueBytesMax?: number): Generator<Element, void, undefined> {
     const { records } = this;
     const cursor = new Cursor(records, rank, isBackwards);
-    records.pages.onWalk?.((bytes) => this.#touch(cursor.rank + (isBackwards ? -1 : 1), isBackwards, bytes));
+    records.pages.onWalk?.((bytes) => this.#touch(cursor.rank + (isBackwards ? -1 : 1), isBackwards, bytes, valueBytesMax !== 0));
     for (let [count, expectedThrough] = [0, 2]; cursor.next(); count += 1) {
-      const isLong = cursor.tag === OUTSIDE;
+      const isLong = cursor.tag === OUTSIDE && valueBytesMax !== 0;
       const element = elementAt(records.pages, cursor, valueBytesMax);
       if (isLong && count >= expectedThrough && records.pages.cache.wanted) {
         this.#expectValues(cursor.rank, isBackwards, count, valueBytesMax);
         expectedThrough = 2 * count;
       }
       yield element;
+      // A caller that skips this value will probably skip the next ones, too.
+      if (element instanceof LongElement && element.stored instanceof LargeValue) [count, expectedThrough] = [0, 2];
     }
   }
 
@@ -251,12 +265,12 @@ export class ElementTree implements Temporary {
   }
 
   /** Uses the pages of about this many bytes of elements. */
-  #touch(rank: number, isBackwards: boolean, bytes: number): void {
+  #touch(rank: number, isBackwards: boolean, bytes: number, withValues: boolean): void {
     const { pages } = this.records;
     const cursor = new Cursor(this.records, rank, isBackwards);
     const blobs: Blob[] = [];
-    for (let left = bytes; left > 0 && cursor.next(); left -= cursor.end - cursor.start) {
-      const blob = cursor.tag === OUTSIDE ? longValueAt(pages, cursor).blob : null;
+    for (let left = bytes; left > 0 && cursor.next(); left -= (withValues ? cursor.end : cursor.payloadStart) - cursor.start) {
+      const blob = withValues && cursor.tag === OUTSIDE ? longValueAt(pages, cursor).blob : null;
       if (blob) blobs.push(blob);
       left -= blob?.length ?? 0;
     }
@@ -284,7 +298,8 @@ function storedAt(pages: Pages, place: Place, bytesMax = Infinity): StringValue 
 
 function elementAt(pages: Pages, place: Place, valueBytesMax?: number): Element {
   const { order } = place;
-  const value = storedAt(pages, place, valueBytesMax);
+  willAllocate(place.keyLength + place.end - place.payloadStart);
+  const value = valueBytesMax === 0 ? NO_BYTES : storedAt(pages, place, valueBytesMax);
   const key = place.key(pages);
   if (!(value instanceof LargeValue)) return { order, key, value };
   return valueBytesMax === undefined
@@ -296,17 +311,22 @@ function elementAt(pages: Pages, place: Place, valueBytesMax?: number): Element 
 class LongElement implements Element {
   readonly order: number;
   readonly key: Buffer;
-  #value: StringValue;
+  stored: StringValue;
 
   constructor(order: number, key: Buffer, value: LargeValue) {
     this.order = order;
     this.key = key;
-    this.#value = value;
+    this.stored = value;
   }
 
   get value(): Buffer {
-    return (this.#value = valueBytes(this.#value));
+    return (this.stored = valueBytes(this.stored));
   }
+}
+
+/** The value of an element, without reading a long one. */
+export function storedValueOf(element: Element): StringValue {
+  return element instanceof LongElement ? element.stored : element.value;
 }
 
 function hasValue(pages: Pages, place: Place, value: Buffer): boolean {

@@ -5,7 +5,7 @@
 import { asBuffer, copyBytes } from '../base/bytes.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { ReplySink } from '../base/words.ts';
-import { BLOB_PAGE_BYTES, blobByteAt, EMPTY_BLOB, readBlob, touchBlob, writeBlob } from '../pages/blob.ts';
+import { BLOB_PAGE_BYTES, blobByteAt, EMPTY_BLOB, readBlob, touchBlob, writeBlob, expectBlob } from '../pages/blob.ts';
 import type { Blob } from '../pages/blob.ts';
 import { NO_REFERENCE, numberAt, REFERENCE_BYTES, referenceAt, writeNumber, writeReference } from '../pages/layout.ts';
 import type { Pages } from '../pages/pages.ts';
@@ -230,6 +230,11 @@ function patchedByteAt(pending: Pending, position: number): number | null {
 /** The value's bytes. Later changes of the value don't affect them. */
 export function valueBytes(value: StringValue): Buffer {
   return value instanceof LargeValue ? value.copyPart(0, value.length) : value;
+}
+
+/** Call this for many values before reading them, so that an attempt (pages/attempts.ts) misses their pages together. */
+export function expectValue(value: StringValue | undefined): void {
+  if (value instanceof LargeValue) expectBlob(value.pages, value.blob);
 }
 
 /** Like `valueBytes`, in pieces. */

@@ -12,25 +12,29 @@ const SCRIPT = "return redis.call('LRANGE', KEYS[1], 0, -1)";
 const LIBRARY = `#!lua name=crowd
 redis.register_function{function_name='range', flags={'no-writes'}, callback=function(KEYS) ${SCRIPT} end} --${TEXT.toString()}`;
 
-/** By the key that they create. */
-export const CROWD_DATA: Readonly<Record<string, readonly Words[]>> = {
-  text: [['SET', 'text', TEXT]],
-  hash: [['HSET', 'hash', ...PAIRS]],
-  wide: [['HSET', 'wide', ...NAMES.flatMap((name) => [name, 1])]],
-  list: [['RPUSH', 'list', ...NAMES]],
-  item: [['RPUSH', 'item', TEXT]],
-  set: [['SADD', 'set', ...NAMES]],
-  zset: [['ZADD', 'zset', ...NAMES.flatMap((name) => [0, name])]],
-  geo: [['GEOADD', 'geo', 1, 1, 'a', ...NAMES.flatMap((name) => [1, 1, name])]],
-  json: [['JSON.SET', 'json', '$', JSON.stringify({ a: NAMES, n: 1, s: '', b: true })]],
-  object: [['JSON.SET', 'object', '$', JSON.stringify(Object.fromEntries(NAMES.map((name) => [name, 1])))]],
-  stream: [
-    ...NAMES.map((name, at) => ['XADD', 'stream', `1-${at}`, 'f', name]),
-    ['XGROUP', 'CREATE', 'stream', 'g', 0],
-    ['XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', 'stream', '>'],
-  ],
-  new: [],
-};
+/** The commands that fill each key with these 1,000 elements. */
+export function dataWith(names: readonly string[]): Readonly<Record<string, readonly Words[]>> {
+  return {
+    text: [['SET', 'text', names.join('')]],
+    hash: [['HSET', 'hash', ...names.flatMap((name, at) => [`f${at}`, name])]],
+    wide: [['HSET', 'wide', ...names.flatMap((name) => [name, 1])]],
+    list: [['RPUSH', 'list', ...names]],
+    item: [['RPUSH', 'item', TEXT]],
+    set: [['SADD', 'set', ...names]],
+    zset: [['ZADD', 'zset', ...names.flatMap((name) => [0, name])]],
+    geo: [['GEOADD', 'geo', 1, 1, 'a', ...names.flatMap((name) => [1, 1, name])]],
+    json: [['JSON.SET', 'json', '$', JSON.stringify({ a: names, n: 1, s: '', b: true })]],
+    object: [['JSON.SET', 'object', '$', JSON.stringify(Object.fromEntries(names.map((name) => [name, 1])))]],
+    stream: [
+      ...names.map((name, at) => ['XADD', 'stream', `1-${at}`, 'f', name]),
+      ['XGROUP', 'CREATE', 'stream', 'g', 0],
+      ['XREADGROUP', 'GROUP', 'g', 'c', 'STREAMS', 'stream', '>'],
+    ],
+    new: [],
+  };
+}
+
+export const CROWD_DATA = dataWith(NAMES);
 
 /** What no call changes, except the last ones. */
 export const CROWD_SETUP: readonly Words[] = [

@@ -117,6 +117,7 @@ function increment<Value>(
     const deadline = expiry?.at(writer.nowMs, 'increx');
     if (deadline && !deadline.ok) return deadline.reason;
     const current = writer.find(key);
+    if (current && current.length > NUMBER_CHARACTERS_MAX) return numbers.notAValue;
     const before = current ? numbers.parse(writer.bytesOf(current.string)) : numbers.zero;
     if (before === null) return numbers.notAValue;
     const sum = numbers.add(before, amount);

@@ -13,6 +13,9 @@ import type { EventClass } from '../../store/notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import type { Pages } from '../../pages/pages.ts';
+import { expectValue, valueBytes } from '../../store/value.ts';
+import type { StringValue } from '../../store/value.ts';
+import { KeptBytes } from './selection.ts';
 
 type Kind<Value extends Collection> = new (pages: Pages) => Value;
 
@@ -41,6 +44,24 @@ export function editable<Value extends Collection>(
 export function elementReply(view: KeyspaceView, element: Buffer | undefined): Reply {
   if (!element) return NULL;
   return view.budget.spendReplyBytes(element.length) ? bulkReply(element) : REPLY_TOO_LONG;
+}
+
+/** The values with these names; null if they don't fit into the reply. No long value is read until all of them are known to fit. */
+export function valueReplies(
+  { budget }: KeyspaceView,
+  names: readonly Buffer[],
+  find: (name: Buffer) => StringValue | undefined,
+): Reply[] | null {
+  const values: (StringValue | undefined)[] = [];
+  for (const name of names) {
+    const value = find(name);
+    if (!value || budget.spendReplyBytes(value.length)) values.push(value);
+    // In format 2, the remaining values still count against the entry's budget (rule S16).
+    else if (!budget.isFormat2) return null;
+  }
+  if (values.length < names.length) return null;
+  for (const value of values) expectValue(value);
+  return values.map((value) => (value ? bulkReply(valueBytes(value)) : NULL));
 }
 
 /** Returns REPLY_TOO_LONG if the elements don't fit into the reply. */
@@ -89,12 +110,18 @@ export function* take<Element>(elements: Iterable<Element>, count: number): Gene
   }
 }
 
+/** Like `Array.map`, but each result is only computed when it is needed. */
+export function* mapped<From, To>(elements: Iterable<From>, convert: (element: From) => To): Generator<To, void, undefined> {
+  for (const element of elements) yield convert(element);
+}
+
 /** An element that HSCAN, SSCAN and ZSCAN return, with its hash. */
 export interface Scannable {
   readonly position: number;
   /** The part that MATCH compares. */
   readonly name: Buffer;
-  readonly rest: Buffer | null;
+  /** The value or score. It is only read for elements that are returned. */
+  readonly rest: { readonly value: Buffer } | null;
   /** It only counts towards COUNT, which would otherwise not limit the work. */
   readonly isDeleted?: boolean;
 }
@@ -107,7 +134,7 @@ const UNCOUNTED_BYTES_MAX = 64;
 const MATCH_STEPS_PER_ELEMENT = 256;
 
 function isShort({ name, rest }: Scannable): boolean {
-  return name.length <= UNCOUNTED_BYTES_MAX && (rest?.length ?? 0) <= UNCOUNTED_BYTES_MAX;
+  return name.length <= UNCOUNTED_BYTES_MAX && (rest?.value.length ?? 0) <= UNCOUNTED_BYTES_MAX;
 }
 
 /**
@@ -118,7 +145,11 @@ function isShort({ name, rest }: Scannable): boolean {
  */
 export function parseCollectionScan(
   command: CommandArguments,
-  elementsFrom: (view: KeyspaceView, position: number) => { readonly isPacked: boolean; readonly elements: Iterable<Scannable> },
+  elementsFrom: (
+    view: KeyspaceView,
+    position: number,
+    onlyNames: boolean,
+  ) => { readonly isPacked: boolean; readonly elements: Iterable<Scannable> },
   namesOption: 'NOVALUES' | 'NOSCORES' | null = null,
 ): Action {
   const cursor = parseCursor(argumentAt(command, 2));
@@ -128,7 +159,7 @@ export function parseCollectionScan(
   return read((view) => {
     const glob = globOf(options.pattern);
     const found: Reply[] = [];
-    const { isPacked, elements: scanned } = elementsFrom(view, cursor);
+    const { isPacked, elements: scanned } = elementsFrom(view, cursor, options.onlyNames);
     let elements = scanned;
     let isWhole = false;
     if (isPacked) {
@@ -139,9 +170,9 @@ export function parseCollectionScan(
         ? all
         : all.filter(({ position }) => position >= cursor).sort((one, other) => one.position - other.position);
     }
+    const kept = glob && new KeptBytes();
     let [looked, last, next] = [0, -1, 0];
     for (const { position, name, rest: stored, isDeleted } of elements) {
-      const rest = options.onlyNames ? null : stored;
       if (!isWhole && looked >= options.count && position !== last) {
         next = position;
         break;
@@ -151,9 +182,10 @@ export function parseCollectionScan(
       const matchSteps = glob ? name.length * Math.ceil((options.pattern?.length ?? 0) / 32) : 0;
       if (!view.budget.spendElements(1 + Math.floor(matchSteps / MATCH_STEPS_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
       if (isDeleted || (glob && !glob.matches(name))) continue;
+      const rest = options.onlyNames ? undefined : stored?.value;
       if (!view.budget.spendReplyBytes(name.length + (rest?.length ?? 0), rest ? 2 : 1)) return REPLY_TOO_LONG;
-      found.push(bulkReply(name));
-      if (rest) found.push(bulkReply(rest));
+      found.push(bulkReply(kept?.keep(name) ?? name));
+      if (rest) found.push(bulkReply(kept?.keep(rest) ?? rest));
     }
     return arrayReply([bulkReply(String(next)), arrayReply(found)]);
   });

@@ -34,7 +34,7 @@ export function comparisonAt(command: CommandArguments, at: number): Comparison 
 
 function digestOf(view: KeyspaceView, entry: Entry): string {
   view.budget.spendElements(Math.floor(entry.length / HASHED_BYTES_PER_ELEMENT));
-  return xxh3(view.bytesOf(entry.string));
+  return xxh3(entry.string);
 }
 
 /** Whether the condition holds, or the error to reply. A missing key differs from every value. */

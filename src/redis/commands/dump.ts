@@ -7,7 +7,7 @@ import type { Result } from '../../base/result.ts';
 import { argumentAt, integerAt, optionAt } from '../../store/arguments.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceWriter } from '../../store/command.ts';
-import { NOT_AN_INTEGER, OUT_OF_MEMORY, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
+import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
 import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { BYTES_PER_ELEMENT } from '../../store/pace.ts';
@@ -103,7 +103,7 @@ function valueIn(payload: Buffer, { budget, pages }: KeyspaceWriter): Result<Val
     if (!Buffer.isBuffer(value)) return succeed(value);
     return value.length > VALUE_BYTES_MAX ? refuse(BAD_FORMAT) : succeed(value);
   } catch (error) {
-    if (error instanceof NoRoomError) return refuse(OUT_OF_MEMORY);
+    if (error instanceof NoRoomError) return refuse(budget.noRoomForResult);
     if (error instanceof UnsupportedValueError) return refuse(errorReply(`ERR Bad data format: ${error.message}`));
     if (error instanceof MalformedBytesError) return refuse(BAD_FORMAT);
     throw error;

@@ -6,7 +6,7 @@ import { GROW, ONE_KEY, READ, TWO_KEYS, dataCommands } from '../command-row.ts';
 import type { MovableKeys } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
-import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE, NO_MEMORY_TO_SORT } from '../../store/errors.ts';
 import { distanceWithin, positionAt, rangesAround } from './geohash.ts';
 import type { Position, Shape } from './geohash.ts';
 import type { Key } from '../../store/key.ts';
@@ -17,6 +17,9 @@ import { distanceReply, pointAt, pointReply, unitAt } from './geo.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { contains, polygonAt } from './geo-polygon.ts';
 import { withNewOptions } from './new-options.ts';
+import { FirstItems } from './selection.ts';
+import type { Ordering } from './selection.ts';
+import { storedLimit } from './result-limits.ts';
 
 const NO_MEMBER = errorReply('ERR could not decode requested zset member');
 
@@ -173,7 +176,8 @@ function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly
   const score = Buffer.isBuffer(centre) ? set.score(centre) : null;
   if (score === undefined || !centre || !extent) return NO_MEMBER;
   const shape: Shape = { centre: Buffer.isBuffer(centre) ? positionAt(score ?? 0) : centre, ...extent };
-  const found: Found[] = [];
+  const found = new FirstItems(count > 0 ? count : Infinity, orderingOf(search), view.budget);
+  let matches = 0;
   for (const { start, end } of rangesAround(shape)) {
     const [first, last] = [set.rankAfter(start), set.rankAfter(end)];
     if (!view.budget.spendElements(last - first)) return ELEMENTS_EXCEEDED;
@@ -182,20 +186,24 @@ function find(view: KeyspaceView, set: SortedSetValue, search: Search): readonly
       const metres = distanceWithin(shape, position);
       if (metres === null) continue;
       if (vertices && !(view.budget.spendElements(vertices.length >>> 4) && contains(vertices, position))) continue;
-      found.push({ ...scored, position, metres });
-      if (found.length > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
-      if (any && found.length === count) return ordered(found, search);
+      matches += 1;
+      if (view.budget.isFormat2 && matches > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
+      if (!found.add({ ...scored, position, metres })) return search.isStored ? NO_MEMORY_TO_SORT : REPLY_TOO_LONG;
+      if (any && matches === count) return found.sorted();
     }
   }
-  return ordered(found, search);
+  return found.sorted();
 }
 
-/** With a limit, returns the nearest members, unless ANY was given. */
-function ordered(found: readonly Found[], { order, any, count }: Search): readonly Found[] {
+/** With a limit, the nearest members come first, unless ANY was given. */
+function orderingOf({ order, any, count }: Search): Ordering<Found> {
   const direction = order === 'DESC' ? -1 : 1;
   const isSorted = order !== null || (count > 0 && !any);
-  const sorted = isSorted ? found.toSorted((left, right) => direction * (left.metres - right.metres)) : found;
-  return count > 0 ? sorted.slice(0, count) : sorted;
+  return {
+    compare: (left, right) => (isSorted ? direction * (left.metres - right.metres) : 0),
+    bytesOf: ({ member }) => member.length,
+    copy: (found, kept) => ({ ...found, member: kept.keep(found.member) }),
+  };
 }
 
 function foundReply(view: KeyspaceView, found: readonly Found[], { shown, unit }: Search): Reply {
@@ -226,7 +234,11 @@ function parseGeo(form: Form): CommandDefinition['parse'] {
       const found = set.size === 0 ? [] : find(writer, set, search);
       if ('type' in found) return found;
       const result = new SortedSetValue(writer.pages);
-      for (const { member, score, metres } of found) result.set(member, search.storesDistance ? metres / search.unit : score);
+      const fits = storedLimit(writer);
+      for (const { member, score, metres } of found) {
+        result.set(member, search.storesDistance ? metres / search.unit : score);
+        if (!fits(result.length)) return writer.budget.noRoomForResult;
+      }
       return store(writer, target, result, 'z', form.kind === 'search-store' ? 'geosearchstore' : 'georadiusstore');
     });
   };

@@ -69,7 +69,9 @@ function parsePositions(reply: (position: Position) => Reply, missing: Reply) {
   return (command: CommandArguments, keys: readonly Key[]): Action =>
     read((view) => {
       const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
-      const scores = command.slice(2).map((member) => set.score(member));
+      const members = command.slice(2);
+      set.expect(members);
+      const scores = members.map((member) => set.score(member));
       return arrayReply(scores.map((score) => (score === undefined ? missing : reply(positionAt(score)))));
     });
 }

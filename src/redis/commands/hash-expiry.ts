@@ -10,7 +10,7 @@ import { invalidExpireTime, NOT_AN_INTEGER, OUT_OF_MEMORY, REPLY_TOO_LONG } from
 import type { Key } from '../../store/key.ts';
 import type { HashValue } from '../../store/values/hash.ts';
 import { dataCommands, FAST_GROW, FAST_READ, FAST_WRITE, ONE_KEY } from '../command-row.ts';
-import { countAt, elementReply } from './collections.ts';
+import { countAt, valueReplies } from './collections.ts';
 import { deadlineOf, isUnit, TIME_SYNTAX } from './deadline.ts';
 import type { Expiry, ExpiryUnit } from './deadline.ts';
 import { allows, isCondition, parseConditions } from './expiry.ts';
@@ -133,6 +133,7 @@ function parseHexpire(name: string, unit: ExpiryUnit): CommandDefinition['parse'
       if (!deadline.ok) return deadline.reason;
       const edit = new HashEdit(writer, key);
       const { hash } = edit;
+      hash.expect(list.items);
       if (deadline.value > writer.nowMs && !hasRoomForDeadlines(writer, key, hash, list.items)) return OUT_OF_MEMORY;
       const replies = list.items.map((field) => {
         if (!hash.has(field)) return MISSING;
@@ -150,6 +151,7 @@ function parseHttl(unit: ExpiryUnit): CommandDefinition['parse'] {
     if ('type' in fields) return invalid(fields);
     return read((view) => {
       const hash = hashAt(view, keyAt(keys, 0));
+      hash.expect(fields);
       const replies = fields.map((field) => {
         if (!hash.has(field)) return MISSING;
         const deadlineMs = hash.deadlineOf(field);
@@ -167,14 +169,16 @@ function parseHpersist(command: CommandArguments, keys: readonly Key[]): Action 
   if ('type' in fields) return invalid(fields);
   return write((writer) => {
     const edit = new HashEdit(writer, keyAt(keys, 0));
+    edit.hash.expect(fields);
     return edit.end(arrayReply(fields.map((field) => (edit.hash.has(field) ? edit.persist(field) : MISSING))));
   });
 }
 
 /** Replies with the values of fields, and changes each one that exists. */
 function getAndChange(writer: KeyspaceWriter, edit: HashEdit, fields: readonly Buffer[], change: (field: Buffer) => void): Reply {
-  const values = fields.map((field) => elementReply(writer, edit.hash.get(field)));
-  if (values.includes(REPLY_TOO_LONG)) return REPLY_TOO_LONG;
+  edit.hash.expect(fields);
+  const values = valueReplies(writer, fields, (field) => edit.hash.getStored(field));
+  if (!values) return REPLY_TOO_LONG;
   for (const [at, field] of fields.entries()) {
     if (edit.hash.has(field)) change(field);
     else values[at] = NULL;
@@ -252,6 +256,7 @@ function parseHsetex(command: CommandArguments, keys: readonly Key[]): Action {
     if (deadline && !deadline.ok) return deadline.reason;
     const edit = new HashEdit(writer, keyAt(keys, 0));
     if (flags.has(edit.exists ? 'NX' : 'XX')) return REFUSED;
+    edit.hash.expect(fields);
     if (fields.some((field) => flags.has(edit.hash.has(field) ? 'FNX' : 'FXX'))) return REFUSED;
     for (const [at, field] of fields.entries()) {
       edit.set(field, argumentAt(list.items, 2 * at + 1), flags.has('KEEPTTL') || deadline !== undefined);

@@ -14,18 +14,27 @@ import {
   SYNTAX_ERROR,
   wrongNumberOfArguments,
 } from '../../store/errors.ts';
-import { hashOf } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
 import { NUMBER_CHARACTERS_MAX, parseLongDouble } from './long-double.ts';
 import { HashValue } from '../../store/values/hash.ts';
 import type { HashField } from '../../store/values/hash.ts';
-import { collectionAt, editable, elementReply, indexAt, parseCollectionScan, streamedReply } from './collections.ts';
+import {
+  collectionAt,
+  editable,
+  elementReply,
+  indexAt,
+  parseCollectionScan,
+  streamedReply,
+  mapped,
+  valueReplies,
+} from './collections.ts';
 import type { Scannable } from './collections.ts';
 import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { directAddition, directHget } from './direct-collections.ts';
+import type { Element } from '../../store/element-tree.ts';
 
 /** The hash at a key, without its expired fields. */
 export function hashAt(view: KeyspaceView, key: Key): HashValue {
@@ -46,6 +55,7 @@ function parseHset(name: 'hset' | 'hmset', reply: (added: number) => Reply): Com
     const key = keyAt(keys, 0);
     return growingWrite((writer) => {
       const { value: hash, deadlineMs } = editableHash(writer, key);
+      if (command.length > 4) hash.expect(command.filter((_, at) => at >= 2 && at % 2 === 0));
       let added = 0;
       for (let at = 2; at < command.length; at += 2) {
         if (hash.set(argumentAt(command, at), argumentAt(command, at + 1))) added += 1;
@@ -78,8 +88,10 @@ function parseHget(command: CommandArguments, keys: readonly Key[]): Action {
 function parseHmget(command: CommandArguments, keys: readonly Key[]): Action {
   return read((view) => {
     const hash = hashAt(view, keyAt(keys, 0));
-    const values = command.slice(2).map((field) => elementReply(view, hash.get(field)));
-    return values.includes(REPLY_TOO_LONG) ? REPLY_TOO_LONG : arrayReply(values);
+    const fields = command.slice(2);
+    hash.expect(fields);
+    const values = valueReplies(view, fields, (field) => hash.getStored(field));
+    return values ? arrayReply(values) : REPLY_TOO_LONG;
   });
 }
 
@@ -87,7 +99,9 @@ function parseHdel(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return write((writer) => {
     const { value: hash, deadlineMs } = editableHash(writer, key);
-    const removed = command.slice(2).filter((field) => hash.delete(field)).length;
+    const fields = command.slice(2);
+    hash.expect(fields);
+    const removed = fields.filter((field) => hash.delete(field)).length;
     if (removed > 0) {
       writer.notify('h', 'hdel', key);
       writer.putOrRemove(key, hash, deadlineMs);
@@ -105,7 +119,7 @@ function parseHexists(command: CommandArguments, keys: readonly Key[]): Action {
 }
 
 function parseHstrlen(command: CommandArguments, keys: readonly Key[]): Action {
-  return read((view) => integerReply(hashAt(view, keyAt(keys, 0)).get(argumentAt(command, 2))?.length ?? 0));
+  return read((view) => integerReply(hashAt(view, keyAt(keys, 0)).getStored(argumentAt(command, 2))?.length ?? 0));
 }
 
 /** HGETALL, HKEYS and HVALS. */
@@ -114,13 +128,13 @@ function parseHgetall(part: 'all' | 'fields' | 'values'): CommandDefinition['par
     read((view) => {
       const hash = hashAt(view, keyAt(keys, 0));
       const streamed = streamedReply(view, hash, part === 'all' ? 'map' : 'array', hash.size, function* (clone) {
-        for (const [field, value] of clone.from()) {
+        for (const [field, value] of clone.from(0, part !== 'fields')) {
           if (part !== 'values') yield bulkReply(field);
           if (part !== 'fields') yield bulkReply(value);
         }
       });
       if (streamed) return streamed;
-      const fields = fieldReplies(view, hash.from(), part);
+      const fields = fieldReplies(view, hash.from(0, part !== 'fields'), part);
       if (!fields) return REPLY_TOO_LONG;
       if (part === 'all') return { type: 'map', entries: fields };
       return arrayReply(fields.map(([field, value]) => (part === 'fields' ? field : value)));
@@ -191,15 +205,15 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
   return read((view) => {
     const hash = hashAt(view, keyAt(keys, 0)).ranked();
     if (hash.size === 0) return command.length === 2 ? NULL : arrayReply([]);
-    if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size))[0]);
+    if (command.length === 2) return elementReply(view, hash.at(view.draw(hash.size), withValues)[0]);
     if (count > 0 && count < hash.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
     if (count < hash.size && count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
     const drawn =
       count < 0
-        ? repeatedly(-count, () => hash.at(view.draw(hash.size)))
+        ? repeatedly(-count, () => hash.at(view.draw(hash.size), withValues))
         : count >= hash.size
-          ? hash.from()
-          : drawRanks(view, hash.size, count).map((rank) => hash.at(rank));
+          ? hash.from(0, withValues)
+          : mapped(drawRanks(view, hash.size, count), (rank) => hash.at(rank, withValues));
     const fields = fieldReplies(view, drawn, withValues ? 'all' : 'fields');
     if (!fields) return REPLY_TOO_LONG;
     return withValues ? { type: 'pairs', entries: fields } : arrayReply(fields.map(([field]) => field));
@@ -209,16 +223,16 @@ function parseHrandfield(command: CommandArguments, keys: readonly Key[]): Actio
 function parseHscan(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean): Action {
   return parseCollectionScan(
     command,
-    (view, position) => {
+    (view, position, onlyNames) => {
       const hash = hashAt(view, keyAt(keys, 0));
-      return { isPacked: hash.packed !== null, elements: scannable(hash.from(hash.rankOf(position))) };
+      return { isPacked: hash.packed !== null, elements: scannable(hash.elementsFrom(hash.rankOf(position), !onlyNames)) };
     },
     hasNewOptions ? 'NOVALUES' : null,
   );
 }
 
-function* scannable(fields: Iterable<HashField>): Generator<Scannable, void, undefined> {
-  for (const [field, value] of fields) yield { position: hashOf(field), name: field, rest: value };
+function* scannable(fields: Iterable<Element>): Generator<Scannable, void, undefined> {
+  for (const field of fields) yield { position: field.order, name: field.key, rest: field };
 }
 
 // prettier-ignore

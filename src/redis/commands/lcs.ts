@@ -81,8 +81,10 @@ function parseLcs(command: CommandArguments, keys: readonly Key[]): Action {
     const entries = [view.find(keyAt(keys, 0)), view.find(keyAt(keys, 1))];
     if (entries.some((entry) => entry && entry.type !== 'string')) return NOT_STRINGS;
     if (entries.some((entry) => (entry?.length ?? 0) > CELLS_MAX) && entries.every((entry) => entry?.length)) return TOO_LONG;
+    // Nothing is common with an empty string, however long the other one is. Format 2 still counts its length (rule S16).
+    const needsBytes = view.budget.isFormat2 || entries.every((entry) => entry?.length);
     const [left = Buffer.alloc(0), right = Buffer.alloc(0)] = entries.map((entry) =>
-      entry ? view.bytesOf(entry.string) : Buffer.alloc(0),
+      entry && needsBytes ? view.bytesOf(entry.string) : Buffer.alloc(0),
     );
     if (left.length * right.length > CELLS_MAX) return TOO_LONG;
     if (!view.budget.spendElements(Math.ceil(((left.length + 1) * (right.length + 1)) / CELLS_PER_ELEMENT)))

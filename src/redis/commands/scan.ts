@@ -11,6 +11,9 @@ import { literalPrefixOf } from '../../base/glob.ts';
 import { PATTERN_BYTES_MAX, UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../../store/limits.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
 import type { ScanOptions } from './scan-options.ts';
+import { Key } from '../../store/key.ts';
+import { KeptBytes } from './selection.ts';
+import { elementsReply } from './collections.ts';
 
 function parseDbsize(): Action {
   return readAll((view) => integerReply(view.liveKeys));
@@ -24,26 +27,40 @@ function parseRandomkey(): Action {
   });
 }
 
-function parseKeys(command: CommandArguments): Action {
+function parseKeys(command: CommandArguments, _keys: readonly Key[], database: number): Action {
   const pattern = argumentAt(command, 1);
   if (pattern.length > PATTERN_BYTES_MAX) return invalid(PATTERN_TOO_LONG);
+  const prefix = literalPrefixOf(pattern);
   return readAll((view) => {
+    // In format 2, the steps of the scan count against the entry's budget (rule S16).
+    if (prefix.length === pattern.length && !view.budget.isFormat2)
+      return elementsReply(view, keysNamed(view, new Key(pattern, database)));
     const glob = globOf(pattern);
     const matches = (key: Buffer): boolean => !glob || glob.matches(key);
     if (view.prefersRetry) return REPLY_TOO_LONG;
     if (view.mayStream && !view.pages.isCached) return view.streamedKeys(matches);
     const found: Reply[] = [];
+    const kept = new KeptBytes();
     let bytes = 0;
-    for (const { key } of view.entriesFrom(0, literalPrefixOf(pattern))) {
+    for (const { key } of view.entriesFrom(0, prefix)) {
       if (!matches(key)) continue;
       bytes += key.length;
       if (view.mayStream && (found.length >= UNSTREAMED_ELEMENTS_MAX || bytes > UNSTREAMED_BYTES_MAX))
         return view.streamedKeys(matches);
       if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
-      found.push(bulkReply(key));
+      found.push(bulkReply(kept.keep(key)));
     }
     return arrayReply(found);
   });
+}
+
+/** Unlike `find`, this skips the slots that the shard doesn't serve, and counts neither as a hit nor as a miss. */
+function keysNamed(view: WholeKeyspaceView, { bytes, position }: Key): readonly Buffer[] {
+  for (const entry of view.entriesFrom(position)) {
+    if (entry.position !== position) break;
+    if (entry.key.equals(bytes)) return [entry.key];
+  }
+  return [];
 }
 
 function parseScan(command: CommandArguments): Action {
@@ -61,6 +78,7 @@ function parseScan(command: CommandArguments): Action {
 function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }: ScanOptions): Reply {
   const glob = globOf(pattern);
   const found: Reply[] = [];
+  const kept = new KeptBytes();
   let checked = 0;
   let last = -1;
   let next = 0;
@@ -74,7 +92,7 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
     last = position;
     if ((type !== null && type !== entry.type.toLowerCase()) || (glob && !glob.matches(key))) continue;
     if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
-    found.push(bulkReply(key));
+    found.push(bulkReply(kept.keep(key)));
   }
   return arrayReply([bulkReply(String(next)), arrayReply(found)]);
 }

@@ -1,10 +1,10 @@
 /** Commands on sets. */
-import { arrayReply, integerReply, NULL } from '../../base/reply.ts';
+import { arrayReply, integerReply, NULL, bytesIn } from '../../base/reply.ts';
 import { argumentAt, optionAt, parseInteger } from '../../store/arguments.ts';
 import { ALL_KEYS, countedKeys, FAST_GROW, FAST_READ, FAST_WRITE, GROW, ONE_KEY, READ, TWO_KEYS } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { growingWrite, rearrangingWrite, invalid, keyAt, read, write } from '../../store/command.ts';
-import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
+import type { Action, CommandArguments, CommandDefinition, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
 import { INTEGER_OUT_OF_RANGE, NOT_POSITIVE, REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
 import { hashOf } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
@@ -22,16 +22,24 @@ import {
   parseCollectionScan,
   elementsOf,
   store,
+  mapped,
 } from './collections.ts';
 import type { Combination } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { directAddition } from './direct-collections.ts';
+import { combinedBytesMin, isSmallEdit, repliedLimit, storedLimit } from './result-limits.ts';
+import { KeptBytes } from './selection.ts';
+import type { Reply } from '../../base/reply.ts';
+import { asBuffer } from '../../base/bytes.ts';
+import { portions } from '../../store/collection.ts';
 
 function parseSadd(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return growingWrite((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
-    const added = command.slice(2).filter((member) => set.add(member)).length;
+    const members = command.slice(2);
+    set.expect(members);
+    const added = members.filter((member) => set.add(member)).length;
     if (added > 0) {
       writer.put(key, set, deadlineMs);
       writer.notify('s', 'sadd', key);
@@ -44,7 +52,9 @@ function parseSrem(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return write((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
-    const removed = command.slice(2).filter((member) => set.delete(member)).length;
+    const members = command.slice(2);
+    set.expect(members);
+    const removed = members.filter((member) => set.delete(member)).length;
     if (removed > 0) {
       writer.notify('s', 'srem', key);
       writer.putOrRemove(key, set, deadlineMs);
@@ -62,7 +72,9 @@ function parseSismember(isMany: boolean): CommandDefinition['parse'] {
   return (command, keys) =>
     read((view) => {
       const set = collectionAt(view, keyAt(keys, 0), SetValue);
-      const replies = command.slice(2).map((member) => integerReply(set.has(member) ? 1 : 0));
+      const members = command.slice(2);
+      set.expect(members);
+      const replies = members.map((member) => integerReply(set.has(member) ? 1 : 0));
       return isMany ? arrayReply(replies) : (replies[0] ?? NULL);
     });
 }
@@ -109,17 +121,18 @@ function parseSpop(command: CommandArguments, keys: readonly Key[]): Action {
     const { value: set, deadlineMs } = editable(writer, key, SetValue);
     const popped = Math.min(count, set.size);
     if (!writer.budget.spendElements(popped)) return ELEMENTS_EXCEEDED;
+    if (!writer.budget.isFormat2 && popped > writer.budget.collectedItemsMax) return REPLY_TOO_LONG;
     const isAll = popped === set.size;
-    const members = isAll ? [...set.from()] : drawRanks(writer, set.size, popped).map((rank) => set.at(rank));
+    const members = isAll ? set.from() : mapped(drawRanks(writer, set.size, popped), (rank) => set.at(rank));
     const reply = elementsReply(writer, members, 'set');
     if (reply.type !== 'set') return reply;
-    if (members.length > 0) {
+    if (popped > 0) {
       writer.notify('s', 'spop', key);
       if (isAll) {
         writer.remove(key);
         writer.notify('g', 'del', key);
       } else {
-        for (const member of members) set.delete(member);
+        for (const item of reply.items) set.delete(asBuffer(bytesIn(item)));
         writer.put(key, set, deadlineMs);
       }
     }
@@ -142,7 +155,7 @@ function parseSrandmember(command: CommandArguments, keys: readonly Key[]): Acti
     if (count >= 0)
       return elementsReply(
         view,
-        drawRanks(view, set.size, count).map((rank) => set.at(rank)),
+        mapped(drawRanks(view, set.size, count), (rank) => set.at(rank)),
       );
     return elementsReply(
       view,
@@ -177,13 +190,17 @@ function parseSmove(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
+function* membersOfAll(sets: readonly SetValue[]): Generator<Buffer, void, undefined> {
+  for (const set of sets) yield* set.from();
+}
+
 /** The members of a combination, each once, in the order in which they were found. */
 function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffer, void, undefined> {
   const [first, ...others] = sets;
   if (!first) return;
   if (kind === 'union') {
     const seen = new SetValue(first.pages);
-    for (const set of sets) for (const member of set.from()) if (seen.add(member)) yield member;
+    for (const member of membersOfAll(sets)) if (seen.add(member)) yield member;
   } else if (kind === 'difference') {
     for (const member of first.from()) if (!others.some((other) => other.has(member))) yield member;
   } else {
@@ -197,25 +214,57 @@ function parseCombination(kind: Combination): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
       const sets = keys.map((key) => collectionAt(view, key, SetValue));
-      return view.budget.spendElements(elementsOf(kind, sets))
-        ? elementsReply(view, combine(kind, sets), 'set')
-        : ELEMENTS_EXCEEDED;
+      if (!repliedLimit(view, 1)(combinedBytesMin(kind, sets))) return REPLY_TOO_LONG;
+      if (!view.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
+      const kept = new KeptBytes();
+      return elementsReply(
+        view,
+        mapped(combine(kind, sets), (member) => kept.keep(member)),
+        'set',
+      );
     });
 }
 
 /** SUNIONSTORE, SINTERSTORE and SDIFFSTORE. */
 function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
-  return (command, [target, ...sources]) => {
+  return (command, keys) => {
+    const [target, sources] = [keyAt(keys, 0), keys.slice(1)];
     const name = argumentAt(command, 0).toString('latin1').toLowerCase();
     return growingWrite((writer) => {
       if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
       const sets = sources.map((key) => collectionAt(writer, key, SetValue));
+      const targetAt = sources.findIndex(({ bytes }) => bytes.equals(target.bytes));
+      if (isSmallEdit(writer, kind, sets, targetAt))
+        return combineInPlace(writer, kind, target, sets.toSpliced(targetAt, 1), name);
+      const fits = storedLimit(writer);
+      if (!fits(combinedBytesMin(kind, sets))) return writer.budget.noRoomForResult;
       if (!writer.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
       const result = new SetValue(writer.pages);
-      for (const member of combine(kind, sets)) result.add(member);
-      return target ? store(writer, target, result, 's', name) : NULL;
+      for (const member of kind === 'union' ? membersOfAll(sets) : combine(kind, sets))
+        if (result.add(member) && !fits(result.length)) return writer.budget.noRoomForResult;
+      return store(writer, target, result, 's', name);
     });
   };
+}
+
+/** See `isSmallEdit`. Nothing changes until all edits are known to fit. */
+function combineInPlace(writer: KeyspaceWriter, kind: Combination, key: Key, others: readonly SetValue[], event: string): Reply {
+  const { value: set } = editable(writer, key, SetValue);
+  const [changed, fits, isUnion] = [new SetValue(writer.pages), storedLimit(writer), kind === 'union'];
+  writer.budget.spendElements(2 * elementsOf('union', others));
+  for (const members of portions(membersOfAll(others), ({ length }) => length)) {
+    set.expect(members);
+    for (const member of members) if (set.has(member) !== isUnion) changed.add(member);
+    if (!fits(changed.length)) return writer.budget.noRoomForResult;
+  }
+  if (isUnion && !writer.budget.spendGeneratedBytes(changed.length)) return writer.budget.noRoomForResult;
+  for (const member of changed.from()) {
+    if (isUnion) set.add(member);
+    else set.delete(member);
+  }
+  writer.put(key, set, null);
+  writer.notify('s', event, key);
+  return integerReply(set.size);
 }
 
 function parseSintercard(command: CommandArguments, keys: readonly Key[]): Action {

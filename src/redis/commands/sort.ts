@@ -6,16 +6,20 @@ import { argumentAt } from '../../store/arguments.ts';
 import { dataCommands, ONE_KEY, GROW, READ } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments, CommandDefinition, KeyspaceView } from '../../store/command.ts';
-import { REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import { REPLY_TOO_LONG, SYNTAX_ERROR, WRONG_TYPE, NO_MEMORY_TO_SORT } from '../../store/errors.ts';
 import { Key } from '../../store/key.ts';
 import { HashValue } from '../../store/values/hash.ts';
 import { ListValue } from '../../store/values/list.ts';
 import { SetValue } from '../../store/values/set.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
-import { valueBytes } from '../../store/value.ts';
-import { choiceAt, indexAt, parseFloat64, store } from './collections.ts';
+import { valueBytes, LargeValue, EMPTY_VALUE } from '../../store/value.ts';
+import { choiceAt, indexAt, parseFloat64, store, mapped, take } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import type { MovableKeys } from '../command-row.ts';
+import { FirstItems, KeptBytes } from './selection.ts';
+import type { Ordering } from './selection.ts';
+import { storedLimit } from './result-limits.ts';
+import type { StringValue } from '../../store/value.ts';
 
 interface Options {
   readonly by: Buffer | null;
@@ -58,7 +62,7 @@ const STAR = 0x2a;
 const ARROW = Buffer.from('->');
 
 /** The value that a pattern names: `#` is the element itself, `key_*` a string, `key_*->field` a field of a hash. */
-function lookUp(view: KeyspaceView, pattern: Buffer, element: Buffer, database: number): Buffer | undefined {
+function lookUp(view: KeyspaceView, pattern: Buffer, element: Buffer, database: number): StringValue | undefined {
   if (pattern.length === 1 && pattern[0] === 0x23) return element;
   const star = pattern.indexOf(STAR);
   if (star < 0) return undefined;
@@ -67,9 +71,9 @@ function lookUp(view: KeyspaceView, pattern: Buffer, element: Buffer, database: 
   const name = Buffer.concat([pattern.subarray(0, star), element, pattern.subarray(star + 1, hasField ? arrow : pattern.length)]);
   const entry = view.find(new Key(name, database));
   if (!entry) return undefined;
-  if (!hasField) return entry.type === 'string' ? valueBytes(entry.string) : undefined;
+  if (!hasField) return entry.type === 'string' ? entry.string : undefined;
   const { value } = entry;
-  return value instanceof HashValue ? value.asOf(view.nowMs).get(pattern.subarray(arrow + ARROW.length)) : undefined;
+  return value instanceof HashValue ? value.asOf(view.nowMs).getStored(pattern.subarray(arrow + ARROW.length)) : undefined;
 }
 
 /** As in Redis, a pattern without a star leaves the elements in their order. */
@@ -88,49 +92,103 @@ function sortPatternOption(command: CommandArguments): 'BY' | 'GET' | null {
 /** Copying or hashing this many bytes counts as one element. */
 const BYTES_PER_ELEMENT = 256;
 
-/** The elements of the key, or the error to reply. */
-function elementsAt(view: KeyspaceView, key: Key, { by, get }: Options): readonly Buffer[] | Reply {
+type Sortable = ListValue | SetValue | SortedSetValue;
+
+/** The elements of the key that LIMIT selects, in order, or the error to reply. */
+function selectedAt(view: KeyspaceView, key: Key, options: Options): Iterable<Buffer> | Reply {
+  const { budget } = view;
+  const { by, get, offset, count, isDescending } = options;
   const value = view.find(key)?.value ?? new ListValue(view.pages);
   if (!(value instanceof ListValue || value instanceof SetValue || value instanceof SortedSetValue)) return WRONG_TYPE;
-  // Each pattern is combined with each element.
-  const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
-  const bytes = value.length * (1 + get.length) + value.size * patternBytes;
-  if (!view.budget.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
-  if (value.size > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
-  return value instanceof SortedSetValue ? [...value.from()].map(({ member }) => member) : [...value.from()];
+  if (budget.isFormat2) {
+    // Each pattern is combined with each element.
+    const patternBytes = get.reduce((bytes, { length }) => bytes + length, by?.length ?? 0);
+    const bytes = value.length * (1 + get.length) + value.size * patternBytes;
+    if (!budget.spendElements(value.size * (2 + get.length) + Math.floor(bytes / BYTES_PER_ELEMENT))) return ELEMENTS_EXCEEDED;
+    if (value.size > budget.collectedItemsMax) return REPLY_TOO_LONG;
+  }
+  if (!keepsOrder(options)) return sorted(view, value, options, key.database);
+  // Sets have no order. Redis also sorts them like this in scripts and with STORE.
+  if (value instanceof SetValue) return sorted(view, value, { ...options, by: null, isAlphabetic: true }, key.database);
+  return offset >= value.size
+    ? []
+    : take(elementsFrom(value, isDescending ? value.size - 1 - offset : offset, isDescending), count);
+}
+
+function elementsFrom(value: Sortable, rank: number, isBackwards: boolean): Iterable<Buffer> {
+  if (value instanceof SortedSetValue) return mapped(value.from(rank, isBackwards), ({ member }) => member);
+  return value.from(rank, isBackwards);
+}
+
+/** Entries of format 2 have paid for all their work in advance. */
+function countWork({ budget }: KeyspaceView, elements: number, bytes = 0): void {
+  if (!budget.isFormat2) budget.spendElements(elements + Math.floor(bytes / BYTES_PER_ELEMENT));
 }
 
 /** One at a time, because there can be far more than the limits allow. */
 function* valuesOf(
   view: KeyspaceView,
-  elements: readonly Buffer[],
+  elements: Iterable<Buffer>,
   { get }: Options,
   database: number,
-): Generator<Buffer | undefined> {
-  if (get.length === 0) yield* elements;
-  else for (const element of elements) for (const pattern of get) yield lookUp(view, pattern, element, database);
+): Generator<StringValue | undefined> {
+  for (const element of elements) {
+    countWork(view, 1, element.length);
+    if (get.length === 0) yield element;
+    for (const pattern of get) {
+      countWork(view, 1, element.length + pattern.length);
+      yield lookUp(view, pattern, element, database);
+    }
+  }
 }
 
-/** The sorted elements, or the error to reply. */
-function sorted(view: KeyspaceView, elements: readonly Buffer[], options: Options, database: number): readonly Buffer[] | Reply {
-  const { by, isAlphabetic, isDescending } = options;
-  if (keepsOrder(options)) return isDescending ? elements.toReversed() : elements;
-  const weighted: { readonly element: Buffer; readonly text: Buffer; readonly number: number }[] = [];
-  for (const element of elements) {
-    const text = by ? (lookUp(view, by, element, database) ?? (isAlphabetic ? Buffer.alloc(0) : Buffer.from('0'))) : element;
-    const number = isAlphabetic ? 0 : parseFloat64(text);
-    if (number === null) return NOT_NUMBERS;
-    // The values of other keys stay in memory like a reply.
-    if (by && isAlphabetic && !view.budget.spendReplyBytes(text.length)) return REPLY_TOO_LONG;
-    weighted.push({ element, text: isAlphabetic ? text : element, number });
-  }
+interface Weighted {
+  readonly element: Buffer;
+  /** With ALPHA, this is 0 for all elements. */
+  readonly number: number;
+  /** Decides between equal numbers. If it is null, the element does, as in Redis. */
+  readonly text: Buffer | null;
+}
+
+function orderingOf({ isDescending }: Options): Ordering<Weighted> {
   const direction = isDescending ? -1 : 1;
-  weighted.sort((left, right) => {
-    if (isAlphabetic) return direction * Buffer.compare(left.text, right.text);
-    // Equal numbers are ordered by element, as in Redis.
-    return direction * (left.number - right.number || Buffer.compare(left.element, right.element));
-  });
-  return weighted.map(({ element }) => element);
+  return {
+    compare: (left, right) =>
+      direction * (left.number - right.number || Buffer.compare(left.text ?? left.element, right.text ?? right.element)),
+    bytesOf: ({ element, text }) => element.length + (text?.length ?? 0),
+    copy: ({ element, number, text }, kept) => ({ element: kept.keep(element), number, text: text && kept.keep(text) }),
+  };
+}
+
+function weigh(view: KeyspaceView, element: Buffer, { by, isAlphabetic }: Options, database: number): Weighted | Reply {
+  const weight = by ? lookUp(view, by, element, database) : element;
+  countWork(view, 2, element.length + (by?.length ?? 0));
+  if (!isAlphabetic) {
+    const number = weight instanceof LargeValue ? null : weight ? parseFloat64(weight) : 0;
+    return number === null ? NOT_NUMBERS : { element, number, text: null };
+  }
+  if (!by) return { element, number: 0, text: null };
+  const [{ budget }, text] = [view, weight ?? EMPTY_VALUE];
+  if (budget.isFormat2 && !budget.spendReplyBytes(text.length)) return REPLY_TOO_LONG;
+  countWork(view, 0, text.length);
+  return budget.hasMemory?.(2 * text.length) === false ? NO_MEMORY_TO_SORT : { element, number: 0, text: valueBytes(text) };
+}
+
+/** Reads all elements, but keeps only those up to the end of LIMIT. */
+function sorted(view: KeyspaceView, value: Sortable, options: Options, database: number): readonly Buffer[] | Reply {
+  const { offset, count } = options;
+  const needed = offset >= value.size || count === 0 ? 0 : Math.min(value.size, offset + count);
+  if (needed > view.budget.collectedItemsMax) return NO_MEMORY_TO_SORT;
+  const first = new FirstItems(needed, orderingOf(options), view.budget);
+  for (const element of elementsFrom(value, 0, false)) {
+    const weighted = weigh(view, element, options, database);
+    if ('type' in weighted) return weighted;
+    if (!first.add(weighted)) return NO_MEMORY_TO_SORT;
+  }
+  return first
+    .sorted()
+    .slice(offset)
+    .map(({ element }) => element);
 }
 
 /** SORT and SORT_RO. */
@@ -138,26 +196,20 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
   return (command, keys, database): Action => {
     const options = parseOptions(command, canStore);
     if ('type' in options) return invalid(options);
-    const run = (view: KeyspaceView): Generator<Buffer | undefined> | Reply => {
-      const key = keyAt(keys, 0);
-      const elements = elementsAt(view, key, options);
-      if ('type' in elements) return elements;
-      // Sets have no order. Redis also sorts them like this in scripts and with STORE.
-      const isSet = view.find(key)?.value instanceof SetValue;
-      const ordered = isSet && keepsOrder(options) ? elements.toSorted((left, right) => Buffer.compare(left, right)) : elements;
-      const result = sorted(view, ordered, options, database);
-      if ('type' in result) return result;
-      return valuesOf(view, result.slice(options.offset, options.offset + options.count), options, database);
+    const run = (view: KeyspaceView): Generator<StringValue | undefined> | Reply => {
+      const elements = selectedAt(view, keyAt(keys, 0), options);
+      return 'type' in elements ? elements : valuesOf(view, elements, options, database);
     };
     const { storeTo } = options;
     if (!storeTo) {
       return read((view) => {
         const result = run(view);
         if ('type' in result) return result;
+        const kept = new KeptBytes();
         const items: Reply[] = [];
         for (const element of result) {
           if (!view.budget.spendReplyBytes(element?.length ?? 0)) return REPLY_TOO_LONG;
-          items.push(element ? bulkReply(element) : NULL);
+          items.push(element ? bulkReply(kept.keep(valueBytes(element))) : NULL);
         }
         return { type: 'array', items };
       });
@@ -170,12 +222,14 @@ function parseSort(canStore: boolean): CommandDefinition['parse'] {
       const result = run(writer);
       if ('type' in result) return result;
       const list = new ListValue(writer.pages);
+      const fits = storedLimit(writer);
       let spentBytes = 0;
       for (const found of result) {
         const element = found ?? Buffer.alloc(0);
-        if (!writer.budget.spendGeneratedBytes(element.length)) return writer.budget.noRoomForResult;
+        if (!fits(list.length + element.length) || !writer.budget.spendGeneratedBytes(element.length))
+          return writer.budget.noRoomForResult;
         spentBytes += element.length;
-        list.push('right', element);
+        list.push('right', valueBytes(element));
       }
       return store(writer, target, list, 'l', 'sortstore', spentBytes);
     });

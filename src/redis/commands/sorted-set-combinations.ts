@@ -1,21 +1,24 @@
 /** ZUNION, ZINTER, ZDIFF and the commands that store their results. The sources may be sets too, whose members have the score 1. */
-import { errorReply } from '../../base/reply.ts';
+import { errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, optionAt } from '../../store/arguments.ts';
 import { countedKeys, GROW, READ } from '../command-row.ts';
 import { dataCommands } from '../command-row.ts';
 import { growingWrite, invalid, keyAt, read } from '../../store/command.ts';
-import type { Action, CommandArguments, KeyspaceView } from '../../store/command.ts';
-import { SYNTAX_ERROR, WRONG_TYPE } from '../../store/errors.ts';
+import type { Action, CommandArguments, KeyspaceView, KeyspaceWriter } from '../../store/command.ts';
+import { SYNTAX_ERROR, WRONG_TYPE, REPLY_TOO_LONG } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
 import { SetValue } from '../../store/values/set.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import type { Scored } from '../../store/values/sorted-set.ts';
-import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store } from './collections.ts';
+import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store, editable } from './collections.ts';
 import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
+import { combinedBytesMin, isSmallEdit, repliedLimit, storedLimit } from './result-limits.ts';
+import type { ResultLimit } from './result-limits.ts';
+import { portions } from '../../store/collection.ts';
 
 type Aggregate = 'SUM' | 'MIN' | 'MAX' | 'COUNT';
 
@@ -73,8 +76,7 @@ interface Source {
   readonly size: number;
   /** In bytes. */
   readonly length: number;
-  /** Missing for a set. */
-  readonly sortedSet?: SortedSetValue;
+  readonly value: SortedSetValue | SetValue;
   members(): Iterable<Scored>;
   score(member: Buffer): number | undefined;
 }
@@ -86,7 +88,7 @@ function sourceAt(view: KeyspaceView, key: Key): Source | null {
     return {
       size: value.size,
       length: value.length,
-      sortedSet: value,
+      value,
       members: () => value.from(),
       score: (member) => value.score(member),
     };
@@ -94,6 +96,7 @@ function sourceAt(view: KeyspaceView, key: Key): Source | null {
   return {
     size: value.size,
     length: value.length,
+    value,
     members: () => scored(value),
     score: (member) => (value.has(member) ? 1 : undefined),
   };
@@ -129,54 +132,123 @@ const aggregates: Readonly<Record<Aggregate, (left: number, right: number) => nu
 /** A union clones a larger first source, which saves adding each member. The clone of a smaller one might keep trees that it doesn't need. */
 const UNCLONED_MEMBERS_MAX = 1024;
 
+/** A sorted set has each member in two trees. */
+const TREES = 2;
+
+interface WeightedSource extends Source {
+  readonly weight: number;
+}
+
 /**
  * A sum of three scores depends on their order, and Redis begins with the smallest set. Entries of format 2 keep the order of the
  * keys (rule S16).
  */
-function combine(view: KeyspaceView, kind: Combination, sources: readonly Source[], options: Options): SortedSetValue {
-  if (kind === 'difference' || sources.length < 3 || view.budget.isFormat2) return combineInOrder(view, kind, sources, options);
-  const bySize = sources
-    .map((source, at) => ({ source, weight: options.weights[at] ?? 1 }))
-    .sort((one, other) => one.source.size - other.source.size);
-  const [ordered, weights] = [bySize.map(({ source }) => source), bySize.map(({ weight }) => weight)];
-  return combineInOrder(view, kind, ordered, { ...options, weights });
-}
-
-function combineInOrder(
-  { pages }: KeyspaceView,
+function inOrder(
+  view: KeyspaceView,
   kind: Combination,
   sources: readonly Source[],
-  { weights, aggregate }: Options,
-): SortedSetValue {
-  const weighted = (score: number, at: number): number => orZero((aggregate === 'COUNT' ? 1 : score) * (weights[at] ?? 1));
-  const merge = aggregates[aggregate];
+  { weights }: Options,
+): readonly WeightedSource[] {
+  const all = sources.map((source, at) => ({ ...source, weight: weights[at] ?? 1 }));
+  return kind === 'difference' || all.length < 3 || view.budget.isFormat2 ? all : all.sort((one, other) => one.size - other.size);
+}
+
+/** Adds a source's score to what the earlier sources have given, if anything. */
+function withScore(before: number | undefined, score: number, weight: number, aggregate: Aggregate): number {
+  const weighted = orZero((aggregate === 'COUNT' ? 1 : score) * weight);
+  return before === undefined ? weighted : aggregates[aggregate](before, weighted);
+}
+
+function combinedScore(member: Buffer, sources: readonly WeightedSource[], aggregate: Aggregate): number {
+  let combined: number | undefined;
+  for (const source of sources) {
+    const score = source.score(member);
+    if (score !== undefined) combined = withScore(combined, score, source.weight, aggregate);
+  }
+  return combined ?? 0;
+}
+
+/** Whether a member that only this source has keeps its score. */
+function keepsScores(weight: number | undefined, aggregate: Aggregate): boolean {
+  return weight === 1 && aggregate !== 'COUNT';
+}
+
+/** Returns null as soon as the result is known to exceed the limit. */
+function combine(
+  view: KeyspaceView,
+  kind: Combination,
+  given: readonly Source[],
+  options: Options,
+  fits: ResultLimit,
+): SortedSetValue | null {
+  if (
+    !fits(
+      TREES *
+        combinedBytesMin(
+          kind,
+          given.map(({ value }) => value),
+        ),
+    )
+  )
+    return null;
+  const { aggregate } = options;
+  const sources = inOrder(view, kind, given, options);
   const [first, ...others] = sources;
-  const clone =
-    kind === 'union' && aggregate !== 'COUNT' && weights[0] === 1 && first && first.size > UNCLONED_MEMBERS_MAX
-      ? first.sortedSet?.temporaryCopy()
-      : null;
-  const result = clone ?? new SortedSetValue(pages);
+  const isCloned = kind === 'union' && first && keepsScores(first.weight, aggregate) && first.size > UNCLONED_MEMBERS_MAX;
+  const clone = isCloned && first.value instanceof SortedSetValue ? first.value.temporaryCopy() : null;
+  const result = clone ?? new SortedSetValue(view.pages);
+  const put = (member: Buffer, score: number): boolean => {
+    result.set(member, score);
+    return fits(TREES * (result.trees[0]?.bytes ?? 0));
+  };
   if (kind === 'union') {
-    for (const [at, source] of sources.entries()) {
-      if (at === 0 && clone) continue;
+    for (const source of clone ? others : sources) {
       for (const { member, score } of source.members()) {
-        const before = at === 0 ? undefined : result.score(member);
-        result.set(member, before === undefined ? weighted(score, at) : merge(before, weighted(score, at)));
+        const before = source === first ? undefined : result.score(member);
+        if (!put(member, withScore(before, score, source.weight, aggregate))) return null;
       }
     }
   } else if (kind === 'difference') {
     for (const { member, score } of first?.members() ?? [])
-      if (others.every((other) => other.score(member) === undefined)) result.set(member, score);
-  } else {
-    for (const member of common(sources)) {
-      const scores = sources.map((source, at) => weighted(source.score(member) ?? 0, at));
-      result.set(
-        member,
-        scores.reduce((left, right) => merge(left, right)),
-      );
+      if (others.every((other) => other.score(member) === undefined) && !put(member, score)) return null;
+  } else for (const member of common(sources)) if (!put(member, combinedScore(member, sources, aggregate))) return null;
+  return result;
+}
+
+/**
+ * See `isSmallEdit`. Nothing changes until all edits are known to fit.
+ *
+ * @param scoreOf gives the new score of a member of the other sources; null if those members are removed
+ */
+function combineInPlace(
+  writer: KeyspaceWriter,
+  key: Key,
+  others: readonly Source[],
+  scoreOf: ((member: Buffer) => number) | null,
+  event: string,
+): Reply {
+  const { value: set } = editable(writer, key, SortedSetValue);
+  const [changed, fits] = [new SortedSetValue(writer.pages), storedLimit(writer)];
+  for (const other of others) {
+    for (const members of portions(withoutScores(other).from(), ({ length }) => length)) {
+      writer.budget.spendElements(members.length * (others.length + 2));
+      set.expect(members);
+      for (const member of members) {
+        const score = scoreOf?.(member);
+        if (score !== set.score(member)) changed.set(member, score ?? 0);
+      }
+      if (!fits(changed.length)) return writer.budget.noRoomForResult;
     }
   }
-  return result;
+  if (scoreOf && !writer.budget.spendGeneratedBytes(changed.length)) return writer.budget.noRoomForResult;
+  for (const { member, score } of changed.from()) {
+    writer.budget.spendElements(TREES);
+    if (scoreOf) set.set(member, score);
+    else set.delete(member);
+  }
+  writer.put(key, set, null);
+  writer.notify('z', event, key);
+  return integerReply(set.size);
 }
 
 /** The members that all sources have. */
@@ -195,7 +267,8 @@ function parseCombination(kind: Combination): ReturnType<typeof withNewOptions> 
       const sources = sourcesAt(view, keys);
       if (!sources) return WRONG_TYPE;
       if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
-      return scoredReply(view, combine(view, kind, sources, options).from(), options.withScores);
+      const result = combine(view, kind, sources, options, repliedLimit(view, TREES));
+      return result ? scoredReply(view, result.from(), options.withScores) : REPLY_TOO_LONG;
     });
   });
 }
@@ -209,8 +282,20 @@ function parseStoredCombination(kind: Combination): ReturnType<typeof withNewOpt
     return growingWrite((writer) => {
       const sources = sourcesAt(writer, keys.slice(1));
       if (!sources) return WRONG_TYPE;
+      const [target, sets] = [keyAt(keys, 0), sources.map(({ value }) => value)];
+      const at = keys.slice(1).findIndex(({ bytes }) => bytes.equals(target.bytes));
+      if (
+        sets[at]?.type === 'zset' &&
+        keepsScores(options.weights[at], options.aggregate) &&
+        isSmallEdit(writer, kind, sets, at)
+      ) {
+        const ordered = inOrder(writer, kind, sources, options);
+        const scoreOf = (member: Buffer): number => combinedScore(member, ordered, options.aggregate);
+        return combineInPlace(writer, target, sources.toSpliced(at, 1), kind === 'union' ? scoreOf : null, event);
+      }
       if (!writer.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
-      return store(writer, keyAt(keys, 0), combine(writer, kind, sources, options), 'z', event);
+      const result = combine(writer, kind, sources, options, storedLimit(writer));
+      return result ? store(writer, target, result, 'z', event) : writer.budget.noRoomForResult;
     });
   });
 }

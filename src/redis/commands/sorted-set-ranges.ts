@@ -15,6 +15,7 @@ import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
 import { scoredReply, scoreReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { storedLimit } from './result-limits.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */
 function parseZcount(kind: RangeKind): CommandDefinition['parse'] {
@@ -138,7 +139,11 @@ function parseZrangestore(command: CommandArguments, keys: readonly Key[]): Acti
     const { size, members } = membersIn(collectionAt(writer, source, SortedSetValue), options);
     if (!writer.budget.spendElements(size)) return ELEMENTS_EXCEEDED;
     const result = new SortedSetValue(writer.pages);
-    for (const { member, score } of members) result.set(member, score);
+    const fits = storedLimit(writer);
+    for (const { member, score } of members) {
+      result.set(member, score);
+      if (!fits(result.length)) return writer.budget.noRoomForResult;
+    }
     return store(writer, target, result, 'z', 'zrangestore');
   });
 }

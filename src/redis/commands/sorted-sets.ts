@@ -11,7 +11,17 @@ import { hashOf } from '../../store/key.ts';
 import type { Key } from '../../store/key.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import type { Scanned, Scored } from '../../store/values/sorted-set.ts';
-import { choiceAt, collectionAt, countAt, editable, indexAt, parseCollectionScan, parseFloat64, take } from './collections.ts';
+import {
+  choiceAt,
+  collectionAt,
+  countAt,
+  editable,
+  indexAt,
+  parseCollectionScan,
+  parseFloat64,
+  take,
+  mapped,
+} from './collections.ts';
 import type { Scannable } from './collections.ts';
 import { parseMpopOptions } from './lists.ts';
 import { scoredReply, scoreReply, scoreText } from './scores.ts';
@@ -60,6 +70,7 @@ function parseZincrby(command: CommandArguments, keys: readonly Key[]): Action {
 /** @param given scores, or the amounts to add for INCR */
 export function add(writer: KeyspaceWriter, key: Key, given: readonly Scored[], options: ReadonlySet<AddOption>): Reply {
   const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
+  if (given.length > 1) set.expect(given.map(({ member }) => member));
   const isIncrement = options.has('INCR');
   let [added, updated] = [0, 0];
   let last: number | null = null;
@@ -88,7 +99,9 @@ function parseZrem(command: CommandArguments, keys: readonly Key[]): Action {
   const key = keyAt(keys, 0);
   return write((writer) => {
     const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
-    const removed = command.slice(2).filter((member) => set.delete(member) !== undefined).length;
+    const members = command.slice(2);
+    set.expect(members);
+    const removed = members.filter((member) => set.delete(member) !== undefined).length;
     if (removed > 0) {
       writer.notify('z', 'zrem', key);
       writer.putOrRemove(key, set, deadlineMs);
@@ -102,7 +115,9 @@ function parseZscore(isMany: boolean): CommandDefinition['parse'] {
   return (command, keys) =>
     read((view) => {
       const set = collectionAt(view, keyAt(keys, 0), SortedSetValue);
-      const scores = command.slice(2).map((member) => set.score(member));
+      const members = command.slice(2);
+      set.expect(members);
+      const scores = members.map((member) => set.score(member));
       const replies = scores.map((score) => (score === undefined ? NULL : scoreReply(score)));
       return isMany ? arrayReply(replies) : (replies[0] ?? NULL);
     });
@@ -133,13 +148,16 @@ type Side = 'MIN' | 'MAX';
 /** Removes up to `count` members from one side. Returns null, without removing any, if they don't fit into the reply. */
 function pop(writer: KeyspaceWriter, key: Key, side: Side, count: number): readonly (readonly [Reply, Reply])[] | null {
   const { value: set, deadlineMs } = editable(writer, key, SortedSetValue);
-  const popped = [...take(set.from(side === 'MIN' ? 0 : set.size - 1, side === 'MAX'), count)];
+  const popped: Buffer[] = [];
   const pairs: (readonly [Reply, Reply])[] = [];
-  for (const { member, score } of popped) {
+  for (const { member, score } of take(set.from(side === 'MIN' ? 0 : set.size - 1, side === 'MAX'), count)) {
     if (!writer.budget.spendReplyBytes(member.length, 2)) return null;
-    pairs.push([bulkReply(Buffer.from(member)), scoreReply(score)]);
+    const own = set.packed ? Buffer.from(member) : member;
+    popped.push(own);
+    pairs.push([bulkReply(own), scoreReply(score)]);
   }
-  for (const { member } of popped) set.delete(member);
+  set.expect(popped);
+  for (const member of popped) set.delete(member);
   if (popped.length > 0) {
     writer.notify('z', side === 'MIN' ? 'zpopmin' : 'zpopmax', key);
     writer.putOrRemove(key, set, deadlineMs);
@@ -235,7 +253,7 @@ function parseZrandmember(command: CommandArguments, keys: readonly Key[]): Acti
     if (count < set.size && !view.budget.spendElements(count)) return ELEMENTS_EXCEEDED;
     if (count < set.size && count > view.budget.collectedItemsMax) return REPLY_TOO_LONG;
     const ranks = count >= set.size ? null : drawRanks(view, set.size, count);
-    return scoredReply(view, ranks ? ranks.map((rank) => set.at(rank)) : set.from(), withScores);
+    return scoredReply(view, ranks ? mapped(ranks, (rank) => set.at(rank)) : set.from(), withScores);
   });
 }
 
@@ -252,7 +270,7 @@ function parseZscan(command: CommandArguments, keys: readonly Key[], hasNewOptio
 
 function* scannable(view: KeyspaceView, members: Iterable<Scanned>): Generator<Scannable, void, undefined> {
   for (const { member, score, isDeleted = false } of members)
-    yield { position: hashOf(member), name: member, rest: Buffer.from(scoreText(view, score), 'latin1'), isDeleted };
+    yield { position: hashOf(member), name: member, rest: { value: Buffer.from(scoreText(view, score), 'latin1') }, isDeleted };
 }
 
 const BLOCKING = ['write', 'blocking'];

@@ -14,7 +14,7 @@ import type { StreamId } from '../../store/stream-id.ts';
 import type { Consumer, Group, PendingEntry } from '../../store/values/consumer-groups.ts';
 import { StreamValue } from '../../store/values/stream.ts';
 import { editable } from './collections.ts';
-import { entryReply, idReply, INVALID_ID, startAt } from './stream-ids.ts';
+import { entryReply, idReply, INVALID_ID, startAt, endsEarly } from './stream-ids.ts';
 import { deliveriesAfter, hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
 import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
 
@@ -75,6 +75,7 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
     if (!hasRoomForConsumer(writer, stream, group, consumerName)) return OUT_OF_MEMORY;
     const { nowMs } = writer;
     const { ids, idleMsMin, isForced, onlyIds, deliveries } = options;
+    stream.expect(ids);
     const replies: (Reply | undefined)[] = [];
     for (const id of ids) {
       const reply = claimedReply(writer, stream, id, onlyIds);
@@ -108,9 +109,11 @@ function parseXclaim(command: CommandArguments, keys: readonly Key[]): Action {
 
 /** Undefined if the entry was deleted, null if it doesn't fit into the reply. */
 function claimedReply(writer: KeyspaceWriter, stream: StreamValue, id: StreamId, onlyIds: boolean): Reply | null | undefined {
-  const entry = stream.entry(id);
-  if (!entry) return undefined;
-  if (!onlyIds) return entryReply(writer, entry);
+  if (!onlyIds) {
+    const entry = stream.entry(id);
+    return entry && entryReply(writer, entry);
+  }
+  if (!stream.has(id)) return undefined;
   return writer.budget.spendReplyBytes(id.length) ? idReply(id) : null;
 }
 
@@ -174,6 +177,10 @@ function parseXautoclaim(command: CommandArguments, keys: readonly Key[]): Actio
         deleted.push(pending.id);
       } else if (isIdle) {
         const reply = claimedReply(writer, stream, pending.id, onlyIds);
+        if (!reply && endsEarly(writer, claimed)) {
+          next = pending.id;
+          break;
+        }
         if (!reply) return REPLY_TOO_LONG;
         claimed.push({ pending, reply });
       }

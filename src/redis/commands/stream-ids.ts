@@ -66,11 +66,20 @@ export function deletedEntryReply(view: KeyspaceView, id: StreamId): Reply | nul
   return view.budget.spendReplyBytes(id.length, 3) ? arrayReply([idReply(id), NULL_ARRAY]) : null;
 }
 
-/** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */
-export function entriesReply(view: KeyspaceView, entries: Iterable<StreamEntry>): Reply {
+/**
+ * Whether a read whose reply is full ends with what it has. Its client then asks for the rest. With an error, a consumer that has fallen
+ * behind would never get another entry.
+ */
+export function endsEarly({ budget }: KeyspaceView, found: readonly unknown[]): boolean {
+  return found.length > 0 && budget.isReplyLimitFinal === true;
+}
+
+/** Returns REPLY_TOO_LONG if the entries don't fit into the reply. @param mayEndEarly see `endsEarly` */
+export function entriesReply(view: KeyspaceView, entries: Iterable<StreamEntry>, mayEndEarly = false): Reply {
   const items: Reply[] = [];
   for (const entry of entries) {
     const item = entryReply(view, entry);
+    if (!item && mayEndEarly && endsEarly(view, items)) break;
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
   }

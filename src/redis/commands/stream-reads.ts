@@ -19,9 +19,12 @@ import { countAfter, StreamValue } from '../../store/values/stream.ts';
 import type { StreamEntry } from '../../store/values/stream.ts';
 import { keyId } from '../../store/waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
-import { deletedEntryReply, entriesReply, entryReply, INVALID_ID } from './stream-ids.ts';
+import { deletedEntryReply, entriesReply, entryReply, INVALID_ID, endsEarly } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
+import { FirstItems } from './selection.ts';
+import type { Ordering } from './selection.ts';
+import { assert } from '../../base/assert.ts';
 
 const unbalanced = (name: string, sign: string): Reply =>
   errorReply(`ERR Unbalanced '${name}' list of streams: for each stream key an ID or '${sign}' must be specified.`);
@@ -175,7 +178,8 @@ function parseXread(command: CommandArguments, keys: readonly Key[], hasNewOptio
       const after =
         id === LATEST ? { count: stream.size, entries: stream.entriesFrom(stream.size - 1) } : entriesAfter(stream, id);
       if (after.count === 0) continue;
-      const reply = entriesReply(view, take(after.entries, count));
+      const reply = entriesReply(view, take(after.entries, count), true);
+      if (reply === REPLY_TOO_LONG && endsEarly(view, found)) break;
       if (reply.type === 'error') return reply;
       found.push([bulkReply(key.bytes), reply]);
     }
@@ -242,6 +246,14 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[], hasNew
         : options.idleMsMin === null
           ? readNew(writer, key, stream, group, options, growth)
           : readIdleAndNew(writer, key, stream, group, options, growth, retry);
+      if (
+        delivery === REPLY_TOO_LONG &&
+        endsEarly(
+          writer,
+          deliveries.filter((each) => !isEmpty(each)),
+        )
+      )
+        continue;
       if (delivery && 'type' in delivery) return delivery;
       if (delivery) deliveries.push(delivery);
     }
@@ -266,6 +278,14 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[], hasNew
   return blocking(idleMsMin === null ? { ...wait, endsAt } : { ...wait, group: `${idleMsMin}/${wait.group}`, retry }, false, run);
 }
 
+/** An entry takes at least this many elements of a reply: its id, a field, a value and two arrays. */
+const ENTRY_ELEMENTS_MIN = 5;
+
+/** No reply can hold more entries than this. */
+function entriesMax({ budget }: KeyspaceView): number {
+  return budget.isFormat2 ? Infinity : Math.ceil(budget.collectedItemsMax / ENTRY_ELEMENTS_MIN);
+}
+
 function isEmpty({ fresh, repeated }: Delivery): boolean {
   return fresh.length + repeated.length === 0;
 }
@@ -284,7 +304,7 @@ function readNew(
   growth: { bytes: number },
 ): Delivery | Reply | null {
   const after = entriesAfter(stream, group.lastId);
-  let wanted = Math.min(after.count, count);
+  let wanted = Math.min(after.count, count, entriesMax(writer));
   const ownBytes = stream.groups.consumer(group, consumer) ? 0 : consumerBytes(consumer);
   // A worker that asks for more entries than can be pending gets fewer. With an error, it would never get any.
   if (!isAcknowledged && !writer.budget.isFormat2)
@@ -301,11 +321,23 @@ function readNew(
   const fresh: StreamId[] = [];
   for (const entry of take(after.entries, wanted)) {
     const item = entryReply(writer, entry);
+    if (!item && endsEarly(writer, items)) break;
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
     fresh.push(entry.id);
   }
   return { key, reply: arrayReply(items), fresh, repeated: [] };
+}
+
+const LONGEST_IDLE_FIRST: Ordering<PendingEntry> = {
+  compare: (left, right) => left.deliveredMs - right.deliveredMs,
+  bytesOf: ({ id }) => id.length,
+  copy: (pending, kept) => ({ ...pending, id: kept.keep(pending.id) }),
+};
+
+function withHistory(entry: Reply, idleMs: number, deliveries: bigint): Reply {
+  assert(entry.type === 'array', 'an entry is an array');
+  return arrayReply([...entry.items, integerReply(idleMs), integerReply(narrow(deliveries))]);
 }
 
 /**
@@ -323,29 +355,30 @@ function readIdleAndNew(
   retry: { atMs: number },
 ): Delivery | Reply | null {
   const { nowMs, budget } = writer;
-  const idle: PendingEntry[] = [];
+  const idle = new FirstItems(Math.min(options.count, entriesMax(writer)), LONGEST_IDLE_FIRST, budget);
   for (const pending of stream.groups.pendingFrom(group, FIRST_ID)) {
     budget.spendElements(1);
     const dueMs = pending.deliveredMs === 0 ? 0 : pending.deliveredMs + (options.idleMsMin ?? 0);
     if (dueMs > nowMs) retry.atMs = Math.min(retry.atMs, dueMs);
-    else if (stream.has(pending.id)) idle.push({ ...pending, id: Buffer.from(pending.id) });
+    else if (stream.has(pending.id)) idle.add({ ...pending, id: Buffer.from(pending.id) });
   }
-  const claimed = idle.sort((left, right) => left.deliveredMs - right.deliveredMs).slice(0, options.count);
+  const claimed = idle.sorted();
   if (claimed.length > 0 && !hasRoomForConsumer(writer, stream, group, options.consumer)) return budget.noRoomForResult;
-  const unread = readNew(writer, key, stream, group, { ...options, count: options.count - claimed.length }, growth);
-  if (unread && 'type' in unread) return unread;
-  const fresh = unread?.fresh ?? [];
   const items: Reply[] = [];
-  for (const { id, deliveredMs, deliveries } of [
-    ...claimed,
-    ...fresh.map((each) => ({ id: each, deliveredMs: nowMs, deliveries: 0n })),
-  ]) {
+  const repeated: StreamId[] = [];
+  const onlyClaimed = (): Delivery | Reply =>
+    endsEarly(writer, items) ? { key, reply: arrayReply(items), fresh: [], repeated } : REPLY_TOO_LONG;
+  for (const { id, deliveredMs, deliveries } of claimed) {
     const entry = stream.entry(id);
     const item = entry && entryReply(writer, entry);
-    if (item?.type !== 'array') return REPLY_TOO_LONG;
-    items.push(arrayReply([...item.items, integerReply(nowMs - deliveredMs), integerReply(narrow(deliveries))]));
+    if (!item) return onlyClaimed();
+    items.push(withHistory(item, nowMs - deliveredMs, deliveries));
+    repeated.push(id);
   }
-  return items.length === 0 ? null : { key, reply: arrayReply(items), fresh, repeated: claimed.map(({ id }) => id) };
+  const unread = readNew(writer, key, stream, group, { ...options, count: options.count - claimed.length }, growth);
+  if (unread && 'type' in unread) return unread === REPLY_TOO_LONG ? onlyClaimed() : unread;
+  if (unread?.reply.type === 'array') for (const item of unread.reply.items) items.push(withHistory(item, 0, 0n));
+  return items.length === 0 ? null : { key, reply: arrayReply(items), fresh: unread?.fresh ?? [], repeated };
 }
 
 /** XNACK can set the highest count, which must not overflow. */
@@ -370,6 +403,7 @@ function readHistory(
     if (!writer.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
     const entry = stream.entry(pending.id);
     const item = entry ? entryReply(writer, entry) : deletedEntryReply(writer, pending.id);
+    if (!item && endsEarly(writer, items)) break;
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
     if (entry) repeated.push(pending.id);

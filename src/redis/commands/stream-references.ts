@@ -15,6 +15,7 @@ import { dataCommands, FAST_WRITE, ONE_KEY } from '../command-row.ts';
 import { choiceAt, countAt, editable } from './collections.ts';
 import { idsFrom, INVALID_ID } from './stream-ids.ts';
 import { PENDING_BYTES } from './stream-reads.ts';
+import { KeptBytes } from './selection.ts';
 
 /** What happens to an entry that groups refer to: they keep their references, they lose them, or the entry stays. */
 export const POLICIES = ['KEEPREF', 'DELREF', 'ACKED'] as const;
@@ -47,12 +48,13 @@ export function trimByPolicy(
 ): number {
   const groups = [...stream.groups.all()];
   const excess = Math.min(countMax, Buffer.isBuffer(keep) ? stream.countBefore(keep) : stream.size - keep);
+  const kept = new KeptBytes();
   const removed: StreamId[] = [];
   for (const { id } of stream.entriesFrom(0)) {
     if (removed.length >= excess || (Buffer.isBuffer(keep) && !isAfter(keep, id))) break;
     if (policy === 'ACKED' && isUnread(groups, id)) break;
     writer.budget.spendElements(1 + groups.length);
-    if (policy !== 'ACKED' || !isPending(stream, groups, id)) removed.push(Buffer.from(id));
+    if (policy !== 'ACKED' || !isPending(stream, groups, id)) removed.push(kept.keep(Buffer.from(id)));
   }
   const { maxDeletedId } = stream.summary;
   for (const id of removed) {
@@ -94,6 +96,7 @@ function parseDelete(acknowledges: boolean): CommandDefinition['parse'] {
       const { value: stream, deadlineMs } = editable(writer, key, StreamValue);
       const own = acknowledges ? stream.groups.find(argumentAt(command, 2)) : undefined;
       const groups = policy === 'KEEPREF' ? [] : [...stream.groups.all()];
+      stream.expect(list.ids);
       const { count, size } = stream;
       const replies = list.ids.map((id) => {
         writer.budget.spendElements(groups.length);

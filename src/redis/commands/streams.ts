@@ -112,8 +112,12 @@ function planTrim(
   const excess = Buffer.isBuffer(keep) ? stream.countBefore(keep) + (isAddedBefore ? 1 : 0) : Math.max(0, size - keep);
   if (excess === 0 || (isApproximate && excess < firstNodeEntries)) return { count: 0, firstNodeEntries };
   if (isApproximate)
-    return wholeNodes(stream, limit === 0 ? excess : Math.min(excess, limit), added, (count) =>
-      writer.budget.spendElements(count),
+    return wholeNodes(
+      stream,
+      limit === 0 ? excess : Math.min(excess, limit),
+      added,
+      (count) => writer.budget.spendElements(count),
+      writer.budget.isFormat2,
     );
   if (!writer.budget.spendElements(Math.min(excess, stream.count - excess))) return null;
   return { count: excess, firstNodeEntries: Math.max(0, firstNodeEntries - excess) };
@@ -213,6 +217,7 @@ function parseXdel(command: CommandArguments, keys: readonly Key[]): Action {
     if (!entry) return integerReply(0);
     const ids = idsFrom(command, 2);
     if (!ids) return INVALID_ID;
+    stream.expect(ids);
     const removed = ids.filter((id) => stream.remove(id)).length;
     if (removed > 0) {
       writer.putQuietly(key, stream, deadlineMs);

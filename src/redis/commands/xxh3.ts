@@ -2,6 +2,9 @@
  * XXH3 with 64 bits, no seed and the default secret, from the specification of xxHash. Commands can't wait, and the library that the S3
  * interface uses only starts asynchronously.
  */
+import { LargeValue, valueBytes } from '../../store/value.ts';
+import type { StringValue } from '../../store/value.ts';
+
 const SECRET = Buffer.from(
   'b8fe6c3923a44bbe7c01812cf721ad1cded46de9839097db7240a4a4b7b3671fcb79e64eccc0e578825ad07dccff7221' +
     'b8084674f743248ee03590e6813a264c3c2852bb91c300cb88d0658b1b532ea371644897a20df94e3819ef46a9deacd8' +
@@ -15,6 +18,8 @@ const [PRIME64_4, PRIME64_5] = [0x85ebca77c2b2ae63n, 0x27d4eb2f165667c5n];
 const [MIX_1, MIX_2] = [0x165667919e3779f9n, 0x9fb21c651e98df25n];
 const STRIPE_BYTES = 64;
 const BLOCK_STRIPES = 16;
+/** A long value is read in parts of this length, which hold whole stripes. */
+const PART_BYTES = 64 * 1024;
 
 const secretView = new DataView(SECRET.buffer, SECRET.byteOffset, SECRET.length);
 const secret = (at: number): bigint => secretView.getBigUint64(at, true);
@@ -27,8 +32,8 @@ const avalanche64 = (value: bigint): bigint =>
   shifted(wrap(shifted(wrap(shifted(value, 33n) * PRIME64_2), 29n) * PRIME64_3), 32n);
 
 /** 16 lower-case hex digits. */
-export function xxh3(bytes: Buffer): string {
-  const hash = bytes.length <= 16 ? shortHash(bytes) : bytes.length <= 240 ? mediumHash(bytes) : longHash(bytes);
+export function xxh3(value: StringValue): string {
+  const hash = value.length > 240 ? longHash(value) : (value.length > 16 ? mediumHash : shortHash)(valueBytes(value));
   return hash.toString(16).padStart(16, '0');
 }
 
@@ -67,8 +72,14 @@ function mediumHash(bytes: Buffer): bigint {
   return avalanche(sum + mix(length - 16, 119));
 }
 
-function longHash(bytes: Buffer): bigint {
-  const input = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+function partAt(value: StringValue, start: number): DataView {
+  const end = Math.min(start + PART_BYTES, value.length);
+  const part = value instanceof LargeValue ? value.peek(start, end) : value.subarray(start, end);
+  return new DataView(part.buffer, part.byteOffset, part.length);
+}
+
+function longHash(bytes: StringValue): bigint {
+  let input = partAt(bytes, 0);
   const lanes = BigUint64Array.of(PRIME32_3, PRIME64_1, PRIME64_2, PRIME64_3, PRIME64_4, PRIME32_2, PRIME64_5, PRIME32_1);
   const lane = (at: number): bigint => lanes[at] ?? 0n;
   const addStripe = (start: number, secretAt: number): void => {
@@ -80,11 +91,14 @@ function longHash(bytes: Buffer): bigint {
     }
   };
   for (let stripe = 0; (stripe + 1) * STRIPE_BYTES < bytes.length; stripe += 1) {
-    addStripe(stripe * STRIPE_BYTES, 8 * (stripe % BLOCK_STRIPES));
+    const start = stripe * STRIPE_BYTES;
+    if (start > 0 && start % PART_BYTES === 0) input = partAt(bytes, start);
+    addStripe(start % PART_BYTES, 8 * (stripe % BLOCK_STRIPES));
     if ((stripe + 1) % BLOCK_STRIPES !== 0) continue;
     for (let at = 0; at < 8; at += 1) lanes[at] = wrap((shifted(lane(at), 47n) ^ secret(128 + 8 * at)) * PRIME32_1);
   }
-  addStripe(bytes.length - STRIPE_BYTES, 121);
+  input = partAt(bytes, bytes.length - STRIPE_BYTES);
+  addStripe(0, 121);
   let sum = BigInt(bytes.length) * PRIME64_1;
   for (let at = 0; at < 8; at += 2) sum += folded((lane(at) ^ secret(11 + 8 * at)) * (lane(at + 1) ^ secret(19 + 8 * at)));
   return avalanche(sum);

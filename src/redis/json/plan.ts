@@ -24,7 +24,7 @@ export function jsonAt({ budget }: KeyspaceWriter, command: CommandArguments, at
   const bytes = argumentAt(command, at);
   const parsedBytes = bytes.length > LONG_TEXT_BYTES_MIN && bytes.length <= JSON_BYTES_MAX ? PARSING_FACTOR * bytes.length : 0;
   if (parsedBytes > 0 && (!budget.hasRoom(parsedBytes) || budget.hasMemory?.(parsedBytes) === false))
-    throw new JsonError(OUT_OF_MEMORY);
+    throw new JsonError(budget.noRoomForResult);
   return parseJson(bytes, () => budget.spendElements(1));
 }
 

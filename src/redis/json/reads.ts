@@ -1,6 +1,6 @@
 /** The JSON commands that only read. */
 import { REPLY_DEPTH_MAX } from '../../base/reply-codec.ts';
-import { arrayReply, bulkReply, integerReply, NULL } from '../../base/reply.ts';
+import { arrayReply, integerReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, optionAt, textOf } from '../../store/arguments.ts';
 import type { Budget } from '../../store/budget.ts';
@@ -67,9 +67,11 @@ function ask(view: KeyspaceView, key: Key, pathWord: Buffer | undefined, { only,
     if (only && kindOf(value) !== only.kind) return isLegacy ? only.otherKind : NULL;
     return answer(value, view.budget, search);
   };
-  const matches = search.find(segments);
-  if (!isLegacy) return arrayReply(matches.map(replyFor));
-  return matches[0] ? replyFor(matches[0]) : noMatch;
+  const replies: Reply[] = [];
+  search.forEach(segments, (match) => {
+    if (!isLegacy || replies.length === 0) replies.push(replyFor(match));
+  });
+  return isLegacy ? (replies[0] ?? noMatch) : arrayReply(replies);
 }
 
 function asking(question: Question): Parse {
@@ -94,11 +96,14 @@ function getOptionsOf(command: CommandArguments): { readonly paths: readonly Pat
 
 /** False if a legacy path selects nothing. */
 function writeMatches(out: TextReply, search: Search, { segments }: Path, isLegacy: boolean): boolean {
-  const values = search.find(segments).map(({ value }) => value);
-  if (!isLegacy) out.array(values);
-  else if (values[0] === undefined) return false;
-  else out.value(values[0]);
-  return true;
+  let count = 0;
+  search.forEach(segments, ({ value }) => {
+    if (!isLegacy) out.text(count === 0 ? '[' : ',');
+    if (!isLegacy || count === 0) out.value(value);
+    count += 1;
+  });
+  if (!isLegacy) out.text(count === 0 ? '[]' : ']');
+  return !isLegacy || count > 0;
 }
 
 export const parseGet = reading((view, command, key) => {
@@ -127,7 +132,11 @@ export const parseMget: Parse = (command, keys) =>
   );
 
 export const parseType = reading((view, command, key) => {
-  const reply = ask(view, key, command[2], { noKey: [NULL, NULL], noMatch: NULL, answer: (value) => bulkReply(kindOf(value)) });
+  const reply = ask(view, key, command[2], {
+    noKey: [NULL, NULL],
+    noMatch: NULL,
+    answer: (value, budget) => bytesReply(budget, kindOf(value)),
+  });
   return { type: 'by-protocol', resp2: reply, resp3: arrayReply([reply]) };
 }, 3);
 

@@ -13,6 +13,7 @@ import { JSON_BYTES_MAX } from '../../store/limits.ts';
 import { JsonValue } from '../../store/values/json.ts';
 import { indexAt } from '../commands/collections.ts';
 import { numberOf } from './search.ts';
+import { KeptBytes } from '../commands/selection.ts';
 
 export const NO_DOCUMENT = errorReply("ERR could not perform this operation on a key that doesn't exist");
 export const NO_PATH = errorReply('ERR Path does not exist');
@@ -53,10 +54,13 @@ export function spendReply(budget: Budget, bytes: number, elements = 1): void {
   if (!budget.spendReplyBytes(bytes, elements)) throw new JsonError(REPLY_TOO_LONG);
 }
 
+/** A search reads values between the short items of its reply, which must not keep those in memory. */
+const kept = new KeptBytes();
+
 /** @param text one character for each byte */
 export function bytesReply(budget: Budget, text: string): Reply {
   spendReply(budget, text.length);
-  return bulkReply(Buffer.from(text, 'latin1'));
+  return bulkReply(kept.keep(Buffer.from(text, 'latin1')));
 }
 
 export function numberReply(text: string): Reply {
@@ -91,11 +95,6 @@ export class TextReply {
   value(value: Json): this {
     for (const piece of piecesOf(value)) this.text(piece);
     return this;
-  }
-
-  array(values: readonly Json[]): this {
-    for (const [at, value] of values.entries()) this.text(at === 0 ? '[' : ',').value(value);
-    return this.text(values.length === 0 ? '[]' : ']');
   }
 
   /** @param piece as from `piecesOf` */

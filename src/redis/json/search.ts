@@ -2,7 +2,7 @@
 import { RE2JS, RE2JSException } from 're2js';
 import { assertNever } from '../../base/assert.ts';
 import type { Budget } from '../../store/budget.ts';
-import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import { REPLY_TOO_LONG, NO_MEMORY_FOR_VALUE } from '../../store/errors.ts';
 import type { Json } from '../../store/json/branch.ts';
 import { childOf, childrenOf, kindOf, sizeOf } from '../../store/json/nodes.ts';
 import { isContainer, JsonError, unquoted } from '../../store/json/text.ts';
@@ -50,12 +50,14 @@ export class Search {
   readonly #root: Match;
   readonly #budget: Budget;
   readonly #patterns = new Map<string, RE2JS>();
+  readonly #matchesMax: number;
   #stepsLeft: number;
 
   /** @param otherBytes the size of an argument that is also visited */
   constructor(document: JsonValue, budget: Budget, otherBytes = 0) {
     this.#root = { value: document.root, parent: null, step: 0 };
     this.#budget = budget;
+    this.#matchesMax = budget.collectedItemsMax;
     this.#stepsLeft = JSON_SEARCH_STEPS_MIN + JSON_SEARCH_STEPS_PER_BYTE * (document.length + otherBytes);
   }
 
@@ -63,11 +65,28 @@ export class Search {
     let matches = [start];
     for (const segment of segments) {
       const found: Match[] = [];
-      for (const match of matches) this.#follow(segment, match, found);
+      let bytes = 0;
+      const keep = (match: Match): void => {
+        if (found.push(match) > this.#matchesMax) throw new JsonError(REPLY_TOO_LONG);
+        bytes +=
+          (typeof match.value === 'string' ? match.value.length : 0) + (typeof match.step === 'string' ? match.step.length : 0);
+        if (this.#budget.hasMemory?.(bytes) === false) throw new JsonError(NO_MEMORY_FOR_VALUE);
+      };
+      for (const match of matches) this.#follow(segment, match, keep);
       matches = found;
       if (matches.length === 0) break;
     }
     return matches;
+  }
+
+  /** Visits the same matches as `find`, in the same order, without keeping them in memory. */
+  forEach(segments: readonly Segment[], onMatch: (match: Match) => void): void {
+    const descend = (depth: number, match: Match): void => {
+      const segment = segments[depth];
+      if (segment) this.#follow(segment, match, (next) => descend(depth + 1, next));
+      else onMatch(match);
+    };
+    descend(0, this.#root);
   }
 
   /** Counts the work of reading a value once. */
@@ -84,7 +103,7 @@ export class Search {
     this.#budget.spendElements(steps);
   }
 
-  #follow(segment: Segment, parent: Match, found: Match[]): void {
+  #follow(segment: Segment, parent: Match, onMatch: (match: Match) => void): void {
     this.visit(parent.value);
     if (typeof parent.value === 'string' && !isContainer(parent.value)) return;
     for (const selector of segment.selectors) {
@@ -93,11 +112,11 @@ export class Search {
         this.visit(value);
         const match = { value, parent, step };
         if (selector.type === 'filter' && !this.#passes(selector.test, match)) continue;
-        if (found.push(match) > this.#budget.collectedItemsMax) throw new JsonError(REPLY_TOO_LONG);
+        onMatch(match);
       }
     }
     if (segment.isRecursive)
-      for (const [step, value] of childrenOf(parent.value)) this.#follow(segment, { value, parent, step }, found);
+      for (const [step, value] of childrenOf(parent.value)) this.#follow(segment, { value, parent, step }, onMatch);
   }
 
   *#select(selector: Selector, value: Json): Iterable<readonly [Step, Json]> {

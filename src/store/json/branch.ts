@@ -7,6 +7,9 @@ import { present } from '../../base/assert.ts';
 import type { ElementTree } from '../element-tree.ts';
 import { childrenOfText, endOfString, isContainer } from './text.ts';
 import type { Step } from './text.ts';
+import { storedValueOf } from '../element-tree.ts';
+import { LargeValue } from '../value.ts';
+import { NO_KEY } from '../../pages/tree.ts';
 
 /** Canonical text (text.ts), or a branch. */
 export type Json = string | Branch;
@@ -20,6 +23,8 @@ const POSITION_BYTES = 6;
 const POSITION_END = 2 ** (8 * POSITION_BYTES);
 /** The distance of new positions, which leaves room for insertions. */
 const POSITION_GAP = 2 ** 16;
+
+const EXPECTED_IDS_PER_CHILD_MAX = 32;
 
 /** The records of order 0. */
 const ROOT = Buffer.from('root');
@@ -67,6 +72,7 @@ export class Branch {
   readonly #tree: ElementTree;
   readonly id: number;
   readonly isArray: boolean;
+  #wasRead = false;
 
   constructor(tree: ElementTree, id: number, isArray: boolean) {
     this.#tree = tree;
@@ -88,14 +94,33 @@ export class Branch {
   }
 
   *children(from = 0): Generator<readonly [Step, Json], void, undefined> {
+    this.#wasRead = true;
     let index = from;
-    for (const { order, value } of this.#tree.from(this.#tree.rankOf(this.id) + from)) {
-      if (order !== this.id) return;
-      yield this.#childIn(value, index++);
+    let [firstId, branches] = [0, 0];
+    for (const element of this.#tree.from(this.#tree.rankOf(this.id) + from)) {
+      if (element.order !== this.id) return;
+      const [step, child] = this.#childIn(element.value, index++);
+      yield [step, child];
+      if (!(child instanceof Branch && child.#wasRead)) continue;
+      firstId ||= child.id;
+      branches += 1;
+      if (Number.isInteger(Math.log2(branches))) this.#expectBranches(child.id, child.id - firstId, branches);
     }
   }
 
+  /**
+   * A caller that has looked into many children will probably look into as many again. Those mostly have the next ids. Without this, it
+   * would need an attempt (pages/attempts.ts) for each of their pages.
+   */
+  #expectBranches(firstId: number, ids: number, children: number): void {
+    const { records } = this.#tree;
+    if (!records.pages.cache.wanted || records.pages.isCached) return;
+    const lastId = firstId + Math.min(ids, children * EXPECTED_IDS_PER_CHILD_MAX);
+    for (let id = firstId; id < lastId; id += 2) records.expect(id, NO_KEY);
+  }
+
   child(step: Step): Json | undefined {
+    this.#wasRead = true;
     const key = this.#keyAt(step);
     const record = key && this.#tree.get(this.id, key);
     return record && this.#childIn(record, 0)[1];
@@ -122,11 +147,13 @@ export class Branch {
     const rank = this.#tree.rankOf(this.id) + start;
     for (let left = count; left > 0; left -= 1) {
       // Branches inside of this one have higher ids, so clearing them changes no rank here.
-      const { key, value } = present(this.#tree.at(rank + left - 1), 'the range was checked before');
-      const [step, child] = this.#childIn(value, 0);
+      const element = present(this.#tree.at(rank + left - 1), 'the range was checked before');
+      // A long element of an array is never a reference to a branch, so there is no need to read it.
+      const isSkipped = this.isArray && storedValueOf(element) instanceof LargeValue;
+      const [step, child] = isSkipped ? [] : this.#childIn(element.value, 0);
       if (child instanceof Branch) child.clear(onRecord);
       onRecord();
-      this.#tree.delete(this.id, key);
+      this.#tree.delete(this.id, element.key);
       if (typeof step === 'string') this.#tree.delete(this.id + 1, bytesOf(step));
     }
   }

@@ -5,11 +5,13 @@
 import type { Pages } from '../../pages/pages.ts';
 import type { StoredCollection } from '../collection.ts';
 import { Collection, portions } from '../collection.ts';
-import type { ElementTree } from '../element-tree.ts';
+import type { ElementTree, Element } from '../element-tree.ts';
 import { hashOf } from '../key.ts';
 import type { Packed } from '../packed.ts';
 import { present } from '../../base/assert.ts';
 import { hasPackedDeadlines, packedDeadlineAt, packedDeadlines, TreeDeadlines, withDeadlines } from './field-deadlines.ts';
+import { valueBytes } from '../value.ts';
+import type { StringValue } from '../value.ts';
 
 export type HashField = readonly [field: Buffer, value: Buffer];
 
@@ -95,13 +97,24 @@ export class HashValue extends Collection {
     return [tree];
   }
 
+  /** See `ElementTree.expect`. */
+  expect(fields: readonly Buffer[]): void {
+    this.trees[0]?.expect(fields, hashOf);
+  }
+
   has(field: Buffer): boolean {
     return (this.packed ? indexIn(this.packed, field) >= 0 : this.#tree.has(hashOf(field), field)) && !this.#isHidden(field);
   }
 
   get(field: Buffer): Buffer | undefined {
+    const value = this.getStored(field);
+    return value && valueBytes(value);
+  }
+
+  /** Like `get`, without reading a long value. */
+  getStored(field: Buffer): StringValue | undefined {
     if (this.#isHidden(field)) return undefined;
-    if (!this.packed) return this.#tree.get(hashOf(field), field);
+    if (!this.packed) return this.#tree.getStored(hashOf(field), field);
     const at = indexIn(this.packed, field);
     return at < 0 ? undefined : this.packed.at(at + 1);
   }
@@ -194,23 +207,29 @@ export class HashValue extends Collection {
     return copy;
   }
 
-  /** The field with `rank` stored fields before it. */
-  at(rank: number): HashField {
+  /** The field with `rank` stored fields before it. Without `withValue`, its value may be left empty. */
+  at(rank: number, withValue = true): HashField {
     if (this.packed) return [this.packed.at(2 * rank), this.packed.at(2 * rank + 1)];
-    const { key, value } = present(this.#tree.at(rank), 'the rank was checked before');
+    const { key, value } = present(this.#tree.at(rank, withValue ? undefined : 0), 'the rank was checked before');
     return [key, value];
   }
 
-  /** Fields from a rank on. Don't change the hash during the iteration. */
-  *from(rank = 0): Generator<HashField, void, undefined> {
+  /** Fields from a rank on. Don't change the hash during the iteration. Without `withValues`, values may be left empty. */
+  *from(rank = 0, withValues = true): Generator<HashField, void, undefined> {
+    if (!this.packed) for (const { key, value } of this.elementsFrom(rank, withValues)) yield [key, value];
+    else for (const field of this.packed.pairsFrom(rank, false, fieldOf)) if (!this.#isHidden(field[0])) yield field;
+  }
+
+  /** Like `from`, but a long value is only read if it is used. The order of an element is the hash of its field. */
+  *elementsFrom(rank: number, withValues: boolean): Generator<Element, void, undefined> {
     if (this.packed) {
-      for (const field of this.packed.pairsFrom(rank, false, fieldOf)) if (!this.#isHidden(field[0])) yield field;
+      for (const [key, value] of this.from(rank)) yield { order: hashOf(key), key, value };
       return;
     }
     let left = this.#storedSize - rank;
-    for (const { key, value } of this.#tree.from(rank)) {
+    for (const element of this.#tree.from(rank, false, withValues ? undefined : 0)) {
       if (left-- <= 0) return;
-      if (!this.#isHidden(key)) yield [key, value];
+      if (!this.#isHidden(element.key)) yield element;
     }
   }
 

@@ -32,6 +32,11 @@ export class SetValue extends Collection {
     return [tree];
   }
 
+  /** See `ElementTree.expect`. */
+  expect(members: readonly Buffer[]): void {
+    this.trees[0]?.expect(members, hashOf);
+  }
+
   has(member: Buffer): boolean {
     return this.packed ? this.packed.indexOf(member) >= 0 : this.#tree.has(hashOf(member), member);
   }

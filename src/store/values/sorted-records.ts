@@ -8,6 +8,7 @@ import type { Element } from '../element-tree.ts';
 import type { Packed } from '../packed.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { present } from '../../base/assert.ts';
+import type { StringValue } from '../value.ts';
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
@@ -29,10 +30,19 @@ export abstract class SortedRecords extends Collection {
     return this.packed ? this.packed.count / 2 : this.#tree.size;
   }
 
+  hasRecord(order: number, key: Buffer): boolean {
+    return this.packed ? this.get(order, key) !== undefined : this.#tree.has(order, key);
+  }
+
   get(order: number, key = NO_BYTES): Buffer | undefined {
     if (!this.packed) return this.#tree.get(order, key);
     const at = this.packed.indexOf(placeOf(order, key), 2);
     return at < 0 ? undefined : this.packed.at(at + 1);
+  }
+
+  /** Like `get`, without reading a long value. */
+  getStored(order: number, key: Buffer): StringValue | undefined {
+    return this.packed ? this.get(order, key) : this.#tree.getStored(order, key);
   }
 
   set(order: number, key: Buffer, value = NO_BYTES): void {

@@ -65,6 +65,11 @@ export class SortedSetValue extends Collection {
     return trees;
   }
 
+  /** See `ElementTree.expect`. */
+  expect(members: readonly Buffer[]): void {
+    this.trees[1]?.expect(members, hashOf);
+  }
+
   score(member: Buffer): number | undefined {
     if (!this.packed) {
       const encoded = this.#members.get(hashOf(member), member);
@@ -120,7 +125,7 @@ export class SortedSetValue extends Collection {
       this.#scores.deleteRange(start, end - start);
     } else if (end - start <= this.size / 2) {
       for (const members of portions(this.#between(start, end), ({ length }) => length)) {
-        if (this.pages.cache.wanted) for (const member of members) this.#members.records.expect(hashOf(member), member);
+        this.expect(members);
         for (const member of members) this.#members.delete(hashOf(member), member);
       }
       this.#scores.deleteRange(start, end - start);

@@ -29,14 +29,22 @@ export interface TrimmedNodes {
  * The first nodes that have at most `entriesMax` entries together, or fewer if `spend` refuses the work.
  *
  * @param added an entry that is added before trimming; null if there is none
+ * @param visitsAll entries of format 2 spend work on each node (rule S16); others only look at the node where trimming ends
  */
-export function wholeNodes(stream: StreamValue, entriesMax: number, added: Placement | null, spend: SpendElements): TrimmedNodes {
+export function wholeNodes(
+  stream: StreamValue,
+  entriesMax: number,
+  added: Placement | null,
+  spend: SpendElements,
+  visitsAll: boolean,
+): TrimmedNodes {
   const stored = stream.size;
   const size = stored + (added ? 1 : 0);
   const { firstNodeEntries, lastNode } = stream.summary;
   const lastNodeRank = lastNode.length > 0 ? stream.countBefore(lastNode.subarray(0, STREAM_ID_BYTES)) : stored;
-  let known = firstNodeEntries;
-  let count = 0;
+  const lastRank = Math.min(entriesMax, stored - 1);
+  let count = visitsAll || lastRank <= firstNodeEntries ? 0 : stream.nodeStart(lastRank);
+  let known = count === 0 ? firstNodeEntries : 0;
   while (count < size) {
     let length = known > 0 ? known : count === lastNodeRank ? stored - count : stream.nodeLength(count, spend);
     if (length === null) break;

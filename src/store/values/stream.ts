@@ -10,6 +10,11 @@ import { ConsumerGroups, KIND_ORDERS, recreateGroup } from './consumer-groups.ts
 import { SortedRecords } from './sorted-records.ts';
 import { NO_NODE } from './stream-nodes.ts';
 import type { LastNode, Placement, SpendElements, TrimmedNodes } from './stream-nodes.ts';
+import { byteAt, LargeValue } from '../value.ts';
+import type { StringValue } from '../value.ts';
+import { storedValueOf } from '../element-tree.ts';
+import type { Element } from '../element-tree.ts';
+import { VALUE_BYTES_MAX } from '../limits.ts';
 
 /** The first order of the entries, which come after all other records. Their order also contains the milliseconds of the id. */
 export const ENTRIES = SORT_KEYS - KIND_ORDERS;
@@ -18,6 +23,7 @@ const NO_KEY = Buffer.alloc(0);
 const NODE_MARK = encodeFields([NO_KEY]);
 /** Skipping this many words of an entry is as much work as scanning an element. */
 const WORDS_PER_ELEMENT = 64;
+const LENGTH_BYTES_MAX = lengthBytes(VALUE_BYTES_MAX);
 
 export interface StreamEntry {
   readonly id: StreamId;
@@ -85,17 +91,22 @@ export class StreamValue extends SortedRecords {
     this.set(orderOf(id), id, startsNode ? Buffer.concat([fields, NODE_MARK]) : fields);
   }
 
+  /** See `ElementTree.expect`. */
+  expect(ids: readonly StreamId[]): void {
+    this.trees[0]?.expect(ids, orderOf);
+  }
+
   has(id: StreamId): boolean {
-    return this.get(orderOf(id), id) !== undefined;
+    return this.hasRecord(orderOf(id), id);
   }
 
   entry(id: StreamId): StreamEntry | undefined {
     const fields = this.get(orderOf(id), id);
-    return fields && new StoredEntry(id, fields);
+    return fields && new StoredEntry({ order: orderOf(id), key: id, value: fields });
   }
 
   remove(id: StreamId): boolean {
-    const fields = this.get(orderOf(id), id);
+    const fields = this.getStored(orderOf(id), id);
     if (!fields) return false;
     const { summary } = this;
     const rank = this.countBefore(id);
@@ -103,7 +114,7 @@ export class StreamValue extends SortedRecords {
     if (rank === 0 || hasNodeMark(fields)) {
       const next = this.at(this.rankOf(ENTRIES) + rank + 1);
       if (!next) lastNode = NO_NODE;
-      else if (rank > 0 && !hasNodeMark(next.value))
+      else if (rank > 0 && !hasNodeMark(storedValueOf(next)))
         this.set(next.order, Buffer.from(next.key), Buffer.concat([next.value, NODE_MARK]));
     }
     this.delete(orderOf(id), id);
@@ -116,13 +127,23 @@ export class StreamValue extends SortedRecords {
   /** The number of entries from this rank to the end of its node; null if `spend` refuses the work. */
   nodeLength(rank: number, spend: SpendElements): number | null {
     let length = 0;
-    for (const { value } of this.from(this.rankOf(ENTRIES) + rank)) {
-      const isNextNode = length > 0 && hasNodeMark(value, spend);
+    for (const element of this.from(this.rankOf(ENTRIES) + rank)) {
+      const isNextNode = length > 0 && hasNodeMark(storedValueOf(element), spend);
       if (isNextNode === null) return null;
       if (isNextNode) break;
       length += 1;
     }
     return length;
+  }
+
+  /** The rank of the first entry in the node that contains this rank. */
+  nodeStart(rank: number): number {
+    let start = rank;
+    for (const element of this.from(this.rankOf(ENTRIES) + rank, true)) {
+      if (start === 0 || hasNodeMark(storedValueOf(element))) break;
+      start -= 1;
+    }
+    return start;
   }
 
   /** The number of entries before this id. */
@@ -151,9 +172,9 @@ export class StreamValue extends SortedRecords {
   /** Entries from a rank on, forwards or backwards. Don't change the stream during the iteration. */
   *entriesFrom(rank: number, isBackwards = false): Generator<StreamEntry, void, undefined> {
     if (rank < 0) return;
-    for (const { order, key, value } of this.from(this.rankOf(ENTRIES) + rank, isBackwards)) {
-      if (order < ENTRIES) return;
-      yield new StoredEntry(key, value);
+    for (const element of this.from(this.rankOf(ENTRIES) + rank, isBackwards)) {
+      if (element.order < ENTRIES) return;
+      yield new StoredEntry(element);
     }
   }
 
@@ -168,18 +189,18 @@ export class StreamValue extends SortedRecords {
   }
 }
 
-/** Decodes its fields only as far as they are used. There can be 100,000, and a command may need none, or have no room for them. */
+/** Reads its fields only as far as they are used. There can be 100,000, and a command may need none, or have no room for them. */
 class StoredEntry implements StreamEntry {
   readonly id: StreamId;
-  readonly #encoded: Buffer;
+  readonly #element: Element;
 
-  constructor(id: StreamId, encoded: Buffer) {
-    this.id = id;
-    this.#encoded = encoded;
+  constructor(element: Element) {
+    this.id = element.key;
+    this.#element = element;
   }
 
   get fields(): StreamEntry['fields'] {
-    return decodeFields(this.#encoded);
+    return decodeFields(this.#element.value);
   }
 }
 
@@ -218,11 +239,14 @@ function* decodeFields(bytes: Buffer): Generator<Buffer, void, undefined> {
 }
 
 /** Fields and values come in pairs, so the mark makes the number of words odd. Null if `spend` refuses to count them. */
-function hasNodeMark(bytes: Buffer, spend: SpendElements = () => true): boolean | null {
-  if (bytes.at(-1) !== NODE_MARK[0]) return false;
+function hasNodeMark(bytes: StringValue, spend: SpendElements = () => true): boolean | null {
+  if (byteAt(bytes, bytes.length - 1) !== NODE_MARK[0]) return false;
   let words = 0;
   for (let at = 0; at < bytes.length;) {
-    const length = readLength(bytes, at);
+    const length =
+      bytes instanceof LargeValue
+        ? readLength(bytes.peek(at, Math.min(at + LENGTH_BYTES_MAX, bytes.length)), 0)
+        : readLength(bytes, at);
     at += lengthBytes(length) + length;
     words += 1;
     if (words % WORDS_PER_ELEMENT === 0 && !spend(1)) return null;

@@ -79,10 +79,11 @@ test('a read cannot return more elements than fit into memory, with or without a
   for (const line of [
     'SRANDMEMBER s -1100000',
     'HRANDFIELD h -600000 WITHVALUES',
-    'SORT_RO l LIMIT 0 1',
+    'SORT_RO l BY nosort',
     `EVAL_RO "return #redis.call('srandmember', 's', -1100000)" 0`,
   ])
     expect(String(driver.read(line)).slice(0, 100)).toMatch(/^-ERR reply exceeds/);
+  expect(driver.read('SORT_RO l')).toMatch(/^-ERR a member has no memory to sort/);
 });
 
 test('a script runs no further command after it has built several replies in vain, in any database', () => {
