@@ -1,7 +1,8 @@
 /** Rule S33: members compare what they have stored. */
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { CHECK_FIRST_MS } from '../../../../src/member/integrity/content-check.ts';
+import { copyEntries } from '../../../../src/store/changes/copy.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 
@@ -85,4 +86,52 @@ test('below feature level 5, a member only checks its own pages', async () => {
   expect(group.servingOf(member).check.request()).toBe(true);
   await group.until('it has ended', () => reportOf(member).endedAt !== null);
   expect(reportOf(member)).toMatchObject({ compares: false, comparedAt: null });
+});
+
+/** Makes a second group the standby of `primary`. Like a link, `forward` passes on the entries that the primary has applied. */
+async function standbyOf(primary: NodeGroup): Promise<{ readonly standby: NodeGroup; readonly forward: () => Promise<void> }> {
+  const standby = await NodeGroup.create(3);
+  for (const member of standby.members) standby.servingOf(member).replica.state.belongTo('west');
+  const text = JSON.stringify({ history: 'h', epoch: 0, site: 'east', cluster: { id: 'group', generation: '1-0' } });
+  for (const group of [primary, standby]) {
+    const { commands } = group.servingOf(present(group.leader(), 'a leader'));
+    commands.proposeOperation({ type: 'primary-site', text, payload: Buffer.alloc(0) }, () => undefined);
+    await group.time.advance(200);
+  }
+  const { state } = primary.servingOf(present(primary.followers()[0], 'of three')).replica;
+  const { leader, replica } = standby.servingOf(present(standby.leader(), 'a leader'));
+  const payloads = [
+    ...copyEntries(state.fork(), { link: replica.state.drafts.committed.link, attempt: 1, timeMs: state.timeMs }),
+  ];
+  const apply = state.apply.bind(state);
+  jest.spyOn(state, 'apply').mockImplementation((index, payload, ...rest) => {
+    payloads.push(Buffer.from(payload));
+    return apply(index, payload, ...rest);
+  });
+  const forward = async (): Promise<void> => {
+    leader.follow(payloads.splice(0), () => undefined);
+    await standby.until('it has caught up', () => replica.state.stateHash === state.stateHash);
+    await standby.time.advance(5000);
+  };
+  await forward();
+  return { standby, forward };
+}
+
+test('a standby whose members all differ from the primary reports that, and keeps serving', async () => {
+  const { group, leader, reportOf } = await start();
+  const { standby, forward } = await standbyOf(group);
+  const writeAndCompare = async (key: string): Promise<unknown> => {
+    const { comparedAt } = reportOf(leader());
+    await group.run(leader(), 'SET', key, 'value');
+    group.servingOf(leader()).check.request();
+    await group.until('the pass is complete', () => reportOf(leader()).comparedAt !== comparedAt);
+    await group.time.advance(200);
+    await forward();
+    return standby.members.map(({ node }) => node?.divergence);
+  };
+  expect(await writeAndCompare('intact')).toEqual([null, null, null]);
+  for (const member of standby.members) plantBug(standby, member, 'value');
+  const reported = expect.stringContaining('the primary site has a different state in the keys of database 0');
+  expect(await writeAndCompare('wrong')).toEqual([reported, reported, reported]);
+  for (const member of standby.members) expect(await standby.run(member, 'GET', 'intact')).toBe('value');
 });
