@@ -22,14 +22,14 @@
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import { jsonOrText } from '../../base/json.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
-import { ArchivedChunks, parseChunkName } from './archived-chunks.ts';
+import { ArchivedChunks, namesWhere, parseChunkName } from './archived-chunks.ts';
 import { ArchivedSnapshots } from './archived-snapshots.ts';
 import { ArchivedSummaries } from './archived-summaries.ts';
 import { Holds } from './holds.ts';
 import type { NamedHold } from './holds.ts';
 import { LongWork } from './long-work.ts';
 import type { Summary } from './shard-summary.ts';
-import { ArchiveDamagedError, KeyMissingError, substore, unlessRefused } from './store.ts';
+import { ArchiveDamagedError, KeyMissingError, PAGE_NAMES, substore, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
 import type { Check, Manifest, Span, Timeline } from './timeline.ts';
@@ -39,10 +39,16 @@ const ORPHAN_AGE_MS = 24 * 3_600_000;
 /** Two archivers only run at once until the new one has a verified backup. */
 const OVERLAP_MS_MAX = 3_600_000;
 const CALLS_RUNNING_MAX = 8;
+/** How many pages of a timeline's chunks each periodic listing checks. */
+export const CHUNK_PAGES_MAX = 20;
+/** While a bucket refuses to delete a backup, the parts of its successor are listed again this often. */
+const SUCCESSOR_CHECK_MS = 3_600_000;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
   /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|log|complete|unused|used|checked)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+const SKIPPED_FOLDER = /^[^/]+\/(?:revisions|(?:shards\/[^/]+\/)?\d+-[0-9a-f]{16}\/chunks)\//;
+const OWN_CHUNKS = /^([^/]+\/[^/]+)\/chunks\/$/;
 const PART_PREFIX = /^([^/]+\/[^/]+)\/snapshots\/((\d+)-[0-9a-f]+)\.$/;
 
 export interface ArchivedEntry {
@@ -82,6 +88,8 @@ function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
   return new Set(holds.flatMap(({ pieces }) => pieces.flatMap(namesOf)));
 }
 
+const isEmpty = ([first]: Iterable<string>): boolean => first === undefined;
+
 const holdsContentIn = ({ content }: NamedHold, folder: string): boolean => content.some((each) => each.folder === folder);
 
 export function encodeSegment(entries: readonly ArchivedEntry[]): Buffer {
@@ -109,6 +117,8 @@ export class Archive {
   readonly #sweptBackups = new Map<string, readonly string[]>();
   /** The IDs of the backups whose holds list a snapshot or a segment that the last listing lacked. */
   readonly #incomplete = new Set<string>();
+  /** By folder: the backup whose parts were all listed before others were deleted in its favour. */
+  readonly #successors = new Map<string, { readonly id: string; readonly atMs: number }>();
   #timelines: readonly Timeline[] | null = null;
 
   constructor(store: ObjectStore, work = new LongWork(), parent?: { readonly holds: Holds; readonly clusterId: string }) {
@@ -138,13 +148,14 @@ export class Archive {
    *
    * @param clusterId ignore other clusters, whose keys we may not have
    * @param skip receives the backups whose keys are missing. Without it, they are an error, so that `prune` never deletes them
+   * @param chunkPagesMax only for the archiver, which already knows the chunks that it has written
    */
-  async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void): Promise<void> {
-    const [known, knownChunks, knownHolds] = [[...this.#names], this.chunks.names(), this.holds.names()];
+  async refresh(clusterId?: string, skip?: (backup: LockedBackup) => void, chunkPagesMax = Infinity): Promise<void> {
+    const [known, knownHolds] = [[...this.#names], this.holds.names()];
     const prefix = clusterId === undefined ? '' : `${clusterId}/`;
-    const all = await this.#snapshots.refresh(prefix, (name) => !/^[^/]+\/(revisions|shards\/.*\/chunks)\//.test(name));
-    this.chunks.update(knownChunks, new Set(all));
+    const all = await this.#snapshots.refresh(prefix, SKIPPED_FOLDER);
     if (this.#parentId === null) this.holds.update(knownHolds, all);
+    await this.chunks.refresh(prefix, new Set(all.flatMap((name) => OWN_CHUNKS.exec(name)?.[1] ?? [])), chunkPagesMax);
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
     const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
     await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
@@ -246,7 +257,7 @@ export class Archive {
       mapConcurrently(names, CALLS_RUNNING_MAX, (name) => files.remove(name));
     const isManifest = (name: string): boolean => name.includes('/backups/');
     const snapshots = new ArchivedSnapshots(files, this.work);
-    const all = await snapshots.refresh(below, () => true);
+    const all = await snapshots.refresh(below);
     await remove(all.filter(isManifest));
     const holds = await this.holds.current(clusterId);
     const held = heldNames(holds);
@@ -259,22 +270,26 @@ export class Archive {
     return unheld.length === others.length && snapshots.all.length === 0;
   }
 
-  async #withoutHeldChunks(names: readonly string[], folder: string, holds: readonly NamedHold[]): Promise<readonly string[]> {
+  async #withoutHeldChunks(names: Iterable<string>, folder: string, holds: readonly NamedHold[]): Promise<readonly string[]> {
     let unheld = names;
     for (const hold of holds.filter((each) => holdsContentIn(each, folder))) {
-      if (unheld.length === 0) break;
+      if (isEmpty(unheld)) break;
       const blobs = await this.holds.blobsIn(hold, folder);
-      unheld = unheld.filter((name) => !name.startsWith(`${folder}/`) || !blobs.has(parseChunkName(name)?.blob ?? ''));
+      unheld = namesWhere(unheld, (name) => !name.startsWith(`${folder}/`) || !blobs.has(parseChunkName(name)?.blob ?? ''));
     }
-    return unheld;
+    return [...unheld];
   }
 
   /** The archived blobs that this backup or the log after it may need. */
   async blobsFrom(backup: Manifest): Promise<readonly string[]> {
     const folder = folderOf(backup);
     const unused = await this.#readList(unusedName(backup));
-    const needed = this.chunks.names(`${folder}/`).filter((name) => unused?.has(name.slice(folder.length)) !== true);
-    return [...new Set(needed.flatMap((name) => parseChunkName(name)?.blob ?? []))];
+    const blobs = new Set<string>();
+    for (const name of this.chunks.names(`${folder}/`)) {
+      const chunk = parseChunkName(name);
+      if (chunk && unused?.has(name.slice(folder.length)) !== true) blobs.add(chunk.blob);
+    }
+    return [...blobs];
   }
 
   async read(name: string): Promise<Buffer> {
@@ -398,6 +413,11 @@ export class Archive {
       const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
       return { timeline, expired, removed: expired.backups.filter((backup) => !stays(backup)) };
     });
+    for (const { timeline, expired, removed } of plans.filter((plan) => plan.expired.backups.length > 0)) {
+      const successor = timeline.backups[expired.backups.length] ?? current.backups[0];
+      // The next call plans without the incomplete backup.
+      if (successor && !(await this.#hasAllParts(successor, removed.length > 0 ? SUCCESSOR_CHECK_MS : Infinity, nowMs))) return;
+    }
     for (const backup of plans.flatMap(({ removed }) => removed)) await this.#remove(manifestName(backup));
     await this.releaseHolds(toKeep);
     const holds: NamedHold[] = [];
@@ -428,10 +448,20 @@ export class Archive {
       ...this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
       ...holds.flatMap(({ content }) => content.map(({ folder }) => folder)),
     ]);
-    await this.#removeChunks(this.chunks.names().filter((name) => !inUse.has(parseChunkName(name)?.folder ?? currentFolder)));
+    for (const folder of this.chunks.folders) if (!inUse.has(folder)) await this.#removeChunks(this.chunks.names(`${folder}/`));
     const isOrphan = (name: string): boolean =>
       !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
     for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /** `refresh` may take a day to notice a missing part, and an older backup must not expire in favour of an incomplete one. */
+  async #hasAllParts(backup: Manifest, ageMsMax: number, nowMs: number): Promise<boolean> {
+    const checked = this.#successors.get(folderOf(backup));
+    if (checked?.id === backup.id && nowMs - checked.atMs < ageMsMax) return true;
+    const isComplete = await this.#snapshots.checkAll(partPrefix(backup), backup.parts);
+    if (isComplete) this.#successors.set(folderOf(backup), { id: backup.id, atMs: nowMs });
+    else this.#timelines = null;
+    return isComplete;
   }
 
   /** Removes the snapshots without a manifest that nobody can still be writing. */
@@ -473,7 +503,7 @@ export class Archive {
   get #clusterIds(): ReadonlySet<string> {
     if (this.#parentId !== null) return new Set([this.#parentId]);
     return new Set(
-      [...this.#names, ...this.#snapshotFolders, ...this.chunks.names()].map((name) => name.slice(0, name.indexOf('/'))),
+      [...this.#names, ...this.#snapshotFolders, ...this.chunks.folders].map((name) => name.slice(0, name.indexOf('/'))),
     );
   }
 
@@ -498,15 +528,15 @@ export class Archive {
     if (ids.size === 0 || this.#sweptBackups.get(folder)?.every((id) => ids.has(id)) === true) return;
     let unused = this.chunks.names(`${folder}/`);
     for (const backup of [...backups, ...kept]) {
-      if (unused.length === 0) break;
+      if (isEmpty(unused)) break;
       const used = kept.includes(backup)
         ? backup.blobs === 0
           ? new Set<string>()
           : await this.#readList(usedName(backup))
         : null;
       const listed = used ? null : await this.#readList(unusedName(backup));
-      unused = unused.filter((name) =>
-        used ? !used.has(parseChunkName(name)?.blob ?? '') : listed?.has(name.slice(folder.length)),
+      unused = namesWhere(unused, (name) =>
+        used ? !used.has(parseChunkName(name)?.blob ?? '') : listed?.has(name.slice(folder.length)) === true,
       );
     }
     await this.#removeChunks(await this.#withoutHeldChunks(unused, folder, held));
@@ -523,8 +553,12 @@ export class Archive {
     }
   }
 
-  async #removeChunks(names: readonly string[]): Promise<void> {
-    await mapConcurrently(names, CALLS_RUNNING_MAX, (name) => this.chunks.remove(name));
+  async #removeChunks(names: Iterable<string>): Promise<void> {
+    const batch: string[] = [];
+    const removeBatch = (): Promise<unknown> =>
+      mapConcurrently(batch.splice(0), CALLS_RUNNING_MAX, (name) => this.chunks.remove(name));
+    for (const name of names) if (batch.push(name) === PAGE_NAMES) await removeBatch();
+    await removeBatch();
   }
 
   /** Returns false if it is damaged. Then only this backup is lost. */

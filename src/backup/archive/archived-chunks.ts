@@ -6,10 +6,17 @@ import { deflateRawSync } from 'node:zlib';
 import { ChunkError, nameOf } from '../../s3/chunks/blocks.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
-import { ArchiveDamagedError, KeyMissingError } from './store.ts';
+import { ChunkNames } from './chunk-names.ts';
+import { ArchiveDamagedError, KeyMissingError, pagesOf } from './store.ts';
 import type { ObjectStore } from './store.ts';
 
 const CHUNK_NAME = /^([^/]+\/\d+-[0-9a-f]{16})\/chunks\/([0-9a-z]+)\/([0-9a-f]{32})\.\d+$/;
+
+/** A listing of the chunks of one timeline. When it ends, the names that were last added before `stamp` are gone. */
+interface Listing {
+  readonly pages: ReturnType<typeof pagesOf>;
+  readonly stamp: number;
+}
 
 const SAMPLE_BYTES = 16 * 1024;
 
@@ -26,9 +33,19 @@ export function parseChunkName(name: string): { readonly folder: string; readonl
   return folder === undefined ? null : { folder, keyId, blob };
 }
 
+/** Unlike a filter on an array, this only holds the matching names in memory. */
+export function namesWhere(names: Iterable<string>, matches: (name: string) => boolean): readonly string[] {
+  const matching: string[] = [];
+  for (const name of names) if (matches(name)) matching.push(name);
+  return matching;
+}
+
 export class ArchivedChunks {
   readonly #store: ObjectStore;
-  readonly #names = new Set<string>();
+  #names = new ChunkNames();
+  #stamp = 0;
+  /** For each timeline that has been listed completely: the later listing that is under way, if any. */
+  readonly #listings = new Map<string, Listing | null>();
   readonly #keyIds = new Set<string>();
 
   constructor(store: ObjectStore) {
@@ -40,15 +57,58 @@ export class ArchivedChunks {
     return this.#store.keyId?.() ?? 'plain';
   }
 
-  /** As of the last listing, with our own changes since. */
-  names(folder = ''): readonly string[] {
-    return [...this.#names].filter((name) => name.startsWith(folder));
+  /** The timelines that have chunks. */
+  get folders(): readonly string[] {
+    return [...new Set(this.#names.folders.map((folder) => folder.split('/', 2).join('/')))];
   }
 
-  /** @param known the result of `names` before the listing began */
-  update(known: readonly string[], listed: ReadonlySet<string>): void {
-    for (const name of known) if (!listed.has(name)) this.#names.delete(name);
-    for (const name of listed) if (!this.#names.has(name)) this.#add(name);
+  /** As of the last listing, with our own changes until this call. Names that are added later never appear in the result. */
+  names(folder = ''): Iterable<string> {
+    const [names, stamp] = [this.#names, this.#stamp++];
+    return {
+      *[Symbol.iterator]() {
+        for (const { name, first } of names.below(folder)) if (first <= stamp) yield name;
+      },
+    };
+  }
+
+  /**
+   * Lists the chunks below `prefix`, and forgets all others.
+   * @param found the timelines that have chunks in the storage
+   * @param pagesMax for a timeline that was listed before; the next call continues from there
+   */
+  async refresh(prefix: string, found: ReadonlySet<string>, pagesMax: number): Promise<void> {
+    if (this.#names.failure) return this.#rebuild(found);
+    for (const folder of new Set([...found, ...this.folders])) {
+      if (folder.startsWith(prefix)) await this.#list(this.#names, folder, this.#listings.has(folder) ? pagesMax : Infinity);
+      else {
+        this.#listings.delete(folder);
+        for (const name of this.names(`${folder}/`)) this.#names.delete(name);
+      }
+    }
+  }
+
+  /** The new names are only used once they are complete, because they decide what a kept backup holds. */
+  async #rebuild(folders: ReadonlySet<string>): Promise<void> {
+    const names = new ChunkNames();
+    this.#listings.clear();
+    for (const folder of folders) await this.#list(names, folder, Infinity);
+    if (this.#names.failure) this.#names = names;
+  }
+
+  async #list(names: ChunkNames, folder: string, pagesMax: number): Promise<void> {
+    const paused = pagesMax < Infinity ? this.#listings.get(folder) : null;
+    const listing = paused ?? { pages: pagesOf(this.#store, `${folder}/chunks/`), stamp: ++this.#stamp };
+    // After an error, the listing has to start again.
+    if (paused) this.#listings.set(folder, null);
+    for (let count = 1; ; count += 1) {
+      const { value: page } = await listing.pages.next();
+      if (!page) break;
+      for (const name of page.names) this.#add(names, name);
+      if (page.isContinued && count >= pagesMax) return void this.#listings.set(folder, listing);
+    }
+    for (const { name, last } of names.below(`${folder}/`)) if (last < listing.stamp) names.delete(name);
+    this.#listings.set(folder, null);
   }
 
   /** @param keyId if omitted, a chunk with any key counts */
@@ -84,7 +144,7 @@ export class ArchivedChunks {
       // The members still have the chunk, so a retry can help.
       throw new Error(`${name} cannot be read back from the archive`, { cause });
     }
-    this.#add(name);
+    this.#add(this.#names, name);
   }
 
   async remove(name: string): Promise<void> {
@@ -101,10 +161,10 @@ export class ArchivedChunks {
     return bytes;
   }
 
-  #add(name: string): void {
+  #add(names: ChunkNames, name: string): void {
     const parsed = parseChunkName(name);
     if (parsed === null) return;
-    this.#names.add(name);
+    names.add(name, this.#stamp);
     this.#keyIds.add(parsed.keyId);
   }
 

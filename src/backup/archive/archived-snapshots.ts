@@ -14,8 +14,8 @@ const PART_BYTES = 4 * 1024 * 1024;
 const PARTS_WRITING_MAX = 3;
 const REMOVALS_RUNNING_MAX = 16;
 const PART_NAME = /^(.+\/\d+-[0-9a-f]{16}\/snapshots\/\d+-[0-9a-f]+\.)\d+$/;
-/** Sorts after the number of every part. */
-const AFTER_ALL = 'z';
+/** Sorts after the number of every part, and after every ID. */
+const AFTER_ALL = '~';
 
 /** What a listing has found of a snapshot. */
 interface Tally {
@@ -75,30 +75,34 @@ export class ArchivedSnapshots {
     return tally.isComplete && this.#checks.get(snapshot)?.lacksPart !== true;
   }
 
-  /** Lists a folder, and returns the wanted names that are not parts. */
-  async refresh(folder: string, isWanted: (name: string) => boolean): Promise<readonly string[]> {
-    const [before, found, others] = [new Map(this.#tallies), new Map<string, Tally>(), [] as string[]];
-    for await (const { names, skipsRest } of this.#pages(folder)) {
+  /**
+   * Lists a folder, and returns the names that are not parts.
+   * @param skipped matches the folders whose files are not needed. The result has the name of such a folder instead.
+   */
+  async refresh(folder: string, skipped?: RegExp): Promise<readonly string[]> {
+    const [before, found, others] = [new Map(this.#tallies), new Map<string, Tally>(), new Set<string>()];
+    for await (const { names, skipsRest } of this.#pages(folder, skipped)) {
       for (const name of names) {
         const snapshot = snapshotOf(name);
         if (snapshot !== undefined) {
           const count = (found.get(snapshot)?.count ?? 0) + 1;
           found.set(snapshot, { count, through: skipsRest ? name.slice(snapshot.length) : AFTER_ALL });
-        } else if (isWanted(name)) others.push(name);
+        } else others.add(skipped?.exec(name)?.[0] ?? name);
       }
     }
     for (const snapshot of new Set([...before.keys(), ...found.keys()]))
       if (this.#tallies.get(snapshot) === before.get(snapshot)) this.#set(snapshot, found.get(snapshot));
-    return others;
+    return [...others];
   }
 
-  /** After a page with nothing but parts of one snapshot, the listing starts again behind that snapshot. */
-  async *#pages(folder: string): AsyncGenerator<Page & { readonly skipsRest: boolean }, void, undefined> {
+  /** After a page with nothing but files of one snapshot or skipped folder, the listing starts again behind them. */
+  async *#pages(folder: string, skipped?: RegExp): AsyncGenerator<Page & { readonly skipsRest: boolean }, void, undefined> {
+    const groupOf = (name = ''): string | undefined => snapshotOf(name) ?? skipped?.exec(name)?.[0];
     let pages = pagesOf(this.#store, folder);
     for (let page = (await pages.next()).value; page;) {
-      const snapshot = snapshotOf(page.names[0]);
-      const isLong = page.isContinued && snapshot !== undefined && snapshot === snapshotOf(page.names.at(-1));
-      const rest = isLong && !this.#ignoresAfter ? await this.#pagesAfter(folder, snapshot + AFTER_ALL) : null;
+      const group = groupOf(page.names[0]);
+      const isLong = page.isContinued && group !== undefined && group === groupOf(page.names.at(-1));
+      const rest = isLong && !this.#ignoresAfter ? await this.#pagesAfter(folder, group + AFTER_ALL) : null;
       yield { ...page, skipsRest: rest !== null };
       pages = rest?.pages ?? pages;
       page = rest?.first ?? (await pages.next()).value;
@@ -129,6 +133,14 @@ export class ArchivedSnapshots {
     if (first && first.names.length < countBetween(parts, after, through)) this.#checks.set(snapshot, { after, lacksPart: true });
     else if (through === AFTER_ALL) this.#checks.delete(snapshot);
     else this.#checks.set(snapshot, { after: through, lacksPart: false });
+  }
+
+  /** Lists all parts that `refresh` skips. Returns false if one is missing. */
+  async checkAll(snapshot: string, parts: number): Promise<boolean> {
+    this.#checks.delete(snapshot);
+    do await this.checkMore(snapshot, parts);
+    while (this.#checks.get(snapshot)?.lacksPart === false);
+    return !this.#checks.has(snapshot);
   }
 
   async write(snapshot: string, file: AsyncIterable<Buffer>): Promise<Pick<Manifest, 'parts' | 'bytes'>> {

@@ -3,6 +3,7 @@ import { SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
+import { CHUNK_PAGES_MAX } from './archive.ts';
 import { ChunkScrubber } from './chunk-scrubber.ts';
 import type { Archive } from './archive.ts';
 import { keepBackup } from './keep.ts';
@@ -254,7 +255,7 @@ export class Archiver {
 
   async #prune(leader: Leader, toKeep: readonly string[]): Promise<void> {
     const [{ archive, clock, recoveryWindowMs }, { ledger }] = [this.#parts, this.#verifier];
-    await archive.refresh(leader.clusterId);
+    await archive.refresh(leader.clusterId, undefined, CHUNK_PAGES_MAX);
     await this.#replaced.refresh(this.#replacedIds.filter((id) => id !== leader.clusterId));
     if (this.#checker.needsFiles) return;
     // One wrong clock must not delete backups.

@@ -1,4 +1,5 @@
 /** A restore in place gives a cluster with shards a new ID. The archivers of the old ID are gone, so its successor looks after its folder. */
+import { CHUNK_PAGES_MAX } from './archive.ts';
 import type { Archive, LockedBackup } from './archive.ts';
 import { expiredIn } from './timeline.ts';
 import type { Timeline } from './timeline.ts';
@@ -17,7 +18,7 @@ export class ReplacedClusters {
     for (const id of clusterIds) {
       const archive = this.archives.get(id) ?? this.#whole.reopened();
       const locked: LockedBackup[] = [];
-      await archive.refresh(id, (backup) => locked.push(backup));
+      await archive.refresh(id, (backup) => locked.push(backup), CHUNK_PAGES_MAX);
       // Without its key, a manifest doesn't show whether its backup is kept.
       if (locked.length === 0) this.archives.set(id, archive);
       else this.archives.delete(id);

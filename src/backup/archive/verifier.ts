@@ -11,7 +11,7 @@ import { rowOf } from '../../s3/objects/records.ts';
 import type { Random } from '../../base/random.ts';
 import { shownScratchBytes } from '../../disk/scratch-pages.ts';
 import { manifestName, segmentName } from './archive.ts';
-import { parseChunkName } from './archived-chunks.ts';
+import { namesWhere, parseChunkName } from './archived-chunks.ts';
 import { ChunkCopier, ChunkLostError, ChunkUnreachableError } from './chunk-copier.ts';
 import type { CopierParts } from './chunk-copier.ts';
 import { ContentAudit } from './content-audit.ts';
@@ -250,7 +250,7 @@ export class Verifier {
   }
 
   /** @param earlier the chunks in the archive before the snapshot was taken. No later state needs one that the snapshot doesn't. */
-  async #completeBackup(replay: Replay, earlier: readonly string[]): Promise<void> {
+  async #completeBackup(replay: Replay, earlier: Iterable<string>): Promise<void> {
     const [{ archive }, { backup, objects }] = [this.#parts, replay];
     const { keyId } = archive.chunks;
     if (objects.bytes > 0) await this.copier.keepGarbage(backup.timeMs);
@@ -264,7 +264,7 @@ export class Verifier {
       const chunk = parseChunkName(name);
       return chunk?.keyId !== keyId || !rowOf(objects, 'blobs', chunk.blob);
     };
-    await archive.work.step(() => archive.writeUnused(backup, earlier.filter(isUnused)));
+    await archive.work.step(() => archive.writeUnused(backup, namesWhere(earlier, isUnused)));
   }
 
   async #backUp(wanted: readonly BackupRequest[]): Promise<void> {
@@ -311,7 +311,7 @@ export class Verifier {
     await this.catchUp(folderOf(snapshot));
   }
 
-  async #restore(snapshot: Snapshot, earlierChunks: readonly string[]): Promise<Restored> {
+  async #restore(snapshot: Snapshot, earlierChunks: Iterable<string>): Promise<Restored> {
     const { archive } = this.#parts;
     const replay = await Replay.of(archive, snapshot);
     await this.#completeBackup(replay, earlierChunks);

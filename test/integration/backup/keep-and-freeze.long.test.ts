@@ -50,7 +50,7 @@ test('a kept backup outlasts the window with exactly its chunks, until it is rel
   const prune = async (): Promise<readonly unknown[]> => {
     await archive.refresh();
     await archive.prune(timeline(), Date.now() + 7 * 86_400_000);
-    return [timeline().backups.map(({ requests }) => requests[0]?.name), archive.chunks.names().length];
+    return [timeline().backups.map(({ requests }) => requests[0]?.name), [...archive.chunks.names()].length];
   };
   expect(await prune()).toEqual([['empty', 'yearly', 'newest'], 1]);
   expect(verifier.recoverable).toMatchObject({ gaps: [], earliestRecoverableTime: verifier.recoverable?.lastBackupTime });

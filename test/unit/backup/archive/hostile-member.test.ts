@@ -34,7 +34,7 @@ test('a forged oldest backup that needs no chunks does not delete the chunks of 
   const chunk = { blob: 'a'.repeat(32), index: 0, size: 1 };
   const bytes = await joinBlocks(sealBlocks(chunk, new ByteSource(Readable.from([Buffer.of(1)]))));
   await archive.chunks.write(folderOf(cluster), chunk, 'plain', bytes);
-  await archive.writeUnused({ ...cluster, id: '40-a' }, archive.chunks.names());
+  await archive.writeUnused({ ...cluster, id: '40-a' }, [...archive.chunks.names()]);
   await archive.prune(archive.timeline(folderOf(cluster)), 0);
   expect(archive.chunks.has(folderOf(cluster), chunk)).toBe(true);
 });
