@@ -338,9 +338,12 @@ class Execution {
         });
       }
       case 'hold-template': {
-        const template = await templateOfRevision(api, this.#key(step.revision), this.#signal);
+        const template = await templateOfRevision(api, this.#key(step.revision), this.#signal).catch((error: unknown) => {
+          if (step.isWaking && isKubernetesApiError(error, 'not-found')) return null;
+          throw error;
+        });
         const note = withheldNoteOf(step.withheld, podTemplate(shard, this.#world.settings));
-        return this.#applyStatefulSet(step, { template, note, isHeld: true });
+        return this.#applyStatefulSet(step, template && { template, note, isHeld: true });
       }
       case 'release-template':
         return this.#applyStatefulSet(step, null);

@@ -13,6 +13,7 @@ import { claimName, ordinalOf, RESIZED_AT_ANNOTATION } from '../render/names.ts'
 import { CONTAINER } from '../render/pod-template.ts';
 import type { Shard } from '../shard.ts';
 import { stringAt } from '../../base/json.ts';
+import { demandsOf } from './demands.ts';
 
 export interface ClusterKey {
   readonly namespace: string;
@@ -63,6 +64,7 @@ export function millisecondsOf(time: string | undefined): number | null {
 export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodObservation {
   const { metadata } = pod;
   const readiness = pod.status?.conditions?.find(({ type }) => type === 'Ready');
+  const scheduled = pod.status?.conditions?.find(({ type, status }) => type === 'PodScheduled' && status === 'True');
   const isReady = readiness?.status === 'True';
   const sinceMs = millisecondsOf(readiness?.lastTransitionTime ?? metadata.creationTimestamp);
   const { annotations = {} } = metadata;
@@ -77,9 +79,11 @@ export function podObservation(pod: Pod, statefulSet: StatefulSet | null): PodOb
     resizedAtMs: millisecondsOf(annotations[RESIZED_AT_ANNOTATION]),
     problem: isReady ? null : problemOf(pod, sinceMs),
     ...(!isReady && sidecarProblemOf(pod, sinceMs)),
+    demands: demandsOf(pod),
     containerRuns: containerOf(pod)?.state?.running !== undefined,
     deletionMs: millisecondsOf(metadata.deletionTimestamp),
     createdAtMs: millisecondsOf(metadata.creationTimestamp),
+    scheduledAtMs: millisecondsOf(scheduled?.lastTransitionTime),
     readySinceMs: isReady ? sinceMs : null,
     notReadySinceMs: isReady ? null : sinceMs,
     orphaned: owner === undefined,

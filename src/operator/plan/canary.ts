@@ -54,7 +54,7 @@ export function isUntested(facts: Facts, nowMs: number): boolean {
   return !updatedMembers(facts, statefulSet).some((member) => isProven(facts, member, nowMs));
 }
 
-/** Several pods get an untested template if they start together, for example after hibernation. */
+/** Several pods get an untested template if they are all broken, or if their StatefulSet is created again. */
 function firstCanary(facts: Facts, updated: readonly MemberObservation[], nowMs: number): MemberObservation | undefined {
   if (updated.some((member) => isHandsOff(facts, member.name) || isProven(facts, member, nowMs))) return undefined;
   return updated.length === 1 || updated.every((member) => isBrokenByItself(facts, member)) ? updated.at(-1) : undefined;
@@ -103,8 +103,8 @@ function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boole
 function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, nowMs: number): boolean {
   const before = recordedCanaryOf(facts.shard.status);
   if (before?.member !== canary.name) return false;
-  // Each new pod starts a new trial, for example after another update or a node drain.
-  const sinceMs = Math.max(Date.parse(before.since), canary.pod?.createdAtMs ?? 0);
+  // Each new pod starts a new trial, for example after another update or a node drain. It has the full time once it gets a node.
+  const sinceMs = Math.max(Date.parse(before.since), canary.pod?.scheduledAtMs ?? canary.pod?.createdAtMs ?? 0);
   // One that runs may have to catch up first.
   const isRunning = answerOf(canary) !== null && !isBrokenByItself(facts, canary);
   return nowMs - sinceMs >= seconds * 1000 + (isRunning ? copyAllowanceMs(facts.observation.members) : 0);
@@ -120,12 +120,22 @@ function isToBlame(facts: Facts, canary: MemberObservation): boolean {
   if (halt?.reason === 'StateDiverged') return false;
   // extra-member.ts handles a lack of room for the extra pod. A new volume doesn't depend on the template.
   const lacksRoom = withoutRoomSinceMs(facts, canary) !== null;
-  if (lacksRoom) return canary.ordinal < facts.cluster.spec.replicas;
+  if (lacksRoom) return canary.ordinal < facts.cluster.spec.replicas && !needsSameRoom(facts, canary);
   if (isRejected(facts, canary)) return true;
   if (canary.pod?.problem?.kind === 'pending' && canary.claim?.volumeName === null) return false;
   if (halt !== null || (canary.pod?.problem ?? canary.pod?.sidecarProblem ?? null) !== null) return true;
   const others = facts.observation.members.filter((member) => member !== canary && isVoter(facts, member));
   return facts.leader !== null && others.every((member) => isSteady(facts, member));
+}
+
+/**
+ * The previous template would find no node either, for example during a drain. In a volume change, the trial has to end anyway, because
+ * the extra member only gives up its place afterwards.
+ */
+function needsSameRoom({ observation, shard, volumeChange }: Facts, canary: MemberObservation): boolean {
+  const [demands, proven] = [canary.pod?.demands, shard.status.lastHealthyTemplate?.revision];
+  if (demands === undefined || volumeChange !== null) return false;
+  return observation.members.some(({ pod }) => pod?.revision === proven && pod?.demands === demands);
 }
 
 /** The template of most other members. */

@@ -3,6 +3,7 @@
  * that name.
  */
 import type { Facts } from './facts.ts';
+import { stepsToWake } from './new-pods.ts';
 import type { ChildObservation } from './observation.ts';
 import { isUnmanaged, foreignVolumes, hasExistingData, olderClaims } from './past.ts';
 import { gate, joined, NOTHING, proposal } from './proposal.ts';
@@ -51,7 +52,7 @@ function planStatefulSet(facts: Facts): Proposal {
   if (wanted > replicas) {
     const because = `${wanted} pods are needed, the StatefulSet has ${replicas}`;
     return proposal({
-      steps: [{ ...change, replicasBefore: replicas, resourceVersion, because }],
+      steps: stepsToWake(facts, { ...change, replicasBefore: replicas, resourceVersion, because }),
       activity: { reason: facts.configuration === null ? 'Starting' : 'Waking', message: because },
     });
   }

@@ -5,7 +5,7 @@ import { gate, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 
 /** Time for a cluster autoscaler to add a node. */
-const ROOM_SECONDS_MAX = 300;
+export const ROOM_SECONDS_MAX = 300;
 /** A replaced member has just left its place, so the extra one has probably taken it. */
 const OWN_PLACE_SECONDS_MAX = 30;
 

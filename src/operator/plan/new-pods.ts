@@ -1,10 +1,12 @@
 /**
  * Decides which template a new pod gets, whether an update, a volume change, scaling, a repair or Kubernetes itself creates it (S8). An
- * untested template goes to one pod. While that pod is on trial, and while the rollout is paused or waits, the StatefulSet holds the previous one.
+ * untested template goes to one pod. The StatefulSet holds the previous one while that pod is on trial, while the rollout is paused or
+ * waits, and while several pods start together.
  */
 import { isRejected } from './awaited.ts';
 import { staysBroken } from './broken-pods.ts';
 import { isUntested, judgeTrial, mostCommonRevision } from './canary.ts';
+import { ROOM_SECONDS_MAX } from './extra-member.ts';
 import type { Facts } from './facts.ts';
 import { isSteady, outdatedMembers } from './outdated.ts';
 import { NOTHING, proposal } from './proposal.ts';
@@ -23,6 +25,26 @@ export function withTemplateOfNewPods(facts: Facts, concerns: readonly Proposal[
     return allowed >= 0 ? concern : { ...concern, steps: concern.steps.filter(isJoining), events: [] };
   });
   return [template, ...admitted];
+}
+
+/** After a hibernation, all pods start at once. Returns the steps that replace `scaleUp`, so that they get the last healthy template. */
+export function stepsToWake(facts: Facts, scaleUp: Extract<Step, { type: 'apply-stateful-set' }>): readonly Step[] {
+  const { statefulSet, shard } = facts.observation;
+  const revision = shard.status.lastHealthyTemplate?.revision;
+  if (statefulSet?.replicas !== 0 || revision === undefined || !startsWithPrevious(facts)) return [scaleUp];
+  const { state, updateRevision: withheld, heldRevision, rolledBack, resourceVersion } = statefulSet;
+  // Only its revision shows whether the template has changed.
+  if (state !== 'current') return [{ ...scaleUp, replicas: 0, because: 'the StatefulSet is updated before its pods start' }];
+  if (withheld === null) return [];
+  if (withheld === revision || heldRevision !== undefined || rolledBack !== null) return [scaleUp];
+  const because = `${scaleUp.because}; they start with the previous template, because the new one is untested`;
+  return [{ type: 'hold-template', revision, withheld, replicas: scaleUp.replicas, resourceVersion, isWaking: true, because }];
+}
+
+/** With `OnDelete`, or with a single member, no canary would follow. */
+function startsWithPrevious({ cluster, target }: Facts): boolean {
+  const { strategy } = cluster.spec.update;
+  return strategy === 'Paused' || (strategy === 'Rolling' && target > 1);
 }
 
 function createsPod(step: Step): boolean {
@@ -58,10 +80,11 @@ function planTemplate(facts: Facts, concerns: readonly Proposal[], nowMs: number
   if (trial.kind === 'failed') return NOTHING;
   const { replicas, resourceVersion, heldRevision, updateRevision: withheld } = statefulSet;
   const reason =
-    cluster.spec.update.strategy === 'Paused'
+    holdWhileStarting(facts, nowMs) ??
+    (cluster.spec.update.strategy === 'Paused'
       ? holdWhilePaused(facts, nowMs)
       : (holdForCanary(facts, trial.kind === 'under-way' ? trial.canary : null, nowMs) ??
-        holdWhileWaiting(facts, concerns, nowMs));
+        holdWhileWaiting(facts, concerns, nowMs)));
   if (reason === null) {
     const because = 'new pods may get the new template';
     return proposal({
@@ -74,6 +97,19 @@ function planTemplate(facts: Facts, concerns: readonly Proposal[], nowMs: number
   return proposal({ steps: [{ type: 'hold-template', revision, withheld, replicas, resourceVersion, because }] });
 }
 
+/** Pods that wait for a node get time for it. Once the template is released, they count as broken, and are restarted with the new one. */
+function holdWhileStarting(facts: Facts, nowMs: number): string | null {
+  const { statefulSet, observation, leader } = facts;
+  if (statefulSet?.heldRevision === undefined || !startsWithPrevious(facts) || !isUntested(facts, nowMs)) return null;
+  const starting = observation.members.filter((member) => {
+    const { ordinal, pod } = member;
+    if (pod === null) return ordinal < statefulSet.replicas && !isRejected(facts, member);
+    const isYoung = nowMs - (pod.createdAtMs ?? nowMs) < ROOM_SECONDS_MAX * 1000;
+    return pod.revision === statefulSet.heldRevision && pod.problem?.kind === 'pending' && isYoung;
+  });
+  return starting.length > (leader === null ? 0 : 1) ? 'pods are starting' : null;
+}
+
 function holdForCanary(facts: Facts, canary: string | null, nowMs: number): string | null {
   const hasPod = facts.observation.members.some(({ name, pod }) => name === canary && pod !== null);
   return hasPod && (facts.leader !== null || !needsFix(facts, nowMs)) ? `${canary ?? ''} is on trial` : null;
@@ -83,6 +119,11 @@ function holdForCanary(facts: Facts, canary: string | null, nowMs: number): stri
 function holdWhileWaiting(facts: Facts, concerns: readonly Proposal[], nowMs: number): string | null {
   if (!isUntested(facts, nowMs) || needsFix(facts, nowMs)) return null;
   if (upgradeRoomGate(facts) !== null) return 'the volumes have no room for the upgrade';
+  const awaitsTurn =
+    facts.statefulSet?.heldRevision === undefined
+      ? concerns.some(({ wantsTurn }) => wantsTurn)
+      : facts.observation.otherShards?.hasTurn === false;
+  if (awaitsTurn && facts.cluster.spec.update.strategy === 'Rolling') return 'the shard waits for its turn';
   const isWaiting =
     facts.statefulSet?.heldRevision === undefined
       ? concerns.some(({ blockedBy }) => blockedBy.some(({ gate }) => gate === 'MaintenanceWindow'))

@@ -118,9 +118,13 @@ export interface PodObservation {
   /** Label `controller-revision-hash`, or the newer revision that equals it. */
   readonly revision: string | null;
   readonly problem: PodProblem | null;
+  /** A hash of what it asks of a node. */
+  readonly demands?: string;
   /** Why another container keeps the pod from being ready. It says nothing about the member, which may be healthy. */
   readonly sidecarProblem?: string;
   readonly createdAtMs: number | null;
+  /** Wall time when it got its node. */
+  readonly scheduledAtMs?: number | null;
   /** Whether the container runs, as far as the kubelet has reported. */
   readonly containerRuns: boolean;
   /** Wall time when the grace period of its deletion ends; null while it is not being deleted. */

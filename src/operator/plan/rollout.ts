@@ -16,6 +16,7 @@ import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { planResize } from './resizing.ts';
 import { planRestart } from './rolling.ts';
+import { askForTurn } from './turns.ts';
 import { isVolumeChangeBeginning } from './volume-change.ts';
 import { windowGate } from './windows.ts';
 import { upgradeRoomGate } from './upgrade-room.ts';
@@ -52,7 +53,7 @@ function planNextMember(facts: Facts, outdated: readonly MemberObservation[], no
   if (diverged !== null) return proposal({ blockedBy: [diverged] });
   // A member that moves gets the template anyway. But a restart is the cheaper trial.
   if (update.steps.length > 0 && (isUntested(facts, nowMs) || move.steps.length === 0)) return update;
-  return joined([move, { ...update, steps: [], events: [] }]);
+  return { ...joined([move, { ...update, steps: [], events: [] }]), wantsTurn: update.wantsTurn };
 }
 
 function namesOf(members: readonly MemberObservation[]): string {
@@ -85,7 +86,7 @@ function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs:
   // Going back to the previous template is a repair.
   const closed = facts.statefulSet?.rolledBack === null ? windowGate(spec, namesOf(outdated), nowMs) : null;
   if (closed !== null) return proposal({ blockedBy: [closed] });
-  if (isHeld) return proposal({ activity: updating(outdated) });
+  if (isHeld) return { ...askForTurn(facts), activity: updating(outdated) };
   // A restart would make a new member copy the data again.
   const voters = outdated.filter((member) => isVoter(facts, member));
   return planRestartOf(facts, outdated, voters);

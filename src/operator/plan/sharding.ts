@@ -163,7 +163,9 @@ export function isSettled({ facts, plan }: PlannedShard): boolean {
  */
 function turnsOf({ cluster, shards }: ShardingObservation, moves: readonly MoveStatus[]): readonly number[] {
   const before = cluster.status?.sharding?.disrupted ?? [];
-  const isFinished = (shard: PlannedShard): boolean => shard.plan.activity === null && isSettled(shard);
+  // Until Kubernetes has processed a template, it is unknown whether pods are outdated.
+  const isFinished = (shard: PlannedShard): boolean =>
+    shard.plan.activity === null && shard.facts.statefulSet?.updateRevision !== null && isSettled(shard);
   const kept = shards.filter((shard) => before.includes(numberOf(shard)) && !isFinished(shard)).map(numberOf);
   const progressing = moves.filter(({ problem }) => problem === undefined);
   const free = Math.max(0, (cluster.spec.disruptionsMax ?? 1) - kept.length - progressing.length);

@@ -172,6 +172,8 @@ export type Action =
       readonly type: 'hold-template';
       readonly revision: string;
       readonly withheld: string;
+      /** The step also starts the pods. If Kubernetes no longer has `revision`, they get the desired template. */
+      readonly isWaking?: true;
       readonly replicas: number;
       readonly resourceVersion: string;
     }

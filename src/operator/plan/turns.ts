@@ -9,13 +9,23 @@ import type { ActionType } from './step.ts';
 
 const needsTurn: ReadonlySet<ActionType> = new Set(['evict-pod', 'remove-member', 'transfer-leadership', 'switch-protocol']);
 
-/** The text of the gate is constant, or each turn would change every shard's status. */
+/** The text is constant, or each turn would change every shard's status. */
+const TURN_GATE = gate(
+  'ShardTurn',
+  null,
+  'This shard has to restart or remove a member, but other shards are being changed, or slots are moving.',
+  'Waiting for what status.sharding shows. To change more shards at once, raise spec.disruptionsMax.',
+);
+
 export function inTurn({ observation }: Facts, planned: Proposal): Proposal {
   if (observation.otherShards?.hasTurn !== false) return planned;
-  const message = 'This shard has to restart or remove a member, but other shards are being changed, or slots are moving.';
-  const unblock = 'Waiting for what status.sharding shows. To change more shards at once, raise spec.disruptionsMax.';
-  const held = heldBack(planned, gate('ShardTurn', null, message, unblock));
+  const held = heldBack(planned, TURN_GATE);
   return held === planned ? planned : { ...held, wantsTurn: true };
+}
+
+/** An update has no steps while its template is withheld, but needs the turn to get it released (new-pods.ts). */
+export function askForTurn({ observation }: Facts): Proposal {
+  return proposal(observation.otherShards?.hasTurn === false ? { blockedBy: [TURN_GATE], wantsTurn: true } : {});
 }
 
 /** A template that failed in one shard is not tried in the next. */

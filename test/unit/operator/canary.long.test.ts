@@ -103,14 +103,15 @@ describe('the template with which members are known to work', () => {
     expect(isBack(world)).toBe(true);
   });
 
-  test('if updated while hibernated, a broken template is rolled back within minutes, because nothing serves', async () => {
-    const world = await bootstrapped({ update: {} });
+  test('if updated while hibernated, a broken template only reaches the canary, and is rolled back', async () => {
+    const world = await bootstrapped();
     world.isChecked = false;
     world.change({ hibernate: true });
     await world.until('asleep', () => world.pods().length === 0);
     world.change({ hibernate: false, version: '9.9.9' });
-    await world.until('rolled back and ready again', () => isBack(world) && world.status.ready === '3/3', 100);
+    await world.until('rolled back and ready again', () => isBack(world) && world.status.ready === '3/3');
     expect(world.status.version).toBe('0.1.0');
+    expect(world.disruptions.slice(1)).toEqual(['evict Pod orders-shard-0-2', 'delete Pod orders-shard-0-2']);
   });
 
   test('if the previous template was deleted, a gate and Degraded say so, and a corrected spec still works', async () => {

@@ -1,7 +1,14 @@
 /** One rollout for templates and volumes, with mistakes and little room, on the model of Kubernetes. */
 import { describe, expect, test } from '@jest/globals';
 import { DEFAULT_CLASS, LOCAL_PROVISIONER } from '../../../src/devcluster/model/cluster.ts';
-import { CLAIMS, DISRUPTION_BUDGETS, NODES, PODS, STORAGE_CLASSES } from '../../../src/kubernetes/resources.ts';
+import {
+  CLAIMS,
+  CONTROLLER_REVISIONS,
+  DISRUPTION_BUDGETS,
+  NODES,
+  PODS,
+  STORAGE_CLASSES,
+} from '../../../src/kubernetes/resources.ts';
 import { field } from '../../support/model-api.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
@@ -64,6 +71,51 @@ function occupy({ model }: OperatorWorld, nodeName: string, name: string, cpu = 
   model.call('POST', '/api/v1/namespaces/quorate/pods', { metadata: { name }, spec: { nodeName, containers } });
 }
 
+function cordonAll({ objects }: OperatorWorld, unschedulable: boolean): void {
+  for (const { metadata } of objects.all(NODES)) objects.change(NODES, metadata.name, { spec: { unschedulable } });
+}
+
+async function hibernated(spec: object): Promise<OperatorWorld> {
+  const world = await cluster(spec);
+  world.isChecked = false;
+  world.change({ hibernate: true });
+  await world.until('it is asleep', () => world.pods().length === 0);
+  return world;
+}
+
+describe('a change during a hibernation reaches all pods', () => {
+  test('if the previous template no longer fits on the nodes', async () => {
+    const world = await hibernated(cores('3'));
+    for (const { metadata } of world.objects.all(NODES)) occupy(world, metadata.name, `on-${metadata.name}`, '2');
+    world.change({ ...cores('1'), hibernate: false });
+    await settle(world);
+  });
+
+  test('if Kubernetes no longer has the previous template', async () => {
+    const world = await hibernated({});
+    world.change({ version: '0.1.1' });
+    await world.writesOf(5);
+    world.objects.remove(CONTROLLER_REVISIONS, world.status.lastHealthyTemplate?.revision ?? '');
+    world.change({ hibernate: false });
+    await settle(world);
+    expect(world.status.version).toBe('0.1.1');
+  });
+});
+
+test.each([
+  ['a restarted member', 3],
+  ['a scale-out', 5],
+])('a good update is not rolled back while no node takes %s', async (_name, replicas) => {
+  const world = await cluster();
+  cordonAll(world, true);
+  world.change({ version: '0.1.1', replicas });
+  await world.writesOf(90);
+  expect(world.events).not.toContain('RolledBack');
+  cordonAll(world, false);
+  await settle(world);
+  expect(world.status.version).toBe('0.1.1');
+});
+
 describe('a mistake in the template', () => {
   test.each([
     ['a volume change', FAST, ['fast', 'fast', 'fast']],
@@ -125,6 +177,20 @@ describe('a mistake in the template', () => {
     world.change({ ...CORRECTED, update: { strategy: 'Rolling' } });
     await settle(world);
     expect(new Set(classes(world))).toEqual(new Set(['fast']));
+  });
+
+  test.each([
+    ['Paused', 'UpdatePaused', 0],
+    ['Paused', 'UpdatePaused', 120],
+    ['Rolling', 'RolledBack', 0],
+  ])('made during a hibernation with %s ends at the gate %s, if nodes take %i s', async (strategy, gate, seconds) => {
+    const world = await hibernated({ update: { strategy, canary: { steadySeconds: 2, deadlineSeconds: 30 } } });
+    cordonAll(world, true);
+    world.change({ ...TYPO, hibernate: false });
+    await world.writesOf(seconds);
+    cordonAll(world, false);
+    await until(world, 'it is awake', () => world.status.ready === '3/3' && hasGate(world, gate));
+    expect(mistaken(world)).toBe(0);
   });
 
   test('makes the cluster unavailable if it leaves no pod ready, and its correction repairs that', async () => {

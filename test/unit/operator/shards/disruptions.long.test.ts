@@ -122,6 +122,16 @@ describe('updates', () => {
     expect([0, 1].flatMap(imagesOf)).toEqual(['0.1.1', '0.1.1']);
   });
 
+  test('pods that are lost while their shard waits for its turn come back with the previous template', async () => {
+    await ready({ shards: 2, update: { canary: { deadlineSeconds: 600 } } });
+    model.change({ version: '9.9.9' });
+    await model.clock.advance(20_000);
+    expect(model.status().sharding?.disrupted).toEqual([0]);
+    for (const ordinal of [1, 2]) model.call('DELETE', `${PODS}/orders-shard-1-${ordinal}`);
+    await model.clock.advance(40_000);
+    expect([model.status().ready, imagesOf(1)]).toEqual(['5/6', ['0.1.0']]);
+  });
+
   test('S16: no shard raises its feature level before all shards run the new version', async () => {
     await ready({ shards: 2 });
     model.change({ version: '0.2.0', update: { featureLevel: { soakSeconds: 0 } } });
