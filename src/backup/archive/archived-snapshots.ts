@@ -4,6 +4,7 @@
  */
 import { freeMemory } from '../../base/free-memory.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
+import { HAS_LITTLE_MEMORY } from './little-memory.ts';
 import type { LongWork } from './long-work.ts';
 import { pagesOf } from './store.ts';
 import type { ObjectStore, Page } from './store.ts';
@@ -11,7 +12,7 @@ import type { Manifest } from './timeline.ts';
 
 const PART_BYTES = 4 * 1024 * 1024;
 /** They are compressed and uploaded while the next one arrives. */
-const PARTS_WRITING_MAX = 3;
+const PARTS_WRITING_MAX = HAS_LITTLE_MEMORY ? 2 : 3;
 const REMOVALS_RUNNING_MAX = 16;
 const PART_NAME = /^(.+\/\d+-[0-9a-f]{16}\/snapshots\/\d+-[0-9a-f]+\.)\d+$/;
 /** Sorts after the number of every part, and after every ID. */

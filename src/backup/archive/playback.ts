@@ -4,13 +4,13 @@ import { freeMemory } from '../../base/free-memory.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import { partName, segmentName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
+import { HAS_LITTLE_MEMORY } from './little-memory.ts';
 import type { LongWork } from './long-work.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { endsLater, folderOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
 
-const HAS_LITTLE_MEMORY = process.constrainedMemory() > 0 && process.constrainedMemory() < 384 * 1024 * 1024;
 /** Segments and parts have up to about 4 MiB each, and a read holds three copies for a moment. */
 const READS_RUNNING_MAX = HAS_LITTLE_MEMORY ? 2 : 6;
 

@@ -12,6 +12,7 @@ import { constants, gunzip } from 'node:zlib';
 import { freeMemory } from '../../base/free-memory.ts';
 import { countStreamed } from '../../system/garbage.ts';
 import { compress } from './compression.ts';
+import { limitGarbage } from './little-memory.ts';
 import { ArchiveDamagedError, KeyMissingError, pagesOf, StorageRefusedError } from './store.ts';
 import type { ObjectStore } from './store.ts';
 
@@ -40,6 +41,7 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
       const sealed = key ? encrypt(name, compressed, key) : Buffer.concat([PLAIN, compressed]);
       freeMemory(compressed);
       countStreamed(bytes.length);
+      limitGarbage();
       await store.put(name, sealed).catch(async (error: unknown) => {
         // If the answer to an upload was lost, a bucket without overwrites refuses its repetition.
         const stored = error instanceof StorageRefusedError ? await sealing.get(name).catch(() => null) : null;
@@ -56,6 +58,7 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
       });
       for (const used of [sealed, compressed]) freeMemory(used);
       countStreamed(bytes.length);
+      limitGarbage();
       return bytes;
     },
   };
