@@ -441,7 +441,10 @@ class Execution {
   }
 
   async #writeLists(lists: Outcome['written']): Promise<void> {
-    await this.#writeStatus(lists);
+    // A merge patch keeps the fields that it omits.
+    const { volumeChange } = lists;
+    const cleared = Object.fromEntries(Object.keys(this.#target.shard.status.volumeChange ?? {}).map((field) => [field, null]));
+    await this.#writeStatus({ ...lists, ...(volumeChange && { volumeChange: { ...cleared, ...volumeChange } }) });
     this.#written = { ...this.#written, ...lists };
   }
 

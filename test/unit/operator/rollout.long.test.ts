@@ -299,4 +299,7 @@ test('a mistyped class costs no member, even after there was no room for an extr
   world.change({ storage: { storageClassName: 'fats' } });
   await world.writesOf(90);
   expect(classes(world).slice(0, 3)).not.toContain('fats');
+  world.change({ storage: { storageClassName: DEFAULT_CLASS } });
+  await settle(world);
+  expect(new Set(classes(world))).toEqual(new Set([DEFAULT_CLASS]));
 });
