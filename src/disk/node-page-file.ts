@@ -2,33 +2,27 @@
 import { closeSync, constants, fdatasync, fstatSync, ftruncateSync, openSync, read, readSync, write, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { Semaphore } from '../base/semaphore.ts';
-import { RUN_PAGES_MAX } from '../pages/cache.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { DiskError } from './disk.ts';
 import type { NamedPageFile } from './disk.ts';
 import { diskErrorOf, errnoOf } from './errno.ts';
+import { readInParallel } from './parallel-reads.ts';
+import type { ReadRun } from '../pages/read-runs.ts';
+import { allocateAligned } from './aligned-buffers.ts';
 
 /** Further reads wait here, because the log shares the threads for the disk and must not queue behind them. */
 const READS_AT_ONCE = 16;
 
-const RUN_BYTES = RUN_PAGES_MAX * PAGE_BYTES;
 const STAT_BLOCK_BYTES = 512;
-const WASM_PAGE_BYTES = 64 * 1024;
-/** One for the blocking calls, and the others for those in the background. Memory is only resident once it is used. */
+/** One for the blocking calls, and the others for those in the background. */
 const BUFFERS = 1 + READS_AT_ONCE + 15;
 
-declare const WebAssembly: {
-  readonly Memory: new (limits: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
-};
-
-/** Direct I/O needs aligned memory, and only WebAssembly offers that. All files of the process share it. */
+/** All files of the process share them. */
 let aligned: { readonly blocking: Buffer; readonly free: Buffer[] } | null = null;
 
 function alignedBuffers(): NonNullable<typeof aligned> {
   if (aligned) return aligned;
-  const size = (BUFFERS * RUN_BYTES) / WASM_PAGE_BYTES;
-  const { buffer } = new WebAssembly.Memory({ initial: size, maximum: size });
-  const [blocking, ...free] = Array.from({ length: BUFFERS }, (_, at) => Buffer.from(buffer, at * RUN_BYTES, RUN_BYTES));
+  const [blocking, ...free] = allocateAligned(BUFFERS);
   return (aligned = { blocking: blocking as Buffer, free });
 }
 
@@ -80,6 +74,10 @@ export class NodePageFile implements NamedPageFile {
     const { blocking } = alignedBuffers();
     const count = this.#call('read', () => readSync(this.#descriptor, blocking, 0, target.length, first * PAGE_BYTES));
     target.fill(0, blocking.copy(target, 0, 0, count));
+  }
+
+  readInParallel(runs: readonly ReadRun[], use: (run: ReadRun, bytes: Buffer) => void): readonly ReadRun[] {
+    return readInParallel(this.#descriptor, runs, use);
   }
 
   write(first: number, pages: readonly Buffer[]): void {

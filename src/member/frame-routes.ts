@@ -53,7 +53,7 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       targets.commands.onForwardRequest(from, frame.bytes);
       return;
     case 'forward-answer':
-      targets.commands.onForwardAnswer(from.id, frame);
+      targets.commands.forwarder.onForwardAnswer(from.id, frame);
       return;
     case 'snapshot-offer':
     case 'snapshot-chunk':

@@ -10,7 +10,6 @@ import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
 import type { Pin } from '../pages/pages.ts';
 import type { Catalog } from '../store/catalog.ts';
-import { openCheckpoint } from '../store/checkpoint.ts';
 import { StateMachine } from '../store/state-machine.ts';
 import { restoreState } from './snapshots/state.ts';
 import { Semaphore } from '../base/semaphore.ts';
@@ -18,9 +17,14 @@ import { errorMessage } from '../base/error-message.ts';
 import type { LogBase } from '../consensus/core.ts';
 import type { Checkpoint } from '../store/checkpoint.ts';
 import { TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
+import { runInTurns } from '../base/steps.ts';
+import { openingCheckpoint } from '../store/checkpoint.ts';
 
 /** The name of the file while no checkpoint needs it. Every release deletes it at its start, so a rollback gets the space back. */
 const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
+
+/** After this time, a member is ready even if its cache is still filling. */
+const WARM_UP_MS_MAX = 30_000;
 
 export interface MemberPagesParts {
   readonly disk: Disk;
@@ -54,6 +58,7 @@ export class MemberPages {
   #attemptedIndex = 0;
   #durableIndex = 0;
   #isFileDurable = false;
+  #warmingUntilMs = 0;
   #path: string;
 
   private constructor({ disk, saved, random, cache, failed }: MemberPagesParts, file: NamedPageFile, path: string) {
@@ -80,7 +85,12 @@ export class MemberPages {
       if (!source) return { pages, state: StateMachine.empty(catalog, new Pages(pages.store)), source };
       if (!isCheckpoint)
         return { pages, state: await restoreState(saved.snapshots.chunks(source), clock, catalog, pages.store), source };
-      const { keyspace, pin } = openCheckpoint(catalog, pages.store, await saved.checkpoints.whole(source));
+      const { keyspace, pin, warmUp } = await runInTurns(
+        openingCheckpoint(catalog, pages.store, await saved.checkpoints.whole(source)),
+        clock,
+      );
+      pages.#warmingUntilMs = clock.monotonicMs() + WARM_UP_MS_MAX;
+      void warmUp().then(() => (pages.#warmingUntilMs = 0));
       pages.checkpointPin = pin;
       // What was written since the checkpoint may have taken the room that the log needs to open.
       if (!(await saved.checkpoints.hasLater(source))) pages.store.trimFile();
@@ -144,6 +154,10 @@ export class MemberPages {
     if (path === this.#path) return;
     await this.#disk.rename(this.#path, path);
     [this.#path, this.#isFileDurable] = [path, false];
+  }
+
+  isWarmingAt(nowMs: number): boolean {
+    return nowMs < this.#warmingUntilMs;
   }
 
   /** @throws DiskError */

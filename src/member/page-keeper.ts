@@ -93,7 +93,7 @@ export class PageKeeper {
     memory.cacheBytes = Math.min(memory.cacheBytes, store.cache.bytes);
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
-    replica.state.readAhead.runsWrites = replica.status.role === 'leader';
+    store.freeEnded();
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
   }
 

@@ -42,6 +42,7 @@ export function readinessOf({ state, halt, serving, damage, dataFolder, ownCatch
   if (status.term === 0 || (!status.leader && appliedIndex === 0))
     return { ready: false, reason: 'no leader has been elected yet' };
   if (!serving.knowsFeatureLevel) return { ready: false, reason: 'waiting for a leader to confirm its log' };
+  if (serving.isWarming) return { ready: false, reason: 'filling its cache' };
   const { problem } = serving.shards;
   if (problem !== null) return { ready: false, reason: problem };
   return { ready: true, reason: status.leader ? `${status.leader.name} is the leader` : 'election in progress' };

@@ -301,7 +301,15 @@ export class RunningMember implements PeerHandler {
     this.#scripts = new StandbyScripts(replica);
     this.replica.register(this.#scripts, this.shards, this.#changes);
     // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
-    this.replica.register(this.#failedWaiters, this.blocked, this.channels, this.commands, this.leader, this.commitTimes);
+    this.replica.register(
+      this.#failedWaiters,
+      this.blocked,
+      this.channels,
+      this.commands,
+      commands.forwarder,
+      this.leader,
+      this.commitTimes,
+    );
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     const differences: StateHashEvents = {
@@ -384,7 +392,7 @@ export class RunningMember implements PeerHandler {
       sendSnapshot: (wanted) => void this.#sender.send(wanted),
       switched: () => {
         this.leader.onProtocolSwitched();
-        this.commands.onProtocolSwitched();
+        this.commands.forwarder.onProtocolSwitched();
         this.admin.abandon('switching-protocol');
         // After a snapshot, nothing that the old protocol wrote is needed any more.
         void this.#taker.takeNew();
@@ -436,6 +444,11 @@ export class RunningMember implements PeerHandler {
   get replay(): { readonly appliedIndex: number; readonly commitIndex: number } | null {
     const { appliedIndex, status } = this.replica;
     return this.#replayed || appliedIndex >= status.commitIndex ? null : { appliedIndex, commitIndex: status.commitIndex };
+  }
+
+  /** Whether its cache is still filling after a start, and a leader elsewhere can serve the clients meanwhile. */
+  get isWarming(): boolean {
+    return this.replica.status.role === 'follower' && this.#pages.isWarmingAt(this.#parts.ports.clock.monotonicMs());
   }
 
   get needsSnapshot(): boolean {
@@ -532,7 +545,7 @@ export class RunningMember implements PeerHandler {
 
   onUnreachable(id: MemberId): void {
     this.replica.onUnreachable(id);
-    this.commands.onUnreachable(id);
+    this.commands.forwarder.onUnreachable(id);
     this.#failedWaiters.onUnreachable(id);
     this.channels.onUnreachable(id);
     this.#scripts.onUnreachable(id);
@@ -541,7 +554,7 @@ export class RunningMember implements PeerHandler {
   }
 
   onInboundClosed(id: MemberId): void {
-    this.commands.onUnreachable(id);
+    this.commands.forwarder.onUnreachable(id);
     this.#failedWaiters.onUnreachable(id);
   }
 
@@ -716,7 +729,7 @@ export class RunningMember implements PeerHandler {
     if (role === 'leader') this.#leadershipsWon += 1;
     this.#parts.log.info({ event: 'role-changed', role, term, leader: leader?.name ?? null }, 'role changed');
     this.shards.notify();
-    this.commands.roleChanged(this.replica.status, this.#parts.ports.clock.monotonicMs());
+    this.commands.forwarder.roleChanged(this.replica.status, this.#parts.ports.clock.monotonicMs());
   }
 
   #keepConnections(): void {

@@ -3,7 +3,7 @@
  * is free, it takes the lowest free number, so the file only grows when it is full.
  */
 import { assert } from '../base/assert.ts';
-import { Bitmap, bitsIn, lowestBit } from './bitmap.ts';
+import { Bitmap, bitsIn, CHUNK_WORDS, lowestBit } from './bitmap.ts';
 import { NO_PAGE } from './layout.ts';
 
 /** 256 KiB, and two words of a bitmap. */
@@ -104,10 +104,10 @@ export class Allocator {
     if (this.#countIn(extentOf(number)) === 0) this.#extents.delete(extentOf(number));
   }
 
-  /** Like `take` or `free` for each, a word at a time. The last call for a word brings the summaries up to date. */
-  changeAll(change: 'take' | 'free', pages: Bitmap): void {
+  /** Like `take` or `free` for each page in one chunk of the bitmap, a word at a time. The last call for a word brings the summaries up to date. */
+  changeChunk(change: 'take' | 'free', pages: Bitmap, start: number): void {
     const { numbers } = this.#pages;
-    for (let at = 0, { end } = pages; 32 * at < end; at += 1) {
+    for (let at = start, { end } = pages; at < start + CHUNK_WORDS && 32 * at < end; at += 1) {
       const word = pages.wordAt(at);
       if (word === 0) continue;
       const [others, before] = [word & (word - 1), numbers.wordAt(at)];

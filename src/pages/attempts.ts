@@ -1,50 +1,93 @@
 /**
- * Work that doesn't wait for the disk: an attempt is abandoned at the first page that isn't cached, and repeated once that has arrived.
- * It can stop anywhere, so it may only change a fork that ends with it (rule S30).
+ * Work that doesn't wait for the disk: an attempt is abandoned at the first page that isn't cached, and repeated once that has arrived. It can
+ * stop at any read, so its caller must be able to undo its changes (rule S30).
  */
+import { path } from './path.ts';
 import { ABANDONED } from './cache.ts';
-import type { Cache } from './cache.ts';
+import type { PageStore } from './page-store.ts';
+import { mapConcurrently } from '../base/semaphore.ts';
+import { isPageError } from './page-file.ts';
 import { PAGE_BYTES } from './layout.ts';
 import type { Reference } from './layout.ts';
-import type { PageStore } from './page-store.ts';
-import { path } from './path.ts';
 
 const ATTEMPTS_MAX = 256;
 /** The pages of the first attempt must stay until the last one. */
-const CACHE_SHARE = 1 / 4;
-const PAGES_MAX = 8192;
+const CACHE_SHARE = 1 / 2;
 /** Each attempt repeats the work of the earlier ones. This many operations on trees take about a second. */
 const STEPS_MAX = 1_000_000;
+/** A page that is still missing after this many loads is damaged, or doesn't stay in the cache. */
+const REPEATS_MAX = 2;
+const LOOKUPS_AT_ONCE = 12;
 
 export type Attempted<Value> = { readonly value: Value } | { readonly missing: readonly Reference[] };
 
-/** The last of the missing pages has ended the attempt. The others were expected to follow. */
-export function attempt<Value>(cache: Cache, work: () => Value): Attempted<Value> {
+/** Reads what one key or element needs, without changing the data. */
+export type Lookup = () => unknown;
+
+/** The last of the missing pages has ended the attempt. The others were expected to follow. Attempts may be nested. */
+export function attempt<Value>({ cache, lastStamp }: PageStore, work: () => Value): Attempted<Value> {
+  const { wanted: outer, counts } = cache;
+  const { hits } = counts;
   const missing: Reference[] = (cache.wanted = []);
-  const { hits } = cache.counts;
+  if (!outer) cache.wantedStampMax = lastStamp;
   try {
     return { value: work() };
   } catch (error) {
     path.forget();
-    cache.counts.hits = hits;
+    counts.hits = hits;
     if (error === ABANDONED) return { missing };
     throw error;
   } finally {
-    cache.wanted = null;
+    cache.wanted = outer;
   }
 }
 
-/** The attempts at one piece of work, or at several that run together. */
+/** The pages that a lookup needs next; none if it is complete. The work that follows the lookup reports any damage. */
+export function missingFor(store: PageStore, lookup: Lookup): readonly Reference[] {
+  const { counts } = store.cache;
+  const { hits } = counts;
+  try {
+    const result = attempt(store, lookup);
+    return 'missing' in result ? result.missing : NONE;
+  } catch (error) {
+    if (isPageError(error)) return NONE;
+    throw error;
+  } finally {
+    counts.hits = hits;
+  }
+}
+
+const NONE: readonly Reference[] = [];
+
+/** Notices when loading a page doesn't help. */
+class Progress {
+  #stamp = 0;
+  #repeats = 0;
+
+  continuesWith(missing: readonly Reference[]): boolean {
+    const stamp = missing.at(-1)?.stamp ?? 0;
+    this.#repeats = stamp === this.#stamp ? this.#repeats + 1 : 0;
+    this.#stamp = stamp;
+    return this.#repeats < REPEATS_MAX;
+  }
+}
+
+/** The attempts at one piece of work. */
 export class Attempts {
+  /** For its random choices, which must be the same in each attempt. */
+  readonly seed: number;
   readonly #store: PageStore;
-  #missing: Reference[] = [];
+  readonly #progress = new Progress();
+  #missing: readonly Reference[] = [];
+  #lookups: Lookup[] = [];
   #roundsLeft = ATTEMPTS_MAX;
   #stepsLeft = STEPS_MAX;
   #pagesLeft: number;
 
-  constructor(store: PageStore) {
+  constructor(store: PageStore, seed = 0) {
+    this.seed = seed;
     this.#store = store;
-    this.#pagesLeft = Math.min(PAGES_MAX, Math.floor((store.cache.bytesMax * CACHE_SHARE) / PAGE_BYTES));
+    this.#pagesLeft = Math.floor((store.cache.bytesMax * CACHE_SHARE) / PAGE_BYTES);
   }
 
   /** If true, the work has to run with blocking reads. Only those report a damaged page. */
@@ -52,45 +95,80 @@ export class Attempts {
     return this.#roundsLeft <= 0 || this.#stepsLeft <= 0 || this.#pagesLeft <= 0 || this.#store.cache.isClosed;
   }
 
+  get lookupCount(): number {
+    return this.#lookups.length;
+  }
+
   /** Null if it was abandoned. */
   run<Value>(work: () => Value): { readonly value: Value } | null {
-    const { cache } = this.#store;
-    const { step } = cache;
-    const result = attempt(cache, work);
-    this.#stepsLeft -= cache.step - step;
+    const { step } = this.#store.cache;
+    const result = attempt(this.#store, work);
     if ('value' in result) return result;
-    const distinct = new Map(
-      result.missing
-        .slice(-1)
-        .concat(result.missing)
-        .map((page) => [page.stamp, page]),
-    );
-    const pages = [...distinct.values()].slice(0, Math.max(1, this.#pagesLeft));
-    this.#pagesLeft -= pages.length;
-    this.#missing.push(...pages);
+    this.addAbandoned(result.missing, this.#store.cache.step - step);
     return null;
   }
 
-  /** Loads what the abandoned ones have missed. It never rejects. */
-  load(isPassing = false): Promise<void> {
-    const missing = this.#missing.sort((one, other) => one.number - other.number);
-    this.#missing = [];
+  addAbandoned(missing: readonly Reference[], steps: number): void {
+    this.#stepsLeft -= steps;
+    this.#missing = missing;
+    if (missing.length > 0 && !this.#progress.continuesWith(missing)) this.#roundsLeft = 0;
+  }
+
+  /** The next `load` repeats it until it is complete. */
+  addLookup(lookup: Lookup): void {
+    this.#lookups.push(lookup);
+  }
+
+  /** Loads what the last attempt has missed. It never rejects. @param isAwaited a command or an entry waits for it */
+  async load(isPassing = false, isAwaited = true): Promise<void> {
+    const [missing, lookups] = [this.#missing, this.#lookups];
+    [this.#missing, this.#lookups] = [[], []];
     this.#roundsLeft -= 1;
-    return this.#store.background.load(missing, isPassing, true);
+    if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup));
+    if (missing.length > 0) await this.#store.background.load(this.#charge(missing), isPassing, isAwaited);
+  }
+
+  async #complete(lookup: Lookup): Promise<void> {
+    for (const progress = new Progress(); this.#pagesLeft > 0;) {
+      const missing = missingFor(this.#store, lookup);
+      if (missing.length === 0) return;
+      if (!progress.continuesWith(missing)) {
+        this.#roundsLeft = 0;
+        return;
+      }
+      await this.#store.background.load(this.#charge(missing), false, true);
+    }
+  }
+
+  /** Returns as many of the pages as may still be loaded, but at least the one that has ended the attempt. */
+  #charge(missing: readonly Reference[]): readonly Reference[] {
+    const distinct = new Map(
+      missing
+        .slice(-1)
+        .concat(missing)
+        .map((page) => [page.stamp, page]),
+    );
+    const pages = [...distinct.values()].slice(0, Math.max(1, this.#pagesLeft));
+    this.#pagesLeft -= pages.filter((page) => !this.#store.background.isReading(page)).length;
+    return pages;
   }
 }
 
 /**
  * Repeats a read until its pages are cached, or the attempts are spent. The first attempt is made at once.
- *
  * @param read must have no effect before its last use of the pages, and keep nothing from one call to the next
  */
-export async function readPatiently<Value>(store: PageStore, read: () => Value, isPassing = false): Promise<Value> {
+export async function readPatiently<Value>(
+  store: PageStore,
+  read: () => Value,
+  isPassing = false,
+  isAwaited = true,
+): Promise<Value> {
   const attempts = new Attempts(store);
   while (!attempts.areSpent) {
     const result = attempts.run(read);
     if (result) return result.value;
-    await attempts.load(isPassing);
+    await attempts.load(isPassing, isAwaited);
   }
   return read();
 }

@@ -1,14 +1,15 @@
 /** Reads and writes pages while the thread does other work: ahead of commands, ahead of eviction, and for checkpoints. */
-import { RUN_PAGES_MAX } from './cache.ts';
 import type { Cache } from './cache.ts';
 import { DIRTY, NO_FRAME, RETIRED } from './frames.ts';
 import { damageOf, holdsLaterVersion, PAGE_BYTES } from './layout.ts';
 import type { Reference } from './layout.ts';
 import { PagesClosedError } from './page-file.ts';
 import { errorMessage } from '../base/error-message.ts';
+import { DiskQueue, WRITES_AT_ONCE } from './disk-queue.ts';
+import type { ReadRun } from './read-runs.ts';
+import { pageIn, runsOf } from './read-runs.ts';
+import type { Urgency } from './disk-queue.ts';
 
-/** The log shares the threads for the disk, and must not wait behind these. */
-const WRITES_AT_ONCE = 2;
 /** Pages that are being written can't be evicted, so they take at most this share of the cache. */
 const WRITING_SHARE = 1 / 8;
 /** Changed pages are written this far ahead of the search for victims. */
@@ -16,9 +17,12 @@ const CLEANED_SHARE = 1 / 8;
 const CLEANED_FRAMES_MAX = 4096;
 /** A page that was used within this many steps will probably change again. */
 const RECENT_STEPS = 256;
+/** A command that needs more reads than this at once must not delay the others. */
+const SHORT_LOAD_RUNS_MAX = 4;
 
 export class Background {
   readonly #cache: Cache;
+  readonly #queue = new DiskQueue();
   readonly #isInUse: (number: number) => boolean;
   /** By stamp. */
   readonly #reads = new Map<number, Promise<void>>();
@@ -41,44 +45,51 @@ export class Background {
   async load(pages: readonly Reference[], isPassing = false, isAwaited = false): Promise<void> {
     const { awaited, events } = this.#cache;
     const waits: Promise<void>[] = [];
-    let run: Reference[] = [];
+    const unread: Reference[] = [];
     for (const page of pages) {
       const open = this.#reads.get(page.stamp);
       if (open) waits.push(open);
-      if (open || this.#cache.isClosed || this.#cache.damaged.has(page.number) || this.#cache.has(page.number, page.stamp))
-        continue;
-      if (run.length === RUN_PAGES_MAX || (run.at(-1)?.number ?? page.number - 1) !== page.number - 1) {
-        waits.push(this.#read(run, isPassing));
-        run = [];
-      }
-      run.push(page);
-      if (isAwaited) awaited.readAhead += 1;
+      else if (this.#lacks(page)) unread.push(page);
     }
-    if (run.length > 0) waits.push(this.#read(run, isPassing));
+    const runs = runsOf(unread);
+    const urgency = !isAwaited ? 'upkeep' : runs.length > SHORT_LOAD_RUNS_MAX ? 'long-command' : 'command';
+    for (const run of runs) waits.push(this.#read(run, isPassing, urgency));
+    if (isAwaited) awaited.readAhead += unread.length;
     if (isAwaited) events.missing(true);
     await (waits.length === 1 ? waits[0] : Promise.all(waits));
     if (isAwaited) events.missing(false);
   }
 
-  #read(run: readonly Reference[], isPassing: boolean): Promise<void> {
+  isReading({ stamp }: Reference): boolean {
+    return this.#reads.has(stamp);
+  }
+
+  #lacks({ number, stamp }: Reference): boolean {
     const cache = this.#cache;
-    const end = (): void => run.forEach(({ stamp }) => this.#reads.delete(stamp));
+    return !cache.isClosed && !cache.damaged.has(number) && !cache.has(number, stamp);
+  }
+
+  #read(run: ReadRun, isPassing: boolean, urgency: Urgency): Promise<void> {
+    const cache = this.#cache;
+    const end = (): void => run.pages.forEach(({ stamp }) => this.#reads.delete(stamp));
     const offerAll = (bytes: Buffer): void => {
-      for (const [at, { number, stamp }] of run.entries()) {
-        cache.step += 1;
-        if (!cache.isClosed && this.#isInUse(number))
-          cache.offer(number, stamp, bytes.subarray(at * PAGE_BYTES, (at + 1) * PAGE_BYTES), isPassing);
-      }
+      for (const page of run.pages) if (this.#isInUse(page.number)) cache.offer(page, pageIn(run, bytes, page), isPassing);
     };
-    const read = cache.file.readLater(run[0]?.number ?? 0, run.length, offerAll).then(end, end);
-    for (const { stamp } of run) this.#reads.set(stamp, read);
-    return read;
+    return this.#queue.run(urgency, async () => {
+      if (!run.pages.some((page) => this.#lacks(page))) return;
+      // Others share the read only once it has started, so that an urgent one never waits in a slower queue.
+      const started = cache.file.readLater(run.first, run.count, offerAll).then(end, end);
+      for (const { stamp } of run.pages) this.#reads.set(stamp, started);
+      await started;
+    });
   }
 
   /** Reads consecutive pages past the cache. @throws if the disk fails */
   async readInto(first: number, target: Buffer): Promise<void> {
-    if (this.#cache.isClosed) throw new PagesClosedError();
-    const read = this.#cache.file.readLater(first, target.length / PAGE_BYTES, (bytes) => target.set(bytes));
+    const read = this.#queue.run('upkeep', async () => {
+      if (this.#cache.isClosed) throw new PagesClosedError();
+      await this.#cache.file.readLater(first, target.length / PAGE_BYTES, (bytes) => target.set(bytes));
+    });
     this.#uncachedReads.add(read);
     await read.finally(() => this.#uncachedReads.delete(read));
   }
@@ -191,7 +202,7 @@ export class Background {
     const unchanged = (): number[] => run.filter((frame, at) => frames.stampOf(frame) === stamps[at]);
     for (let at = 0; at < run.length; at += 1) cache.writing.add(first + at);
     try {
-      await cache.file.writeLater(first, cache.sealAll(run));
+      await this.#queue.run('write', async () => cache.file.writeLater(first, cache.sealAll(run)));
       cache.onWritten(first, run.length);
       for (const frame of unchanged()) if ((frames.flagsOf(frame) & RETIRED) !== 0) cache.release(frame);
       return null;

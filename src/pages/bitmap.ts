@@ -1,20 +1,29 @@
 /** Sets of page numbers. They are all that grows in memory with the data. */
+import type { Steps } from '../base/steps.ts';
 
-const NO_WORDS = new Uint32Array(0);
-const WORDS_MIN = 32;
+/** A chunk stands for 512 MiB of pages. A clone shares the chunks until they change, so it takes no time that matters. */
+const CHUNK_BITS = 12;
+export const CHUNK_WORDS = 1 << CHUNK_BITS;
+const NO_CHUNK: Uint32Array = new Uint32Array(CHUNK_WORDS);
 
 export class Bitmap {
-  #words: Uint32Array = NO_WORDS;
+  #chunks: Uint32Array[] = [];
+  /** Which chunks may be changed in place. */
+  #isOwn: boolean[] = [];
   #count = 0;
   /** No later word has a number. */
   #lastWord = -1;
 
-  static fromBytes(bytes: Uint8Array): Bitmap {
+  /** It yields after each chunk. */
+  static *decode(bytes: Uint8Array): Steps<Bitmap> {
     const bitmap = new Bitmap();
-    bitmap.#words = new Uint32Array(Math.ceil(bytes.length / 4));
-    new Uint8Array(bitmap.#words.buffer).set(bytes);
-    for (const word of bitmap.#words) bitmap.#count += bitsIn(word);
-    bitmap.#lastWord = bitmap.#words.length - 1;
+    for (let start = 0; start < bytes.length; start += NO_CHUNK.byteLength) {
+      const chunk = bitmap.#ownChunk(start / NO_CHUNK.byteLength);
+      new Uint8Array(chunk.buffer).set(bytes.subarray(start, start + chunk.byteLength));
+      for (const word of chunk) bitmap.#count += bitsIn(word);
+      yield;
+    }
+    bitmap.#lastWord = Math.ceil(bytes.length / 4) - 1;
     return bitmap;
   }
 
@@ -29,9 +38,14 @@ export class Bitmap {
     return last < 0 ? 0 : 32 * last + 32 - Math.clz32(this.wordAt(last));
   }
 
+  /** The first word of each chunk that may have a number. */
+  get chunkStarts(): number[] {
+    return this.#chunks.flatMap((chunk, index) => (chunk === NO_CHUNK ? [] : index * CHUNK_WORDS));
+  }
+
   /** The numbers from 32 × `at` on. */
   wordAt(at: number): number {
-    return at < this.#words.length ? (this.#words[at] ?? 0) : 0;
+    return at > this.#lastWord ? 0 : (this.#chunks[at >>> CHUNK_BITS]?.[at & (CHUNK_WORDS - 1)] ?? 0);
   }
 
   has(number: number): boolean {
@@ -40,54 +54,64 @@ export class Bitmap {
 
   /** False if it was there already. */
   add(number: number): boolean {
-    const at = number >>> 5;
-    if (at >= this.#words.length) this.#growFor(at);
-    const word = this.#words[at] ?? 0;
+    const word = this.wordAt(number >>> 5);
     if ((word & (1 << number)) !== 0) return false;
-    this.#words[at] = word | (1 << number);
-    this.#count += 1;
-    if (at > this.#lastWord) this.#lastWord = at;
+    this.#store(number >>> 5, word | (1 << number), 1);
     return true;
-  }
-
-  #growFor(at: number): void {
-    const grown = new Uint32Array(Math.max(WORDS_MIN, at + (at >>> 2) + 1));
-    grown.set(this.#words);
-    this.#words = grown;
-  }
-
-  setWord(at: number, word: number): void {
-    if (at >= this.#words.length) this.#growFor(at);
-    this.#count += bitsIn(word) - bitsIn(this.wordAt(at));
-    this.#words[at] = word;
-    if (at > this.#lastWord) this.#lastWord = at;
   }
 
   /** False if it wasn't there. */
   delete(number: number): boolean {
     const word = this.wordAt(number >>> 5);
     if ((word & (1 << number)) === 0) return false;
-    this.#words[number >>> 5] = word & ~(1 << number);
-    this.#count -= 1;
+    this.#store(number >>> 5, word & ~(1 << number), -1);
     return true;
+  }
+
+  setWord(at: number, word: number): void {
+    this.#store(at, word, bitsIn(word) - bitsIn(this.wordAt(at)));
+  }
+
+  #store(at: number, word: number, addedCount: number): void {
+    this.#ownChunk(at >>> CHUNK_BITS)[at & (CHUNK_WORDS - 1)] = word;
+    this.#count += addedCount;
+    if (at > this.#lastWord) this.#lastWord = at;
+  }
+
+  #ownChunk(index: number): Uint32Array {
+    while (this.#chunks.length <= index) this.#chunks.push(NO_CHUNK);
+    const chunk = this.#chunks[index] ?? NO_CHUNK;
+    if (this.#isOwn[index]) return chunk;
+    this.#isOwn[index] = true;
+    return (this.#chunks[index] = chunk.slice());
   }
 
   /** In ascending order. */
   forEach(visit: (number: number) => void): void {
-    const words = this.#words;
-    for (let at = 0; at < words.length; at += 1)
-      for (let word = (words[at] ?? 0) | 0; word !== 0; word &= word - 1) visit(32 * at + lowestBit(word));
+    for (const start of this.chunkStarts) {
+      for (let at = start; at < start + CHUNK_WORDS && at <= this.#lastWord; at += 1)
+        for (let word = this.wordAt(at) | 0; word !== 0; word &= word - 1) visit(32 * at + lowestBit(word));
+    }
   }
 
   clone(): Bitmap {
     const copy = new Bitmap();
-    [copy.#words, copy.#count, copy.#lastWord] = [this.#words.slice(), this.#count, this.#lastWord];
+    [copy.#chunks, copy.#count, copy.#lastWord] = [this.#chunks.slice(), this.#count, this.#lastWord];
+    this.#isOwn = [];
     return copy;
   }
 
-  /** A view, without the zeros at the end. */
-  bytes(): Uint8Array {
-    return new Uint8Array(this.#words.buffer, 0, Math.ceil(this.end / 8));
+  /** Without the zeros at the end. */
+  get byteLength(): number {
+    return Math.ceil(this.end / 8);
+  }
+
+  /** Views of those bytes. */
+  pieces(): Uint8Array[] {
+    const { byteLength } = this;
+    return this.#chunks
+      .slice(0, Math.ceil(byteLength / NO_CHUNK.byteLength))
+      .map(({ buffer }, index) => new Uint8Array(buffer).subarray(0, byteLength - index * NO_CHUNK.byteLength));
   }
 }
 
@@ -131,12 +155,5 @@ export class PageSet {
   forEach(visit: (number: number) => void): void {
     for (const number of this.#list) visit(number);
     this.#bitmap?.forEach(visit);
-  }
-}
-
-/** For a few pages of a large file, whose bitmap would take longer to create than they do. */
-export class FewPages extends Set<number> {
-  get count(): number {
-    return this.size;
   }
 }

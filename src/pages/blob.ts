@@ -43,10 +43,19 @@ const spare = Page.withMemory();
 const path: Page[] = [];
 
 /** Copies a part of the blob. @throws PageDamagedError */
-export function readBlob(pages: Pages, blob: Blob, start: number, end: number, target: Buffer, to: number): void {
-  const isPassing = end - start > STAYING_PAGES_MAX * BLOB_PAGE_BYTES;
-  expectBlob(pages, blob, start, end);
+export function readBlob(
+  pages: Pages,
+  blob: Blob,
+  start: number,
+  end: number,
+  target: Buffer,
+  to: number,
+  isPassing = end - start > STAYING_PAGES_MAX * BLOB_PAGE_BYTES,
+): void {
+  const windowBytes = pages.cache.expectedCountMax * BLOB_PAGE_BYTES;
+  let expectedEnd = end - start <= BLOB_PAGE_BYTES - (start % BLOB_PAGE_BYTES) || pages.isCached ? end : start;
   for (let at = start; at < end;) {
+    if (at >= expectedEnd) expectPart(pages, blob, at, (expectedEnd = Math.min(end, at + windowBytes)), isPassing);
     const offset = at % BLOB_PAGE_BYTES;
     const count = Math.min(end - at, BLOB_PAGE_BYTES - offset);
     pages.begin();
@@ -55,6 +64,16 @@ export function readBlob(pages: Pages, blob: Blob, start: number, end: number, t
     else target.fill(0, to + at - start, to + at - start + count);
     at += count;
   }
+}
+
+/** See `Cache.expect`. */
+export function expectPart(pages: Pages, blob: Blob, start: number, end: number, isPassing: boolean): void {
+  const { cache } = pages;
+  const missing: Reference[] = [];
+  pages.begin();
+  if (blob.length > BLOB_PAGE_BYTES && blob.root.number !== NO_PAGE) cache.read(blob.root.number, blob.root.stamp, view);
+  missingInBlob(pages, blob, start, end, missing, cache.expectedCountMax + 1);
+  cache.expect(missing, isPassing);
 }
 
 /** Tells the running attempt, if there is one, that it will probably need this part. */

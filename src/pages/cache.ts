@@ -10,14 +10,13 @@ import { damageOf, NO_PAGE, PAGE_BYTES, seal } from './layout.ts';
 import type { Reference } from './layout.ts';
 import { PageDamagedError, PagesClosedError, PagesUnwritableError } from './page-file.ts';
 import type { PageFile } from './page-file.ts';
-import { SequentialReads } from './sequential-reads.ts';
+import type { ReadRun } from './read-runs.ts';
+import { pageIn, readTogether, RUN_PAGES_MAX, runsOf } from './read-runs.ts';
 
 export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
 /** A victim is the best of this many frames. */
 const SAMPLE_FRAMES = 8;
-/** Neighbours in the file are written in one call, up to this many. */
-export const RUN_PAGES_MAX = 64;
 /** Scans and long values take turns in this many frames, or in an eighth of a small cache. */
 const PASSING_FRAMES_MAX = 1024;
 /** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
@@ -61,8 +60,6 @@ export class Cache {
   events = NO_EVENTS;
   /** Counts the operations. */
   step = 1;
-  /** When a page was last read from the file. */
-  readAtStep = -Infinity;
   dirtyFrames = 0;
   /** Since the start. */
   readonly counts = { hits: 0, misses: 0, readAhead: 0, written: 0 };
@@ -85,17 +82,17 @@ export class Cache {
   isScanning = false;
   /** Set during an attempt: the pages to load if it is abandoned. */
   wanted: Reference[] | null = null;
+  /** Later pages were created by the attempt itself, so loading them would not help the next one. */
+  wantedStampMax = 0;
   #isCounting = true;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
-  readonly #sequential: SequentialReads;
   /** Oldest first, from `#passingStart` on. */
   #passing: number[] = [];
   #passingStart = 0;
 
   constructor(file: PageFile, { bytesMax, poisonsFrames = false }: CacheOptions) {
     this.file = file;
-    this.#sequential = new SequentialReads(file);
     this.#framesMax = framesOf(bytesMax);
     this.frames = new Frames(this.#framesMax);
     this.#poisonsFrames = poisonsFrames;
@@ -238,12 +235,15 @@ export class Cache {
     this.frames.release(frame);
   }
 
-  /** Takes a page that was read in the background, unless the cache has any version of it. The page may have been freed meanwhile. */
-  offer(number: number, stamp: number, bytes: Buffer, isPassing: boolean): void {
-    if (this.frames.find(number) !== NO_FRAME || damageOf(bytes, number, stamp) !== null) return;
+  /** Takes a page that was read ahead, unless the cache has this version or a later one. Call it between operations. */
+  offer({ number, stamp }: Reference, bytes: Buffer, isPassing: boolean): void {
+    const frame = this.frames.find(number);
+    if (this.isClosed || (frame !== NO_FRAME && this.frames.stampOf(frame) >= stamp) || damageOf(bytes, number, stamp) !== null)
+      return;
+    if (frame !== NO_FRAME) this.release(frame);
+    this.step += 1;
     this.frames.bytesOf(this.#assign(number, stamp, SEALED, isPassing)).set(bytes);
     this.counts.readAhead += 1;
-    this.readAtStep = this.step;
   }
 
   #load(number: number, stamp: number, isPassing: boolean): number {
@@ -270,36 +270,57 @@ export class Cache {
       this.damageCount += 1;
       throw known;
     }
-    if (!this.wanted) return;
+    if (!this.wanted || stamp > this.wantedStampMax) return;
     this.wanted.push({ number, stamp });
     throw ABANDONED;
   }
 
-  /** Tells the running attempt, if there is one, that it will probably need this page. */
-  expect(number: number, stamp: number): void {
-    if (this.wanted && number !== NO_PAGE && !this.has(number, stamp)) this.wanted.push({ number, stamp });
+  /** How many pages `expect` takes at most. Blocking reads go into the frames that scans take turns in. */
+  get expectedCountMax(): number {
+    return Math.ceil(Math.min(this.wanted ? PASSING_FRAMES_MAX : PASSING_FRAMES_MAX / 4, this.#framesMax / 16));
+  }
+
+  /**
+   * Names uncached pages that are about to be needed. An attempt loads them if it is abandoned. Any other work reads them now, in parallel.
+   * Call it between operations.
+   */
+  expect(pages: readonly Reference[], isPassing: boolean): void {
+    if (this.wanted) this.wanted.push(...pages);
+    if (this.wanted || pages.length < 2 || this.isClosed) return;
+    const { counts, file } = this;
+    const { readAhead } = counts;
+    const offerAll = (run: ReadRun, bytes: Buffer): void => {
+      for (const page of run.pages) this.offer(page, pageIn(run, bytes, page), isPassing || this.isScanning);
+    };
+    this.#onBlocking(true, pages.length);
+    try {
+      readTogether(file, runsOf(pages.filter(({ number }) => !this.damaged.has(number))), offerAll);
+    } finally {
+      counts.readAhead = readAhead;
+      this.#onBlocking(false, 0);
+    }
+  }
+
+  #onBlocking(isWaiting: boolean, pageCount: number): void {
+    this.counts.misses += pageCount;
+    if (this.#isCounting) {
+      this.awaited.misses += pageCount;
+      this.events.missing(isWaiting);
+    }
+    this.events.blocking(isWaiting);
   }
 
   #readFile(number: number, stamp: number, target: Buffer): void {
     if (this.isClosed) throw new PagesClosedError();
-    this.counts.misses += 1;
-    this.readAtStep = this.step;
-    let damage: string | null = null;
-    if (this.#isCounting) {
-      this.awaited.misses += 1;
-      this.events.missing(true);
-    }
-    this.events.blocking(true);
+    let damage: string | null;
+    this.#onBlocking(true, 1);
     try {
-      if (!this.#sequential.read(number, stamp, target)) {
-        this.file.read(number, target);
-        damage = damageOf(target, number, stamp);
-      }
+      this.file.read(number, target);
+      damage = damageOf(target, number, stamp);
     } catch (error) {
       damage = errorMessage(error);
     }
-    this.events.blocking(false);
-    if (this.#isCounting) this.events.missing(false);
+    this.#onBlocking(false, 0);
     if (damage === null) return;
     const error = new PageDamagedError(number, stamp, damage);
     this.damageCount += 1;

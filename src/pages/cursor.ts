@@ -6,10 +6,12 @@ import { Place } from './place.ts';
 import { countOf, heightOf } from './slots.ts';
 import type { Tree } from './tree.ts';
 import type { Pages } from './pages.ts';
+import type { Reference } from './layout.ts';
+import { unlessDamaged } from './page-file.ts';
+import { attempt } from './attempts.ts';
 
 /** A walk through more leaves than this is a scan, whose pages don't displace others. */
 const STAYING_LEAVES_MAX = 16;
-const EXPECTED_LEAVES_MAX = 1024;
 
 /** For each fork, the cursor that has last moved on to another leaf during a long scan (long-scan.ts). */
 export const scanningCursors = new WeakMap<Pages, Cursor>();
@@ -56,7 +58,7 @@ export class Cursor extends Place {
     tree.pages.begin();
     const isInLeaf = rank >= this.#first && rank < this.#first + this.#count && this.#changes === tree.changes;
     if (!isInLeaf || !tree.pages.cache.keep(this.#leaf)) {
-      if (tree.pages.cache.wanted && this.#leaves > 1) this.#expectLeaves();
+      if (this.#leaves > 1 && !tree.pages.isCached) this.#expectLeaves();
       path.seekRank(tree, rank, (this.#leaves += 1) > STAYING_LEAVES_MAX);
       path.tree = null;
       this.#leaf.moveTo(path.at(path.depth));
@@ -73,16 +75,23 @@ export class Cursor extends Place {
   #expectLeaves(): void {
     const tree = this.tree;
     const { cache } = tree.pages;
-    const count = Math.min(2 * this.#leaves, EXPECTED_LEAVES_MAX);
+    const count = Math.min(2 * this.#leaves, cache.expectedCountMax);
+    const missing: Reference[] = [];
     for (let [rank, seen] = [this.rank, 0]; seen < count && rank >= 0 && rank < tree.size; seen += 1) {
-      path.seekRank(tree, rank, false, 1);
+      // The walk may end before a branch that is damaged or cold.
+      if (
+        !('value' in attempt(tree.pages.store, () => unlessDamaged(false, () => path.seekRank(tree, rank, false, 1)))) ||
+        !path.tree
+      )
+        break;
       const [branch, at] = [path.at(path.depth), path.stepAt(path.depth)];
       if (heightOf(branch) === 0) return;
       const [number, stamp] = [childNumberAt(branch, at), childStampAt(branch, at)];
       if (seen === 0 && cache.has(number, stamp)) return;
-      cache.expect(number, stamp);
+      if (!cache.has(number, stamp)) missing.push({ number, stamp });
       rank += (this.#step > 0 ? childSizeAt(branch, at) : -1) - path.rankBelow;
     }
+    cache.expect(missing, this.#leaves > STAYING_LEAVES_MAX);
   }
 }
 

@@ -76,6 +76,10 @@ export function damageOf(page: Buffer, number: number, stamp: number): string | 
   return ownDamageOf(page, number) ?? (page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version');
 }
 
+export function stampOf(page: Buffer): number {
+  return page.readDoubleLE(STAMP_AT);
+}
+
 /** Whether the number has been given to a later page. */
 export function holdsLaterVersion(page: Buffer, number: number, stamp: number): boolean {
   return ownDamageOf(page, number) === null && page.readDoubleLE(STAMP_AT) > stamp;

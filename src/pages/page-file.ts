@@ -1,4 +1,5 @@
 /** The port to the file of pages, and the errors that reach the callers of the engine. */
+import type { ReadRun } from './read-runs.ts';
 
 /**
  * Page n is at byte n × PAGE_BYTES. The methods throw or reject if the disk fails. A write has taken its bytes when the call returns, and is
@@ -7,6 +8,8 @@
 export interface PageFile {
   /** Blocks the thread. Fills the target with consecutive pages; those beyond the end of the file are zeros. */
   read(first: number, target: Buffer): void;
+  /** Blocks the thread. Returns the runs that it has not read. */
+  readInParallel?(runs: readonly ReadRun[], use: (run: ReadRun, bytes: Buffer) => void): readonly ReadRun[];
   /** Blocks the thread. */
   write(first: number, pages: readonly Buffer[]): void;
   /** @param use gets bytes that are only valid during the call */

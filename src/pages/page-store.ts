@@ -7,7 +7,9 @@ import { PAGE_BYTES } from './layout.ts';
 import { Leases } from './leases.ts';
 import type { PageFile } from './page-file.ts';
 import { Bitmap } from './bitmap.ts';
-import type { FewPages } from './bitmap.ts';
+
+/** They stand for 32 GiB, and take about 10 ms. */
+const FREED_CHUNKS_MAX = 64;
 
 export interface PageStoreOptions extends CacheOptions {
   /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
@@ -26,6 +28,8 @@ export class PageStore {
   /** How many replaced pages have had to wait for a pin so far. */
   retiredCount = 0;
   readonly #skippedStamps: number;
+  /** The chunks of ended versions whose pages are not free yet. */
+  readonly #unfreed: { readonly pages: Bitmap; readonly start: number }[] = [];
 
   constructor(file: PageFile, options: PageStoreOptions) {
     this.cache = new Cache(file, options);
@@ -60,16 +64,22 @@ export class PageStore {
     if (this.cache.damaged.size > 0) this.cache.damaged.delete(number);
   };
 
-  freeAll(pages: Bitmap | FewPages): void {
+  freeAll(pages: Bitmap): void {
     const { cache } = this;
-    if (!(pages instanceof Bitmap) || pages.count < cache.frames.count) {
+    if (pages.count < cache.frames.count) {
       pages.forEach(this.free);
       return;
     }
-    this.allocator.changeAll('free', pages);
+    for (const start of pages.chunkStarts) this.#unfreed.push({ pages, start });
+    this.freeEnded();
     for (let frame = 0; frame < cache.frames.count; frame += 1)
       if (pages.has(cache.frames.numberOf(frame))) cache.drop(cache.frames.numberOf(frame));
     for (const number of cache.damaged.keys()) if (pages.has(number)) cache.damaged.delete(number);
+  }
+
+  /** Continues `freeAll` for a very large version. Call it regularly. */
+  freeEnded(): void {
+    for (const { pages, start } of this.#unfreed.splice(0, FREED_CHUNKS_MAX)) this.allocator.changeChunk('free', pages, start);
   }
 
   /** Gives the free end of the file back to the volume, if it has this size. @throws if the disk fails */

@@ -3,7 +3,7 @@
  * blobs do all their reading and writing through it.
  */
 import { assert } from '../base/assert.ts';
-import { Bitmap, FewPages } from './bitmap.ts';
+import { Bitmap } from './bitmap.ts';
 import type { Cache } from './cache.ts';
 import { Page, SEALED } from './frames.ts';
 import { Garbage } from './garbage.ts';
@@ -15,6 +15,7 @@ import { PagesClosedError } from './page-file.ts';
 import type { PageStore } from './page-store.ts';
 import { path } from './path.ts';
 import { Pins } from './pins.ts';
+import type { Steps } from '../base/steps.ts';
 
 /** While it lasts, all pages that could be reached when it was taken stay as they are. */
 export interface Pin {
@@ -63,7 +64,7 @@ export class Pages {
   readonly baseStamp: number;
   readonly #base: Pin | null;
   /** Its own pages that aren't replaced yet. */
-  #own: Bitmap | FewPages = new Bitmap();
+  #own = new Bitmap();
   readonly #pins: Pins;
   #savepointStamp = 0;
   /** Later pages are part of `touchedCount`. */
@@ -82,10 +83,13 @@ export class Pages {
   }
 
   /** The version in a checkpoint. The pin keeps it intact on disk. The store must have no other pages yet. */
-  static open(store: PageStore, { stamp, used, garbage }: PagesImage): { readonly pages: Pages; readonly pin: Pin } {
+  static *open(store: PageStore, { stamp, used, garbage }: PagesImage): Steps<{ readonly pages: Pages; readonly pin: Pin }> {
     const pages = new Pages(store);
     pages.#own = used;
-    store.allocator.changeAll('take', used);
+    for (const start of used.chunkStarts) {
+      store.allocator.changeChunk('take', used, start);
+      yield;
+    }
     for (const { number, stamp: own } of garbage) pages.garbage.add(number, own);
     store.continueAfter(stamp);
     return { pages, pin: pages.pin('checkpoint') };
@@ -104,9 +108,8 @@ export class Pages {
     return this.#pins.heldForReadersCount;
   }
 
-  /** One more than the highest of its own pages. Not for a brief fork. */
+  /** One more than the highest of its own pages. */
   get ownEnd(): number {
-    assert(this.#own instanceof Bitmap, 'only a brief fork lists its pages');
     return this.#own.end;
   }
 
@@ -276,13 +279,6 @@ export class Pages {
     return new Pages(this.store, this.pin());
   }
 
-  /** A fork that will change only a few pages. */
-  briefFork(): Pages {
-    const fork = this.fork();
-    fork.#own = new FewPages();
-    return fork;
-  }
-
   /** A fork that ends with the current command. */
   temporaryFork(): Pages {
     const fork = this.fork();
@@ -293,7 +289,6 @@ export class Pages {
   /** The state that these uncommitted journals lead to. Take a pin at the same time. */
   image(journals: readonly Journal[]): PagesImage {
     assert(this.#base === null && this.#temporaries.length === 0, 'a checkpoint is taken of the data itself, between commands');
-    assert(this.#own instanceof Bitmap, 'only a fork lists its pages');
     const [used, garbage] = [this.#own.clone(), this.garbage.list()];
     for (const journal of journals) {
       journal.forEach(0, (kind, number, stamp) => {

@@ -41,13 +41,20 @@ const drafts: Page[] = [];
 export function copyAll(source: Pages, root: Reference, target: Pages, onPage: () => void, depth = 0): Reference {
   if (root.number === NO_PAGE) return root;
   const draft = (drafts[depth] ??= Page.withMemory());
-  const copy = (below: Reference): Reference => copyAll(source, below, target, onPage, depth + 1);
+  const uncopied = new Map<number, Reference>();
+  const isCold = ({ number, stamp }: Reference): boolean => !source.cache.has(number, stamp);
+  const copy = (below: Reference): Reference => {
+    if (isCold(below)) source.cache.expect([...uncopied.values()].filter(isCold).slice(0, source.cache.expectedCountMax), true);
+    uncopied.delete(below.number);
+    return copyAll(source, below, target, onPage, depth + 1);
+  };
   onPage();
   source.begin();
   source.cache.read(root.number, root.stamp, view, true);
   draft.copyFrom(view);
+  if (!isBare(root.stamp)) forEachReference(draft, (number, stamp) => uncopied.set(number, { number, stamp }));
   if (!isBare(root.stamp) && draft.bytes[KIND_AT] === KIND.branch) {
-    for (let at = 0; at < countOf(draft); at += 1) {
+    for (let at = countOf(draft) - 1; at >= 0; at -= 1) {
       const { number, stamp } = copy({ number: childNumberAt(draft, at), stamp: childStampAt(draft, at) });
       setChild(draft, at, number, stamp);
     }

@@ -238,8 +238,10 @@ function merge(tree: Shape, depth: number, otherStep: number): boolean {
   return true;
 }
 
-/** A deletion doesn't fail halfway because the page beside it is damaged. */
-function readNeighbour({ cache }: Pages, parent: Page, at: number): boolean {
+/** A deletion doesn't fail because the page beside it is damaged. On a member, it doesn't wait for that page either: the tidier merges them later. */
+function readNeighbour({ cache, garbage }: Pages, parent: Page, at: number): boolean {
+  if ((garbage.isCollectedInBackground || cache.wanted) && !cache.has(childNumberAt(parent, at), childStampAt(parent, at)))
+    return false;
   try {
     cache.read(childNumberAt(parent, at), childStampAt(parent, at), neighbour);
     return true;

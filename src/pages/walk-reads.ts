@@ -1,11 +1,11 @@
 /** Gets the pages for a walk (walk.ts). They come from the disk even if they are cached, because a restart would need those. */
 import { errorMessage } from '../base/error-message.ts';
-import { RUN_PAGES_MAX } from './cache.ts';
 import { DIRTY } from './frames.ts';
 import { damageOf, PAGE_BYTES } from './layout.ts';
 import { PagesClosedError } from './page-file.ts';
 import type { Pages } from './pages.ts';
 import type { PageRequest, Reading } from './walk.ts';
+import { RUN_PAGES_MAX } from './read-runs.ts';
 
 /**
  * Blocks the thread.

@@ -71,7 +71,6 @@ export class RedisInterface implements Interface {
       tlsGate: tls?.gates.clients,
       clientCertificates: config.clientCertificates,
       expectWork: (ms) => node.serving?.watchdog.expect(ms),
-      readAhead: () => node.serving?.replica.state.readAhead,
       passwords: this.#passwords,
       clock,
       events: {

@@ -18,9 +18,12 @@ import { Keyspace } from './keyspace.ts';
 import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
 import { decodeHeader, decodeLink, encodeHead } from './snapshot/head.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
+import type { Steps } from '../base/steps.ts';
+import { runAtOnce } from '../base/steps.ts';
+import { cachedPages, warmUp } from '../pages/warm-up.ts';
 
 const CHECKPOINT_VERSION = 1;
-/** From this feature level on, a checkpoint ends with the looseness of its pages. */
+/** From this feature level on, a checkpoint ends with the looseness of its pages, and with the pages that were cached. */
 const LOOSENESS_LEVEL = 5;
 const SLOT_BYTES = 10;
 /** For the garbage, the blocked commands, and the file system's own needs. */
@@ -34,6 +37,7 @@ export class Checkpoint {
   readonly #head: Buffer;
   readonly #parts: readonly Buffer[];
   readonly #roots: Buffer;
+  readonly #cached: Bitmap | null;
   /** That of the last entry that took effect. It is only known once that entry is committed. */
   index: number;
 
@@ -48,6 +52,7 @@ export class Checkpoint {
     // Any parts belong to one of these entries.
     this.#parts = journals.length > 0 ? [] : [...keyspace.parts];
     this.#roots = encodeRoots(keyspace);
+    this.#cached = keyspace.featureLevel >= LOOSENESS_LEVEL ? cachedPages(keyspace.pages.cache, this.#image.used) : null;
   }
 
   /** Whether this page has to be on disk. */
@@ -57,26 +62,41 @@ export class Checkpoint {
 
   *chunks(): Generator<Uint8Array, void, undefined> {
     const { stamp, used, garbage } = this.#image;
-    const image = new ByteWriter().uint8(CHECKPOINT_VERSION).uint53(stamp).bytes(used.bytes()).uint32(garbage.length);
+    const start = [new ByteWriter().uint8(CHECKPOINT_VERSION).uint53(stamp).view(), ...piecesOf(used)];
+    const end = this.#cached ? piecesOf(this.#cached) : [];
+    const image = new ByteWriter().uint32(garbage.length);
     for (const reference of garbage) writeReference(image, reference);
     const parts = this.#parts.flatMap((part) => [new ByteWriter(4).uint32(part.length).view(), part]);
-    for (const bytes of [image.uint53(this.index).view(), this.#head, ...parts, this.#roots])
+    for (const bytes of [...start, image.uint53(this.index).view(), this.#head, ...parts, this.#roots, ...end])
       for (let at = 0; at < bytes.length; at += SNAPSHOT_CHUNK_BYTES) yield bytes.subarray(at, at + SNAPSHOT_CHUNK_BYTES);
   }
 }
 
-/** The pin keeps the checkpoint intact on disk. @param store it must have no pages yet. @throws MalformedBytesError */
-export function openCheckpoint(
-  catalog: Catalog,
-  store: PageStore,
-  bytes: Buffer,
-): { readonly keyspace: Keyspace; readonly pin: Pin } {
+function piecesOf(bitmap: Bitmap): Uint8Array[] {
+  return [new ByteWriter(4).uint32(bitmap.byteLength).view(), ...bitmap.pieces()];
+}
+
+export interface OpenedCheckpoint {
+  readonly keyspace: Keyspace;
+  /** Keeps the checkpoint intact on disk. */
+  readonly pin: Pin;
+  /** Reads the pages that were cached. */
+  readonly warmUp: () => Promise<void>;
+}
+
+/** @param store it must have no pages yet. @throws MalformedBytesError */
+export function openCheckpoint(catalog: Catalog, store: PageStore, bytes: Buffer): OpenedCheckpoint {
+  return runAtOnce(openingCheckpoint(catalog, store, bytes));
+}
+
+/** The same in steps, because it takes a third of a second for each TiB. */
+export function* openingCheckpoint(catalog: Catalog, store: PageStore, bytes: Buffer): Steps<OpenedCheckpoint> {
   const reader = new ByteReader(bytes);
   const version = reader.uint8();
   if (version !== CHECKPOINT_VERSION) throw new MalformedBytesError(`unsupported checkpoint format ${version}`);
-  const [stamp, used] = [reader.uint53(), Bitmap.fromBytes(reader.bytes())];
+  const [stamp, used] = [reader.uint53(), yield* Bitmap.decode(reader.bytes())];
   const garbage = Array.from({ length: reader.uint32() }, () => readReference(reader));
-  const { pages, pin } = Pages.open(store, { stamp, used, garbage });
+  const { pages, pin } = yield* Pages.open(store, { stamp, used, garbage });
   const [keyspace, index] = [new Keyspace(catalog, pages), reader.uint53()];
   decodeHeader(reader, keyspace);
   keyspace.index = index;
@@ -91,8 +111,10 @@ export function openCheckpoint(
   const excessBytes = Math.max(0, used.count * PAGE_BYTES - keyspace.dataBytes);
   pages.looseness.slackBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
   pages.looseness.releasedBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
+  const fitting = used.count * PAGE_BYTES <= store.cache.bytesMax ? used.clone() : new Bitmap();
+  const cached = keyspace.featureLevel >= LOOSENESS_LEVEL ? yield* Bitmap.decode(reader.bytes()) : fitting;
   reader.end();
-  return { keyspace, pin };
+  return { keyspace, pin, warmUp: () => warmUp(pages, cached, stamp) };
 }
 
 /** The trees from which all pages of a keyspace are reached, apart from the garbage. */
@@ -103,7 +125,7 @@ export function rootsOf(keyspace: Keyspace): readonly Tree[] {
 /** The most that the two files of a checkpoint take, without the parts of a long entry. */
 export function checkpointBytesMaxOf({ pages, scripts, allDatabases }: Keyspace): number {
   const slots = allDatabases.reduce((sum, { records }) => sum + Math.min(SLOTS, records.size), 0);
-  return OTHER_BYTES_MAX + 2 * (Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES);
+  return OTHER_BYTES_MAX + 2 * (2 * Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES);
 }
 
 function encodeRoots({ databases, spaces, pages, featureLevel }: Keyspace): Buffer {

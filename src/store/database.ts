@@ -39,8 +39,6 @@ export interface DatabaseRoots {
   readonly matching: { readonly filter: KeyFilter; readonly bytes: number } | null;
 }
 
-const NO_SLOTS = new Float64Array(0);
-
 const EMPTY: DatabaseRoots = {
   ...{ records: EMPTY_ROOT, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
   ...{ dataBytes: 0, slotBytes: null, matching: null },
@@ -86,19 +84,14 @@ export class Database {
 
   get roots(): DatabaseRoots {
     this.#sharesSlotBytes = true;
-    return { ...this.treeRoots, slotBytes: this.#slotBytes, matching: this.#matching && { ...this.#matching } };
-  }
-
-  /** For a copy that doesn't count the bytes of its slots, so that neither has to copy those counts. */
-  get treeRoots(): DatabaseRoots {
     return {
       records: this.records.root,
       deadlines: this.deadlines.tree.root,
       fieldDeadlines: this.fieldDeadlines.tree.root,
       tombstones: this.tombstones.roots,
       dataBytes: this.dataBytes,
-      slotBytes: NO_SLOTS,
-      matching: null,
+      slotBytes: this.#slotBytes,
+      matching: this.#matching && { ...this.#matching },
     };
   }
 
@@ -162,7 +155,6 @@ export class Database {
 
   #add(key: Pick<Key, 'position'>, bytes: number): void {
     this.dataBytes += bytes;
-    if (this.#slotBytes === NO_SLOTS) return;
     const slot = slotAt(key.position);
     if (this.#sharesSlotBytes || !this.#slotBytes) this.#slotBytes = this.#slotBytes?.slice() ?? new Float64Array(SLOTS);
     this.#sharesSlotBytes = false;

@@ -8,6 +8,7 @@ import { NO_KEY, Tree } from '../pages/tree.ts';
 import type { TreeKind, TreeRoot } from '../pages/tree.ts';
 import { slotOf } from './key.ts';
 import { PageDamagedError } from '../pages/page-file.ts';
+import { ABANDONED } from '../pages/cache.ts';
 
 /** The undo log restores the records of keys, and with them their deadlines. */
 export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
@@ -35,7 +36,7 @@ export class Deadlines {
     return this.tree.size;
   }
 
-  /** After damage, nothing has changed, and the next move of this key is its undo. @param beforeMs null if the key had none. @param afterMs null if it has none now */
+  /** After damage or an abandoned attempt, nothing has changed, and the next move of this key is its undo. @param beforeMs null if the key had none. @param afterMs null if it has none now */
   move(beforeMs: number | null, afterMs: number | null, key: Buffer, start = 0, end = key.length): void {
     const { tree } = this;
     let before = beforeMs === null ? null : orderOf(beforeMs);
@@ -48,7 +49,7 @@ export class Deadlines {
       if (after !== null && !tree.locate(after, key, start, end)) tree.put(0, 0);
       if (before !== null) tree.delete(before, key, start, end);
     } catch (error) {
-      if (!(error instanceof PageDamagedError)) throw error;
+      if (!(error instanceof PageDamagedError) && error !== ABANDONED) throw error;
       if (after !== null && tree.size > size) tree.delete(after, key, start, end);
       this.#unmoved = { order: before, key: Buffer.from(key.subarray(start, end)) };
       throw error;

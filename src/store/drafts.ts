@@ -33,6 +33,7 @@ import type { DirectCall } from './direct.ts';
 import type { Journal } from '../pages/journal.ts';
 import { ANY_ROOM } from './entry-space.ts';
 import type { EntryRoom } from './entry-space.ts';
+import { COLD } from './read-ahead.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
 export interface EntryFacts {
@@ -181,7 +182,7 @@ export class Drafts {
     if (commands) return commands.run(operation, origin);
     const lengthBefore = this.recordedBytes;
     const reply = this.#executor.run(operation, isWanted);
-    return reply === REPLY_UNWANTED ? reply : this.#end(reply, origin, lengthBefore);
+    return reply === REPLY_UNWANTED || reply === COLD ? reply : this.#end(reply, origin, lengthBefore);
   }
 
   /** Like `run`, for a direct write (direct.ts). */

@@ -47,6 +47,7 @@ import type { EntryStart } from './drafts.ts';
 import type { QueuedCommands } from './queued-commands.ts';
 import { NoSpaceForEntry } from './entry-space.ts';
 import { PageDamagedError, unlessDamaged } from '../pages/page-file.ts';
+import { COLD } from './read-ahead.ts';
 
 /** The largest deadline that a snapshot can store, because it stores the deadline plus one. */
 const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
@@ -107,9 +108,15 @@ export abstract class Executor {
 
   /** Runs an operation, and then the blocked commands whose keys it has changed. They may change further keys, as BLMOVE does. */
   run(operation: Operation, isWanted?: (reply: Reply) => boolean): Reply {
+    const isAttempt = this.#isAttempt(operation);
+    // An undo would forget which keys the start of the entry has changed.
+    if (isAttempt) this.serveWaiters();
     this.beginOperation(false);
     const savepoint = isWanted && this.keyspace.savepoint();
-    let reply = this.calls.enter(operation) ?? this.#runEntered(operation);
+    let reply =
+      this.calls.enter(operation) ??
+      (isAttempt ? this.keyspace.attempt(() => this.#runEntered(operation), releaseReply) : this.#runEntered(operation));
+    if (reply === null) return COLD;
     if (savepoint && !isWanted(reply)) {
       releaseReply(reply);
       this.keyspace.rollBack(savepoint);
@@ -118,6 +125,11 @@ export abstract class Executor {
     this.keyspace.settle();
     this.serveWaiters();
     return reply;
+  }
+
+  #isAttempt({ type }: Operation): boolean {
+    const isOfClient = type === 'command' || type === 'transaction' || type === 'blocking' || type === 'space';
+    return this.keyspace.readAhead.isPatient && isOfClient && !this.budget.isFormat2;
   }
 
   protected serveWaiters(): void {
@@ -336,16 +348,18 @@ export class LeaderExecutor extends Executor {
     super.changeEviction((wouldShrink ? settings.with(JSON.stringify({ bytesMax })) : null) ?? settings);
   }
 
-  /** Like `beginEntry`, without advancing the time or limiting the data. */
-  beginRehearsal(): void {
-    this.#memberBytesMax = Number.MAX_SAFE_INTEGER;
-    this.attach();
-  }
-
   override run(operation: Operation, isWanted?: (reply: Reply) => boolean): Reply {
     const { eviction } = this.keyspace;
     this.budget.dataBytesMax = this.#limitOf(eviction);
-    if (!eviction.isEnabled || operation.type === 'eviction') return super.run(operation, isWanted);
+    if (operation.type !== 'transaction') return this.#runWithRoom(operation, isWanted);
+    const lookups = { ...this.lookups };
+    const reply = this.#runWithRoom(operation, isWanted);
+    if (reply === COLD) Object.assign(this.lookups, lookups);
+    return reply;
+  }
+
+  #runWithRoom(operation: Operation, isWanted?: (reply: Reply) => boolean): Reply {
+    if (!this.keyspace.eviction.isEnabled || operation.type === 'eviction') return super.run(operation, isWanted);
     // A chunk of a move that finds no room ends the attempt.
     const neededBytes = operation.type === 'shard' && operation.step.type === 'chunk' ? operation.payload.length : 0;
     const reply = this.#evictor.around(() => super.run(operation, isWanted), neededBytes);
@@ -356,10 +370,16 @@ export class LeaderExecutor extends Executor {
   /** Like `run`, for a direct write. */
   runDirect(call: DirectCall, out: ReplySink): boolean {
     this.budget.dataBytesMax = this.#limitOf(this.keyspace.eviction);
+    const { keyspace, budget } = this;
+    const { isPatient } = keyspace.readAhead;
+    if (isPatient) this.serveWaiters();
     this.beginOperation(false);
     const evicts = this.keyspace.eviction.isEnabled;
     if (evicts) this.#evictor.begin();
-    if (!writeDirectly(this.keyspace, call, out, this.budget)) return false;
+    const hasRun = isPatient
+      ? keyspace.attempt(() => writeDirectly(keyspace, call, out, budget))
+      : writeDirectly(keyspace, call, out, budget);
+    if (hasRun !== true) return false;
     this.serveWaiters();
     if (!evicts) return true;
     this.#evictor.repay();
@@ -468,6 +488,8 @@ export class LeaderExecutor extends Executor {
     budget.checkChanges();
     const command = budget.stop ?? this.calls.prepare(words, database, isReadOnly, keyspace.featureLevel);
     if (command.type !== 'command') return command;
+    // The attempt is lost anyway. Skipping the write lets it find further cold keys.
+    if (command.action.type === 'write' && !keyspace.readAhead.hasKeys(command)) return integerReply(0);
     // A producer's script often begins with a counter, which must not open the reserve for its job.
     budget.hasHeadroom ||= keyspace.hasChanged && (!budget.usesReserve || this.#reserve.hasDrained);
     const reply = budget.withOwnReply(() => this.runCommand(command));
@@ -478,7 +500,7 @@ export class LeaderExecutor extends Executor {
   protected override directForScript(words: Words, out: ReplySink, script: ScriptAccess): boolean {
     const { budget, keyspace } = this;
     const call = this.calls.prepareDirect(words, script);
-    if (!call) return false;
+    if (!call || !keyspace.readAhead.hasKeyOf(call)) return false;
     budget.checkChanges();
     if (budget.stop) return false;
     const { isWrite } = call.command;

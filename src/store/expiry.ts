@@ -5,6 +5,7 @@ import type { Keyspace } from './keyspace.ts';
 import { EXPIRIES_PER_ENTRY_MAX, EXPIRIES_PER_SLICE, EXPIRIES_PER_TICK_MAX } from './limits.ts';
 import type { ScanBudget } from './walk.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
+import { missingFor } from '../pages/attempts.ts';
 
 /** A tick waits for the pages of this many keys, so that it makes progress with any cache. */
 const COLD_KEYS_PER_TICK = 8;
@@ -144,7 +145,7 @@ export class Expiry {
     const maySkip = pages.cache.damaged.size > 0 && this.isSliced && !budget.isFormat2;
     for (const [at, name] of names.entries()) {
       const key = new Key(name, database);
-      if (at >= coldMax && records.missingFor(key.position, name)) return false;
+      if (at >= coldMax && missingFor(pages.store, () => records.locate(key.position, name)).length > 0) return false;
       if (maySkip && !unlessDamaged(false, () => records.probeRemoval(key.position, name))) deadlines.skipFirst();
       else this.#keyspace.expire(key);
     }
@@ -156,6 +157,7 @@ export class Expiry {
     const keyspace = this.#keyspace;
     if (!this.mayBeBehind) return;
     for (const key of keys) {
+      if (keyspace.readAhead.isAttempting && !keyspace.readAhead.hasKey(key, false)) continue;
       const entry = keyspace.held(key);
       if ((entry?.deadlineMs ?? Infinity) <= keyspace.nowMs) keyspace.expire(key);
       else if ((entry?.fieldDeadlineMs ?? Infinity) <= keyspace.nowMs) removeExpiredFields(keyspace, key, EXPIRIES_PER_ENTRY_MAX);

@@ -44,6 +44,7 @@ import type { Waiter } from './waiters.ts';
 import type { ScanBudget } from './walk.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
 import { ANY_ROOM, EntrySpace } from './entry-space.ts';
+import { ReadAhead } from './read-ahead.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -70,6 +71,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   readonly #databases: Databases;
   readonly #values: StoredValues;
   readonly expiry: Expiry = new Expiry(this);
+  readonly readAhead: ReadAhead = new ReadAhead(this);
   #waiters = new Waiters();
   #scripts = new Scripts();
   spaces: Spaces;
@@ -112,6 +114,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   #undo: UndoLog | null = null;
   /** Counts the points from which the undo log has nothing yet. */
   #savepoints = 0;
+  #spacesSavedAt = -1;
   /** The serials of the long strings that the current entry of format 2 has put into replies or copies. */
   readonly #lent = new Set<number>();
   /** The current operation gets a new revision with its first change. */
@@ -169,7 +172,9 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   countUse({ definition, keys }: Command, nowMs: number): void {
     const { usage } = this;
     if (!usage || !definition.usesKeys) return;
-    for (const key of keys) if (this.databaseAt(key.database).records.locateAgain(key.position, key.bytes)) usage.use(key, nowMs);
+    for (const key of keys)
+      if (!this.#seemsMissing(key) && this.databaseAt(key.database).records.locateAgain(key.position, key.bytes))
+        usage.use(key, nowMs);
   }
 
   databaseAt(number: number): Database {
@@ -205,17 +210,6 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     copy.#usage = this.#usage;
     this.#saved()(copy);
     if (this.shard) copy.slotWrites = this.slotWrites.clone();
-    return copy;
-  }
-
-  /** A fork for a rehearsal. It has the data, but no blocked commands, statistics, slots or settings. */
-  briefFork(needsScripts: boolean): Keyspace {
-    const copy = new Keyspace(this.catalog, this.pages.briefFork());
-    for (const { number, treeRoots } of this.databases) copy.openDatabase(number, treeRoots);
-    if (needsScripts) copy.#scripts = this.#scripts.clone();
-    copy.spaces = this.spaces.openIn(copy.pages);
-    copy.configuredDatabases = this.configuredDatabases;
-    [copy.nowMs, copy.revision, copy.featureLevel] = [this.nowMs, this.revision, this.featureLevel];
     return copy;
   }
 
@@ -295,6 +289,19 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return savepoint;
   }
 
+  /** Runs a change as an attempt (read-ahead.ts). Null if it has missed a page, and was undone. */
+  attempt<Value>(change: () => Value, discard?: (value: Value) => void): Value | null {
+    const { changes, expiredKeys } = this;
+    const savepoint = this.savepoint();
+    const value = this.readAhead.attempt(change, discard);
+    if (value !== null) return value;
+    [this.changes, this.expiredKeys] = [changes, expiredKeys];
+    this.#values.forget();
+    this.#databases.recount();
+    this.rollBack(savepoint);
+    return null;
+  }
+
   rollBack(savepoint: Savepoint): void {
     const { journal } = this.#scripts;
     const undo = present(this.#undo, 'only the leader goes back');
@@ -363,6 +370,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   }
 
   draw(count: number): number {
+    if (this.readAhead.isAttempting) return this.readAhead.draw(count);
     this.#draws += 1;
     return drawFrom(count, this.changes ? this.nowMs : this.revision, this.#draws);
   }
@@ -376,6 +384,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   haveType(keys: readonly Key[], type: ValueType | null): boolean {
     if (type === null) return true;
     for (const key of keys) {
+      if (this.#seemsMissing(key)) continue;
       const place = this.databaseAt(key.database).records.locateAgain(key.position, key.bytes);
       if (place && typeOfTag(place.tag) !== type && this.find(key)) return false;
     }
@@ -386,7 +395,13 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return (entry.deadlineMs !== null && entry.deadlineMs <= this.nowMs) || hasNoFieldLeft(entry, this.nowMs);
   }
 
+  /** An attempt takes a cold key for missing. Changes never rely on that: they use `held`. */
+  #seemsMissing(key: Key): boolean {
+    return this.readAhead.isAttempting && !this.readAhead.hasKey(key, false);
+  }
+
   find(key: Key): Entry | undefined {
+    if (this.#seemsMissing(key)) return undefined;
     const entry = this.held(key);
     return entry && !this.isExpired(entry) ? entry : undefined;
   }
@@ -686,8 +701,10 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   /** Other clients must not see changes of the spaces before they are committed, so the leader keeps their earlier roots. */
   spacesForChange(): Spaces {
-    if (this.#undo && !this.spacesBefore) {
-      const before = (this.spacesBefore = this.spaces.openIn(this.pages));
+    if (this.#undo && this.#spacesSavedAt !== this.#savepoints) {
+      const before = this.spaces.openIn(this.pages);
+      this.spacesBefore ??= before;
+      this.#spacesSavedAt = this.#savepoints;
       this.#undo.add((keyspace) => void (keyspace.spaces = before.openIn(keyspace.pages)));
       this.spaces.changes = this.changes;
     }

@@ -97,3 +97,10 @@ export interface Batch {
   readonly dataBytesMax?: number;
   readonly operations: readonly Operation[];
 }
+
+/** The commands whose keys it uses. */
+export function commandsOf(operation: Operation): Iterable<Command> {
+  if (operation.type === 'command') return [operation];
+  if (operation.type === 'transaction') return operation.commands;
+  return operation.type === 'blocking' ? [operation.command] : [];
+}

@@ -1,238 +1,172 @@
 /**
- * Finds the pages that commands or entries are going to need, and loads them while the thread does other work. The pages of named
- * keys and elements are looked up. A command that may need others is then rehearsed. A page that both miss is read when it is needed.
+ * Keeps requests from waiting for the disk with the thread blocked (docs/how-it-works/pages.md#reading-ahead). Their keys are looked up first.
+ * Then they run as an attempt. A request that misses a page has no effect, and runs again once its pages are cached.
  */
-import { missingInBlob } from '../pages/blob.ts';
-import { PAGE_BYTES } from '../pages/layout.ts';
-import type { Reference } from '../pages/layout.ts';
-import { KEY_HEAD_BYTES } from '../pages/leaf.ts';
-import type { Tree } from '../pages/tree.ts';
-import { SORT_KEYS } from '../pages/slots.ts';
-import { Collection } from './collection.ts';
-import { orderOf } from './deadlines.ts';
-import type { ElementTree } from './element-tree.ts';
-import { Entry, HAS_DEADLINE, HAS_TREES, IS_LARGE } from './entry.ts';
-import { hashOf, Key } from './key.ts';
-import type { Keyspace } from './keyspace.ts';
-import { LargeValue } from './value.ts';
-import type { Command } from './command.ts';
-import type { SpaceName } from '../base/space.ts';
-import { attempt, Attempts } from '../pages/attempts.ts';
-import { EXPIRIES_PER_ENTRY_MAX, SWEPT_PER_TICK } from './limits.ts';
-import { rehearse } from './rehearsal.ts';
-import type { Rehearsed } from './rehearsal.ts';
+import { commandsOf } from './operation.ts';
+import { readKey, readLikely, readRemoved, readSwept } from './lookups.ts';
+import { attempt, Attempts, missingFor } from '../pages/attempts.ts';
+import { drawFrom, Key } from './key.ts';
+import type { Operation } from './operation.ts';
 import { nextToSweep } from './sweeps.ts';
-import { SortedSetValue } from './values/sorted-set.ts';
-import { unlessDamaged } from '../pages/page-file.ts';
+import { EXPIRIES_PER_ENTRY_MAX, SWEPT_PER_TICK } from './limits.ts';
+import { ABANDONED } from '../pages/cache.ts';
+import type { DirectCall } from './direct.ts';
+import { errorReply } from '../base/reply.ts';
+import type { Keyspace } from './keyspace.ts';
+import type { Lookup } from '../pages/attempts.ts';
+import type { Command } from './command.ts';
+import { isPageError } from '../pages/page-file.ts';
 
-/** A round reads one level of each tree: that of the keys, and those of a value. */
-const ROUNDS_MAX = 12;
-/** Pages that were read ahead must stay until they are used. */
-const CACHE_SHARE = 1 / 16;
-const PAGES_MAX = 1024;
-/** Of a long value. */
-const VALUE_PAGES_MAX = 64;
-/** Looking ahead takes time, so it ends after this many operations on trees without a read from the disk. */
-const WARM_STEPS = 50_000;
+/** What a request returns if it has missed a page. Clients never get it. */
+export const COLD = errorReply('ERR the pages of this command are not cached');
 
-/** Their pages must fit into the cache together. */
-const REHEARSALS_MAX = 16;
-/** A longer operation mostly brings its own data, which isn't worth storing twice. */
-const REHEARSED_BYTES_MAX = 256 * 1024;
+/** One attempt notes at most this many cold keys. A script could otherwise loop forever on one that it takes for missing. */
+const LOOKUPS_MAX = 32_768;
 
 export class ReadAhead {
-  /** Whether this member leads. The others don't rehearse writes. */
-  runsWrites = false;
+  /** Whether the current request can wait for pages. If not, it reads them with the thread blocked. */
+  isPatient = false;
+  /** Whether the current request is running as an attempt. */
+  isAttempting = false;
   readonly #keyspace: Keyspace;
-  #missing: Reference[] = [];
-  #rehearsed: Rehearsed[] = [];
-  /** The last command may need pages that `key` doesn't look up. */
-  #hasMore = false;
+  #attempts: Attempts | undefined;
+  #hasMissed = false;
+  #requests = 0;
+  #seed = 0;
+  #draws = 0;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
   }
 
-  /** Whether commands are likely to wait for the disk. */
-  get isWorthwhile(): boolean {
-    const { pages } = this.#keyspace;
-    return pages.cache.step - pages.cache.readAtStep < WARM_STEPS && !pages.isCached;
-  }
-
-  /** Whether a command that reads many pages may wait for the disk, even if none has done so lately. */
-  get hasColdPages(): boolean {
+  /** False while all data is cached. */
+  get isNeeded(): boolean {
     return !this.#keyspace.pages.isCached;
   }
 
-  /** Whether further commands should wait for the next search. */
-  get hasManyRehearsals(): boolean {
-    return this.#rehearsed.length >= REHEARSALS_MAX;
+  /**
+   * Runs one request, which calls the methods below. If it has missed pages, the result is its attempts: load them, and call this again.
+   * @param attempts from the last call for this request
+   */
+  patiently<Value>(attempts: Attempts | undefined, request: () => Value): Value | Attempts {
+    if (!this.isNeeded || attempts?.areSpent) return request();
+    this.#attempts = attempts;
+    this.#seed = attempts?.seed ?? this.#keyspace.nowMs + (this.#requests += 1);
+    this.#draws = 0;
+    this.isPatient = true;
+    try {
+      const value = request();
+      return this.#hasMissed ? this.#miss() : value;
+    } finally {
+      this.isPatient = this.#hasMissed = false;
+      this.#attempts = undefined;
+    }
   }
 
-  /** Whether a search should end, because more pages might displace the first ones. */
-  get isFull(): boolean {
-    return this.#missing.length >= this.#pagesMax;
+  /** Loads what a search looks up. Null if all of it is cached. The promise never rejects. */
+  load(search: () => void): Promise<void> | null {
+    const result = this.isNeeded && this.#keyspace.pages.isOpen ? this.patiently(undefined, search) : undefined;
+    return result instanceof Attempts ? result.load() : null;
   }
 
-  get #pagesMax(): number {
-    return Math.min(PAGES_MAX, Math.ceil((this.#keyspace.pages.cache.bytesMax * CACHE_SHARE) / PAGE_BYTES));
+  /** How many lookups of the current request have missed. */
+  get coldCount(): number {
+    return this.#attempts?.lookupCount ?? 0;
+  }
+
+  #miss(): Attempts {
+    this.#hasMissed = true;
+    return (this.#attempts ??= new Attempts(this.#keyspace.pages.store, this.#seed));
+  }
+
+  /** True if the lookup needs no disk, or if the request can't wait. Otherwise it is completed before the next attempt. */
+  has(lookup: Lookup): boolean {
+    if (!this.isPatient || missingFor(this.#keyspace.pages.store, lookup).length === 0) return true;
+    if (this.coldCount < LOOKUPS_MAX) this.#miss().addLookup(lookup);
+    else if (this.isAttempting) throw ABANDONED;
+    return false;
+  }
+
+  hasKey(key: Key, isWrite: boolean): boolean {
+    let kept = key;
+    if (this.has(() => readKey(this.#keyspace, kept, isWrite))) return true;
+    // A script reuses the memory of its arguments.
+    if (this.isAttempting) kept = new Key(Buffer.from(key.bytes), key.database, key.position);
+    return false;
+  }
+
+  /** For WATCH. */
+  hasRevision(key: Key): boolean {
+    return this.hasKey(key, false) && this.has(() => this.#keyspace.modRevision(key));
+  }
+
+  hasKeyOf({ words, database, position, command }: DirectCall): boolean {
+    return !this.isPatient || this.hasKey(new Key(words.viewOf(1), database, position), command.isWrite);
+  }
+
+  /** Like `has`, for all keys that an operation names. */
+  hasKeys(operation: Operation): boolean {
+    if (!this.isPatient) return true;
+    let hasAll = true;
+    for (const { keys, action } of commandsOf(operation)) {
+      this.#keyspace.pace.count(keys.length >>> 1);
+      for (const key of keys) hasAll = this.hasKey(key, action.type === 'write') && hasAll;
+    }
+    for (const { key } of operation.type === 'transaction' ? operation.watches : []) hasAll = this.hasKey(key, false) && hasAll;
+    return hasAll;
+  }
+
+  /** Looks up what a command will probably need, for one that can't be attempted yet. */
+  expect(command: Command): void {
+    for (const key of command.keys) this.has(() => readLikely(this.#keyspace, command, key));
   }
 
   /**
-   * @param search calls the methods below. It is repeated whenever pages have arrived
-   * @returns null if nothing is missing. The promise never rejects
+   * Runs an operation as an attempt. To find many misses at once, it takes cold keys for missing and continues.
+   * @returns null if it has missed a page. The caller must then undo its changes
    */
-  load(search: () => void): Promise<void> | null {
-    const missing = this.#search(search);
-    return missing.length === 0 ? this.#rehearseAll() : this.#loadAll(missing, search);
-  }
-
-  async #loadAll(first: readonly Reference[], search: () => void): Promise<void> {
-    const { background } = this.#keyspace.pages.store;
-    for (let [missing, round] = [first, 1]; missing.length > 0; round += 1) {
-      await background.load(missing, false, true);
-      if (round === ROUNDS_MAX) return;
-      missing = this.#search(search);
+  attempt<Value>(work: () => Value, discard?: (value: Value) => void): Value | null {
+    const { store, cache } = this.#keyspace.pages;
+    const { step } = cache;
+    this.isAttempting = true;
+    try {
+      const result = attempt(store, work);
+      if ('value' in result && !this.#hasMissed) return result.value;
+      if ('value' in result) discard?.(result.value);
+      this.#miss().addAbandoned('missing' in result ? result.missing : [], cache.step - step);
+    } catch (error) {
+      // After a wrong guess, any error may be wrong too. A real one happens again.
+      if (!this.#hasMissed || isPageError(error)) throw error;
+    } finally {
+      this.isAttempting = false;
     }
-    await this.#rehearseAll();
+    return null;
   }
 
-  #search(search: () => void): readonly Reference[] {
-    const missing: Reference[] = (this.#missing = []);
-    if (this.#keyspace.pages.isOpen) unlessDamaged(undefined, () => this.#keyspace.pages.cache.uncounted(search));
-    if (missing.length > 0) this.#rehearsed = [];
-    return missing;
-  }
-
-  /** For the operations of the last search. */
-  #rehearseAll(): Promise<void> | null {
-    if (this.#rehearsed.length === 0) return null;
-    const keyspace = this.#keyspace;
-    const attempts = new Attempts(keyspace.pages.store);
-    const round = (operations: readonly Rehearsed[]): Promise<void> | null => {
-      const abandoned = operations.filter(
-        (each) =>
-          keyspace.pages.isOpen &&
-          !attempts.areSpent &&
-          !attempts.run(() => keyspace.pages.cache.uncounted(() => rehearse(keyspace, each))),
-      );
-      return abandoned.length === 0 ? null : attempts.load().then(() => round(abandoned) ?? undefined);
-    };
-    return round(this.#rehearsed.splice(0));
-  }
-
-  commands(commands: Iterable<Command>): void {
-    for (const command of commands) this.command(command);
-  }
-
-  /** It is rehearsed once all else that the search has named is cached. */
-  rehearse(operation: Rehearsed): void {
-    const parts = operation.type === 'space' ? [operation.payload] : operation.arguments;
-    const isWrite = operation.type === 'space' || operation.action.type === 'write';
-    if (isWrite && (!this.runsWrites || this.#keyspace.isStandby)) return;
-    if (parts.reduce((sum, { length }) => sum + length, 0) <= REHEARSED_BYTES_MAX) this.#rehearsed.push(operation);
+  /** Each attempt makes the same choices. Otherwise cached elements would be more likely than others. */
+  draw(count: number): number {
+    return drawFrom(count, this.#seed, (this.#draws += 1));
   }
 
   /** Like `load`, for the keys that a tick at this time removes, and the set that it sweeps. */
   loadForTick(nowMs: number): Promise<void> | null {
     const keyspace = this.#keyspace;
+    const countMax = Math.min(keyspace.expiry.sliceCount, 4 * keyspace.pages.cache.expectedCountMax);
     const search = (): void => {
-      const swept = this.#attempt(() => nextToSweep(keyspace));
-      if (swept) this.sweep(this.#changed(swept), SWEPT_PER_TICK);
-      for (const { number, deadlines, fieldDeadlines } of keyspace.databases) {
-        const due = this.#attempt(() => [
-          ...deadlines.expiredAt(nowMs, Math.min(keyspace.expiry.sliceCount, this.#pagesMax)),
-          ...fieldDeadlines.expiredAt(nowMs, EXPIRIES_PER_ENTRY_MAX),
-        ]);
-        for (const name of due ?? []) if (!this.isFull) this.#changed(new Key(name, number));
+      this.has(() => {
+        const swept = nextToSweep(keyspace);
+        if (swept) readSwept(keyspace, swept, SWEPT_PER_TICK);
+      });
+      for (const { number } of keyspace.databases) {
+        let due: readonly Buffer[] = [];
+        this.has(() => {
+          const { deadlines, fieldDeadlines } = keyspace.databaseAt(number);
+          due = [...deadlines.expiredAt(nowMs, countMax), ...fieldDeadlines.expiredAt(nowMs, EXPIRIES_PER_ENTRY_MAX)];
+        });
+        for (const name of due) this.has(() => readRemoved(keyspace, new Key(name, number)));
       }
     };
-    return this.hasColdPages ? this.load(search) : null;
-  }
-
-  #changed({ database, position, bytes }: Key): Collection | null {
-    return this.key(database, position, bytes, 0, bytes.length, true);
-  }
-
-  sweep(set: Collection | null, count: number): void {
-    if (set instanceof SortedSetValue) this.#attempt(() => set.nextLeftovers(count));
-  }
-
-  row(space: SpaceName, table: string, key: Buffer): void {
-    this.#attempt(() => this.#keyspace.spaces.table(space, table).has(key));
-  }
-
-  /** Null if the read has missed a page. */
-  #attempt<Value>(read: () => Value): Value | null {
-    const result = attempt(this.#keyspace.pages.cache, read);
-    if ('value' in result) return result.value;
-    this.#missing.push(...result.missing.slice(-1), ...result.missing.slice(0, -1).slice(0, this.#pagesMax));
-    return null;
-  }
-
-  /** A key, and the start of a long value. Returns its collection, if that has trees and the key is cached. */
-  key(database: number, position: number, bytes: Buffer, start: number, end: number, isWrite: boolean): Collection | null {
-    const { records, deadlines } = this.#keyspace.databaseAt(database);
-    const isCached = this.#path(records, position, bytes, start, end) && end - start <= KEY_HEAD_BYTES;
-    const place = isCached ? records.locate(position, bytes, start, end) : null;
-    if (!place || (place.tag & (IS_LARGE | HAS_TREES | (isWrite ? HAS_DEADLINE : 0))) === 0) return null;
-    const entry = new Entry(place, records.pages);
-    if (isWrite && entry.deadlineMs !== null) this.#path(deadlines.tree, orderOf(entry.deadlineMs), bytes, start, end);
-    const value = entry.hasTrees ? entry.value : entry.storedBytes(records.pages);
-    if (value instanceof LargeValue && (!isWrite || entry.type !== 'string'))
-      missingInBlob(
-        records.pages,
-        value.blob,
-        0,
-        Math.min(value.length, 2 * VALUE_PAGES_MAX * PAGE_BYTES),
-        this.#missing,
-        this.#missing.length + VALUE_PAGES_MAX,
-      );
-    this.#hasMore ||=
-      entry.hasTrees || (!entry.isShort && (isWrite ? entry.type === 'string' : entry.length > VALUE_PAGES_MAX * PAGE_BYTES));
-    return value instanceof Collection ? value : null;
-  }
-
-  command(command: Command): void {
-    const { keys, action, arguments: words } = command;
-    this.#hasMore = usesUnnamedKeys(command);
-    for (const { database, bytes, position } of keys) {
-      const collection = this.isFull ? null : this.key(database, position, bytes, 0, bytes.length, action.type === 'write');
-      if (collection) this.elements(collection, words[2], words.length > 2 ? words.at(-1) : undefined);
-    }
-    if (this.#hasMore) this.rehearse(command);
-  }
-
-  /** What most commands need of a collection, given their first and last argument after the key. */
-  elements({ type, trees }: Collection, first: Buffer | undefined, last: Buffer | undefined): void {
-    const [byName, name] = type === 'zset' ? [trees[1], last] : [trees[0], type === 'hash' ? first : last];
-    if (type === 'list' || type === 'stream' || type === 'zset') for (const tree of trees.slice(0, 1)) this.ends(tree);
-    if (byName && name && (type === 'hash' || type === 'set' || type === 'zset')) this.element(byName, hashOf(name), name);
-  }
-
-  element({ records }: ElementTree, order: number, key: Buffer): void {
-    this.#path(records, order, key, 0, key.length);
-  }
-
-  rank({ records }: ElementTree, rank: number): void {
-    this.#attempt(() => records.locateRank(Math.min(rank, records.size)));
-  }
-
-  ends({ records }: ElementTree): void {
-    for (const order of [-1, SORT_KEYS]) this.#path(records, order, NO_KEY, 0, 0);
-  }
-
-  /** True if all its pages are cached. */
-  #path(tree: Tree, order: number, key: Buffer, start: number, end: number): boolean {
-    const page = tree.missingFor(order, key, start, end);
-    if (page) this.#missing.push(page);
-    return page === null;
+    // The first search may only have found the deadlines.
+    return this.load(search)?.then(() => this.load(search) ?? undefined) ?? null;
   }
 }
-
-function usesUnnamedKeys({ keys, action, definition, arguments: words }: Command): boolean {
-  if (definition.isScript || definition.patternOptionOf?.(words)) return true;
-  return action.type === 'read' ? action.wholeKeyspace : keys.length === 0 && definition.categories.includes('keyspace');
-}
-
-const NO_KEY = Buffer.alloc(0);

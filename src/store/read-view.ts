@@ -46,6 +46,8 @@ export class ReadView implements WholeKeyspaceView {
 
   /** Differs for each read and each command of a transaction. */
   randomPosition(): number {
+    const { readAhead } = this.#keyspace;
+    if (readAhead.isAttempting) return this.#keyspace.positionBy(this.database, readAhead.draw(2 ** 32));
     const seed = `${this.#keyspace.index} ${this.walk.steps} ${this.#draws++}`;
     return this.#keyspace.positionBy(this.database, hashOf(Buffer.from(seed)));
   }
@@ -71,6 +73,7 @@ export class ReadView implements WholeKeyspaceView {
   }
 
   draw(count: number): number {
+    if (this.#keyspace.readAhead.isAttempting) return this.#keyspace.readAhead.draw(count);
     return drawFrom(count, this.nowMs, ++this.#draws);
   }
 

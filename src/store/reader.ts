@@ -1,6 +1,6 @@
 /** Answers reads without changing the keyspace. */
 import type { PausableRun } from '../lua/engine.ts';
-import { errorReply } from '../base/reply.ts';
+import { errorReply, itemsOf, releaseReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import { CommandBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
@@ -15,6 +15,9 @@ import type { ReplySink } from '../base/words.ts';
 import { readDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
 import { PageDamagedError } from '../pages/page-file.ts';
+import { COLD } from './read-ahead.ts';
+import { LAZY_PIECE_BYTES, replyBytes } from '../base/reply-size.ts';
+import { SHARED_BYTES_MIN } from '../base/bytes.ts';
 
 const NOT_A_READ = errorReply('ERR this command changes the keyspace');
 
@@ -37,7 +40,8 @@ export class Reader {
     };
     this.view.directFromScript = (words, out, script) => {
       const call = calls.prepareDirect(words, script);
-      if (!call || call.command.isWrite || !this.readDirectly(call, out, this.view.nowMs)) return false;
+      if (!call || call.command.isWrite || !keyspace.readAhead.hasKeyOf(call) || !this.#readDirectly(call, out, this.view.nowMs))
+        return false;
       calls.ranDirectly(call);
       return true;
     };
@@ -45,6 +49,12 @@ export class Reader {
 
   /** See direct.ts. */
   readDirectly(call: DirectCall, out: ReplySink, nowMs: number): boolean {
+    const { readAhead } = this.#keyspace;
+    if (!readAhead.isPatient) return this.#readDirectly(call, out, nowMs);
+    return readAhead.hasKeyOf(call) && readAhead.attempt(() => this.#readDirectly(call, out, nowMs)) === true;
+  }
+
+  #readDirectly(call: DirectCall, out: ReplySink, nowMs: number): boolean {
     try {
       return readDirectly(this.#keyspace, call, out, Math.max(nowMs, this.#keyspace.nowMs), this.view);
     } catch (error) {
@@ -58,6 +68,15 @@ export class Reader {
    * @param replyBytesMax a longer reply is replaced by REPLY_TOO_LONG; scripts ignore it. Only with STREAMED may the reply be lazy
    */
   read(command: Command, nowMs: number, replyBytesMax = REPLY_BYTES_MAX): Reply {
+    const { readAhead } = this.#keyspace;
+    if (!readAhead.isPatient) return this.#read(command, nowMs, replyBytesMax);
+    const { found, missed } = this.view;
+    const reply = readAhead.attempt(() => withFirstPiece(this.#read(command, nowMs, replyBytesMax)), releaseReply);
+    if (!reply) Object.assign(this.view, { found, missed });
+    return reply ?? COLD;
+  }
+
+  #read(command: Command, nowMs: number, replyBytesMax: number): Reply {
     const refusal = this.calls.enter(command) ?? (this.#keyspace.shard?.isSharded && commandRefusal(command));
     if (refusal) return refusal;
     this.budget.reset(Math.min(replyBytesMax, REPLY_BYTES_MAX));
@@ -107,5 +126,19 @@ export class Reader {
     } finally {
       this.#keyspace.settle();
     }
+  }
+}
+
+/** Reads the start of a streamed reply. Its connection prepares the later pieces, and all of a reply whose size is unknown. */
+function withFirstPiece(reply: Reply): Reply {
+  if (reply.type !== 'lazy' || reply.encodedBytes === undefined) return reply;
+  let left = 2 * LAZY_PIECE_BYTES + (reply.shape === 'bulk' ? SHARED_BYTES_MIN : 0);
+  try {
+    for (const item of itemsOf(reply)) if ((left -= replyBytes(item)) <= 0) break;
+    return reply;
+  } catch (error) {
+    releaseReply(reply);
+    if (error instanceof PageDamagedError) return damagedDisk(error);
+    throw error;
   }
 }

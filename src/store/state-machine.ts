@@ -24,7 +24,7 @@ import { Keyspace } from './keyspace.ts';
 import type { NotifiedEvents } from './notifications.ts';
 import type { Batch, ForwardedOutcome, Operation } from './operation.ts';
 import type { Supervisor } from './pace.ts';
-import { ReadAhead } from './read-ahead.ts';
+import type { ReadAhead } from './read-ahead.ts';
 import { Reader } from './reader.ts';
 import { ScriptCalls } from './script-calls.ts';
 import { loadOf } from './shard/load.ts';
@@ -45,6 +45,7 @@ import { Checkpoint, checkpointBytesMaxOf, rootsOf } from './checkpoint.ts';
 import { nextToSweep } from './sweeps.ts';
 import type { Tree } from '../pages/tree.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
+import { searchEntry } from './changes/read-ahead.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -75,7 +76,7 @@ export class StateMachine {
   constructor(keyspace: Keyspace) {
     this.catalog = keyspace.catalog;
     this.#keyspace = keyspace;
-    this.readAhead = new ReadAhead(keyspace);
+    this.readAhead = keyspace.readAhead;
     this.#calls = new ScriptCalls(keyspace);
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
     this.#format2 = new Format2Executor(keyspace, this.#calls);
@@ -157,6 +158,11 @@ export class StateMachine {
       return reply ? [{ ...origin, reply: () => reply }] : [];
     });
     return replies;
+  }
+
+  /** Tells `readAhead` what an entry will change. The last part of a long entry is searched with the parts that were applied before it. */
+  searchEntry(payload: Uint8Array): void {
+    searchEntry(this.#keyspace, asBuffer(payload));
   }
 
   /** Applies operations that no log stores, to a state that no member runs. */

@@ -38,7 +38,6 @@ export class ClientListener {
     const registry = new build.ClientRegistry(clock, undefined, undefined, this.#node.memory);
     const service = new build.NodeService(this.#node, 1);
     const shared = {
-      readAhead: () => this.#node.serving?.replica.state.readAhead,
       registry,
       passwords: () => null,
       limits: LIMITS,

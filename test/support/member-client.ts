@@ -31,7 +31,6 @@ export class MemberClient {
     this.session = new ClientSession(
       registry.open('client', member.name, true),
       {
-        readAhead: () => member.node?.serving?.replica.state.readAhead,
         service: group.connect(member),
         registry,
         passwords: () => null,

@@ -82,7 +82,7 @@ export class NodeService implements RequestTarget, LocalNode {
       const message = this.unavailableReason();
       this.clock.schedule(0, () => done({ type: 'refused', code: 'LOADING', message }));
     } else if (request.type === 'read' && mayWait(request.command)) return serving.waitingReads.begin(request, done);
-    else if (isReadCall(request)) serving.reads.read(request, done);
+    else if (isReadCall(request)) serving.reads.read(request, done, ticket);
     else if (request.type === 'command' && mayWait(request)) return serving.blocked.begin(request, done, ticket);
     else serving.commands.write(request, done, ticket);
     return null;

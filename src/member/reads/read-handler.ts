@@ -24,7 +24,7 @@ import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
 import { forPart, outcomeOfRead } from '../calls/command-service.ts';
-import type { Outcome, OutcomeCallback, ReadRun } from '../calls/command-service.ts';
+import type { Outcome, OutcomeCallback, ReadRun, Ticket } from '../calls/command-service.ts';
 import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS, WORK_PER_TURN } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
@@ -40,6 +40,9 @@ import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { CommandHandler } from '../writes/command-handler.ts';
 import { HANDING_OVER } from '../writes/rounds.ts';
 import type { Reply } from '../../base/reply.ts';
+import { Attempts } from '../../pages/attempts.ts';
+import { ColdRequests } from '../cold-requests.ts';
+import { COLD } from '../../store/read-ahead.ts';
 
 export type ReadCall = (
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
@@ -57,6 +60,22 @@ export function isReadCall(request: { readonly type: string }): request is ReadC
 interface Read {
   readonly call: ReadCall;
   readonly done: OutcomeCallback;
+  /** The reads of one connection are answered in order. */
+  readonly connection: unknown;
+  /** Set once it has missed pages. For a run, they belong to its first command. */
+  readonly attempts?: Attempts;
+}
+
+/** A read, or the rest of a run, that has to wait: for its pages if `cold` is set, and otherwise for a later turn. */
+interface Unanswered {
+  readonly read: Read;
+  readonly cold?: Attempts | undefined;
+}
+
+/** A confirmed read that waits for its pages. */
+interface ColdRead {
+  readonly read: Read;
+  readonly group: ReadGroup;
 }
 
 /** The index that must be applied before the reads are answered, and the log time when it was confirmed. */
@@ -116,6 +135,7 @@ export class ReadHandler implements ReplicaComponent {
   #heldBytes = 0;
   #arrived: Read[] = [];
   #queue: ReadGroup[] = [];
+  readonly #cold: ColdRequests<ColdRead>;
   #askers: Requester[] = [];
   readonly #confirming = new Map<number, { readonly term: number; readonly askers: readonly Requester[] }>();
   /** When an entry that advances log time was last requested; null while no read needs one. */
@@ -138,6 +158,9 @@ export class ReadHandler implements ReplicaComponent {
     this.#clock = clock;
     this.#commands = commands;
     this.#damageKeeper = damageKeeper;
+    this.#cold = new ColdRequests(replica, ({ read: { call } }) =>
+      call.type === 'read' ? [call.command] : call.type === 'read-run' ? call.run.parsed() : [],
+    );
   }
 
   /** Whether a read has timed out because this member lacked entries, and it still lacks them. */
@@ -146,8 +169,8 @@ export class ReadHandler implements ReplicaComponent {
     return this.#missed?.term === status.term && this.#missed.index > appliedIndex;
   }
 
-  read(call: ReadCall, done: OutcomeCallback): void {
-    this.#arrived.push({ call, done });
+  read(call: ReadCall, done: OutcomeCallback, ticket?: Ticket): void {
+    this.#arrived.push({ call, done, connection: ticket?.connection ?? call });
     this.#replica.wake();
   }
 
@@ -203,6 +226,7 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   propose(status: CoreStatus): void {
+    if (!this.#cold.isEmpty) this.#requeue(this.#cold.takeLoaded());
     if (this.#arrived.length + this.#queue.length + this.#askers.length === 0) return;
     const isLeader = status.role === 'leader';
     const arrived = this.#arrived;
@@ -274,7 +298,7 @@ export class ReadHandler implements ReplicaComponent {
     for (;;) {
       const head = this.#queue[0];
       if (!head?.confirmation || head.confirmation.index > appliedIndex || this.#leader.hasPausedScript) return;
-      const left = this.#answer(head.reads, this.#replica.readTimeMs(head.confirmation), workMax);
+      const left = this.#answer(head, this.#replica.readTimeMs(head.confirmation), workMax);
       head.reads = left;
       this.#isExhausted = state.work >= workMax;
       if (left.length > 0 && this.#mustWait) return;
@@ -293,12 +317,20 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   abandon(message: string): void {
+    this.#requeue(this.#cold.take());
     refuse(this.#arrived, message);
     this.#arrived = [];
     for (const { reads } of this.#queue) refuse(reads, message);
     this.#queue = [];
     this.#confirming.clear();
     this.#askers = [];
+  }
+
+  /** They keep their confirmations, and go before all other reads. */
+  #requeue(cold: readonly ColdRead[]): void {
+    const arrivedAtMs = this.#clock.monotonicMs();
+    if (cold.length > 0)
+      this.#queue = [...cold.map(({ read, group }) => ({ ...group, reads: [read], arrivedAtMs })), ...this.#queue];
   }
 
   #enqueue(reads: Read[]): void {
@@ -364,65 +396,99 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   /** Answers in order. Returns the remaining reads: the first one needs a later log time, the turn has used up its steps, or replies wait for a commit. */
-  #answer(reads: readonly Read[], nowMs: number, workMax: number): Read[] {
+  #answer(group: ReadGroup, nowMs: number, workMax: number): Read[] {
     const { state } = this.#replica;
+    const { reads } = group;
     let position = -1;
-    for (const { call, done } of reads) {
+    for (const read of reads) {
       position += 1;
       if (state.work >= workMax || this.#mustWait) return reads.slice(position);
-      if (call.type === 'last-touches') {
-        if (state.mustTickBeforeWatch(call.keys, nowMs)) return reads.slice(position);
-        const outcome = {
-          type: 'replied',
-          reply: arrayReply(call.keys.map((key) => integerReply(state.modRevision(key)))),
-        } as const;
-        if (call.keys.length === 0) done(outcome);
-        else this.#release(outcome, done);
-      } else if (call.type === 'read-run') {
-        const run = this.#readRun(call, nowMs, workMax, done);
-        if (run === call.run) return reads.slice(position);
-        if (run) return [{ call: { ...call, run }, done: forPart(done, run) }, ...reads.slice(position + 1)];
-      } else if (state.mustTickFirst(call.command, nowMs)) return reads.slice(position);
-      else this.#read(call.command, nowMs, call.replyBytesMax?.() ?? REPLY_BYTES_MAX, done);
+      if (!this.#cold.isEmpty && this.#cold.holds(read.connection, { read, group })) continue;
+      const { call } = read;
+      const rest =
+        call.type === 'read-run'
+          ? this.#readRun(read, call, nowMs, workMax)
+          : call.type === 'read'
+            ? this.#read(read, call.command, nowMs, call.replyBytesMax)
+            : this.#readRevisions(read, call.keys, nowMs);
+      if (rest?.cold) this.#cold.add(read.connection, { read: { ...rest.read, attempts: rest.cold }, group }, rest.cold);
+      else if (rest) return [rest.read, ...reads.slice(position + 1)];
     }
     return [];
   }
 
-  /** Returns the commands that remain, for the same reasons. */
-  #readRun({ run, replyBytesMax }: ReadRun, nowMs: number, workMax: number, done: OutcomeCallback): Run | null {
+  #readRevisions(read: Read, keys: readonly Key[], nowMs: number): Unanswered | null {
     const { state } = this.#replica;
+    const { readAhead } = state;
+    const cold = readAhead.patiently(read.attempts, () => keys.forEach((key) => readAhead.hasRevision(key)));
+    if (cold) return { read, cold };
+    if (state.mustTickBeforeWatch(keys, nowMs)) return { read };
+    const outcome = { type: 'replied', reply: arrayReply(keys.map((key) => integerReply(state.modRevision(key)))) } as const;
+    if (keys.length === 0) read.done(outcome);
+    else this.#release(outcome, read.done);
+    return null;
+  }
+
+  #readRun(read: Read, whole: ReadRun, nowMs: number, workMax: number): Unanswered | null {
+    const { state } = this.#replica;
+    const [{ done, connection }, { run, replyBytesMax }] = [read, whole];
+    const restFrom = (place: number, cold?: Attempts): Unanswered | null => {
+      if (place === 0 || place >= run.count) return place === 0 ? { read, cold } : null;
+      const rest = run.slice(place);
+      return { read: { call: { ...whole, run: rest }, done: forPart(done, rest), connection }, cold };
+    };
+    let cold: Attempts | undefined;
     const cursor = new RunCursor(run, (outcome, part) => this.#release(outcome, done, part));
     let bytesMax = 0;
     while (cursor.next && state.work < workMax && !this.#mustWait) {
       if (cursor.isBetweenParts) bytesMax = replyBytesMax?.() ?? REPLY_BYTES_MAX;
       const hasRoom = bytesMax >= 2 * DIRECT_BYTES_MAX;
       const call = hasRoom ? cursor.directCall() : null;
-      if (call && state.readDirectly(call, cursor.output, nowMs)) {
+      const attempts = cursor.done === 0 ? read.attempts : undefined;
+      const direct = call !== null && state.readAhead.patiently(attempts, () => state.readDirectly(call, cursor.output, nowMs));
+      if (direct === true) {
         cursor.wroteReply();
         continue;
       }
       const command = cursor.command();
-      if (state.mustTickFirst(command, nowMs)) break;
-      const reply = this.#readIntact(command, nowMs, bytesMax);
+      const limit = bytesMax;
+      const reply = direct || this.#attempt(command, nowMs, () => limit, attempts);
+      if (reply instanceof Attempts) cold = reply;
+      if (reply instanceof Attempts || reply === 'tick') break;
       if (!reply) {
         cursor.endPart();
         // A leader sends all of them on, to keep their order.
         const end = this.#replica.status.role === 'leader' ? run.count : cursor.done + 1;
         this.#readElsewhere(command, forPart(done, run.slice(cursor.done, end)));
-        return end < run.count ? run.slice(end) : null;
+        return restFrom(end);
       }
       const outcome = outcomeOfRead(reply, bytesMax);
       cursor.add(outcome, outcome.type === 'refused' ? run.count - cursor.done : 1);
       if (!hasRoom) cursor.endPart();
     }
     cursor.endPart();
-    return cursor.next ? run.slice(cursor.done) : null;
+    return restFrom(cursor.done, cold);
   }
 
-  #read(command: Command, nowMs: number, replyBytesMax: number, done: OutcomeCallback): void {
+  /** `tick` if log time has to advance first. See also `#readIntact`. */
+  #attempt(command: Command, nowMs: number, replyBytesMax: () => number, attempts?: Attempts): Reply | Attempts | 'tick' | null {
     const { state } = this.#replica;
-    const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
-    const reply = isQuick ? this.#readIntact(command, nowMs, replyBytesMax) : SCRIPT_TIMED_OUT;
+    return state.readAhead.patiently(attempts, () => {
+      if (!state.readAhead.hasKeys(command)) return COLD;
+      if (state.mustTickFirst(command, nowMs)) return 'tick';
+      const bytesMax = replyBytesMax();
+      const isQuick = !command.definition.isScript || this.#watchdog.tryQuickly(command);
+      return isQuick ? this.#readIntact(command, nowMs, bytesMax) : SCRIPT_TIMED_OUT;
+    });
+  }
+
+  #read(read: Read, command: Command, nowMs: number, limit?: () => number): Unanswered | null {
+    const { state } = this.#replica;
+    const { done, attempts } = read;
+    let replyBytesMax = REPLY_BYTES_MAX;
+    const reply = this.#attempt(command, nowMs, () => (replyBytesMax = limit?.() ?? REPLY_BYTES_MAX), attempts);
+    if (reply === 'tick') return { read };
+    if (reply instanceof Attempts) return { read, cold: reply };
     if (!reply) this.#readElsewhere(command, done);
     else if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
     else {
@@ -431,6 +497,7 @@ export class ReadHandler implements ReplicaComponent {
         this.#watchdog.continueRead(paused, outcome.type === 'replied' ? null : outcome, done);
       });
     }
+    return null;
   }
 
   /** Null if it has met damage, and another member may have the answer (rule S32). */

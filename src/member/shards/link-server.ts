@@ -23,8 +23,6 @@ interface ServedStream {
   isBlocked: boolean;
   /** Since it last had no open request. */
   replyBytes: number;
-  /** Settles once its requests no longer wait for their pages; null if none does. */
-  loading: Promise<void> | null;
 }
 
 export class LinkServer implements ShardLinkEvents, ChangeListener {
@@ -142,24 +140,8 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     stream.open += count;
     if (mayBlock) stream.isBlocked = true;
     this.#running += running;
-    // A blocking command starts at once, because the next message may end its wait.
-    this.#afterLoading(stream, mayBlock || isCrowded ? null : this.#shards.readAhead(request), () => {
-      if (this.#shards.isStopping || isCrowded || this.#streams.get(number) !== stream) gate.defer(round, answer);
-      else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
-    });
-  }
-
-  /** The requests of a stream start in their order. */
-  #afterLoading(stream: ServedStream, pages: Promise<void> | null, start: () => void): void {
-    if (!pages && !stream.loading) {
-      start();
-      return;
-    }
-    const loading: Promise<void> = Promise.all([stream.loading, pages]).then(() => {
-      if (stream.loading === loading) stream.loading = null;
-      start();
-    });
-    stream.loading = loading;
+    if (this.#shards.isStopping || isCrowded) gate.defer(round, answer);
+    else gate.send(mayBlock ? request : this.#limited(request, stream), round, answer);
   }
 
   /** The client is connected to another member, which "this member" in a message must not seem to mean. */
@@ -176,7 +158,6 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
       open: 0,
       isBlocked: false,
       replyBytes: 0,
-      loading: null,
     };
     this.#streams.set(number, stream);
     return stream;

@@ -65,12 +65,6 @@ export function runOf(request: ShardRequest): Run | undefined {
   return request.type === 'run' || request.type === 'read-run' ? request.run : undefined;
 }
 
-export function commandsIn(request: ShardRequest): Iterable<Command> {
-  if ('run' in request) return request.run.parsed();
-  if (request.type === 'command') return [request];
-  return 'command' in request ? [request.command] : 'commands' in request ? request.commands : [];
-}
-
 /** The slot of all its keys, NO_SLOT or SEVERAL_SLOTS. For a run, that of its first command. */
 export function slotOfRequest(request: ShardRequest): number {
   switch (request.type) {

@@ -33,8 +33,6 @@ import { RemoteShard } from './remote-shard.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
 import type { KeyChanges } from '../key-changes.ts';
-import { commandsIn } from './requests.ts';
-import type { ShardRequest } from './requests.ts';
 import { unlessDamaged } from '../../pages/page-file.ts';
 
 export interface ShardPartOptions {
@@ -167,14 +165,6 @@ export class ShardPart implements ReplicaComponent {
 
   repeatedOf(command: Command): Command | undefined {
     return this.#parts.waitingReads.repeatedOf(command);
-  }
-
-  /** Loads the pages that a request of another shard is going to need. Null if it needn't wait. */
-  readAhead(request: ShardRequest): Promise<void> | null {
-    const { readAhead } = this.#parts.replica.state;
-    if (!(request.type === 'covering' ? readAhead.hasColdPages : readAhead.isWorthwhile)) return null;
-    const commands = commandsIn(request);
-    return readAhead.load(() => readAhead.commands(commands));
   }
 
   remote(shard: number): RemoteShard {

@@ -50,9 +50,6 @@ export class SpaceService {
   async write(space: SpaceName, payload: Buffer): Promise<SpaceWriteOutcome> {
     if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
     const operation = { type: 'space', space, payload } as const;
-    const ahead = this.node.serving?.replica.state.readAhead;
-    const loading = ahead?.isWorthwhile ? ahead.load(() => ahead.rehearse(operation)) : null;
-    if (loading) await loading;
     const outcome = await new Promise<Outcome>((resolve) => this.#connect().write(operation, resolve));
     if (outcome.type === 'unknown') return outcome;
     if (outcome.type === 'refused') return refusal(outcome.message, outcome.code === 'OOM' ? 'OOM' : 'LOADING');

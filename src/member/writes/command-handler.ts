@@ -2,69 +2,48 @@
  * The operations that wait for a turn: those that other members have forwarded, and those of this member that couldn't run on their
  * arrival. The leader runs them (leader.ts), and other members forward them once (rule S14).
  *
- * They wait longer only for space, in the log or at the leader (each follower has a share of its memory), and for a slow script.
+ * They wait longer only for space, in the log or at the leader (each follower has a share of its memory), for their pages, and for a slow script.
  * If the term changes, those that were not sent are rejected. Their connection still has them and knows their order (client-calls.ts).
  */
-import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
+import type { CoreStatus, Member } from '../../consensus/core.ts';
 import type { Operation } from '../../store/operation.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { MemberId } from '../../base/ids.ts';
-import { forPart } from '../calls/command-service.ts';
 import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
-import { ForwardTable } from './forward-table.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
 import type { Freeze } from './freeze.ts';
-import { AnswerAssembler, receiveForwardRequests, forwardRequestFrame } from './forwarding.ts';
-import type { ForwardedRequest } from './forwarding.ts';
-import type { NodeLimits } from '../../api/node-settings.ts';
-import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
-import { AnswerOutbox } from './answer-outbox.ts';
-import type { Watchdog } from '../watchdog.ts';
-import type { Admission } from './admission.ts';
-import { addsData, commandsOf, operationBytes, waitingPart } from './operations.ts';
+import { RUN_MS_PER_TURN } from '../limits.ts';
+import { addsData, connectionOf, waitingCommands, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
-import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Leader, LeaderParts } from './leader.ts';
 import type { TimeAhead } from './log-time.ts';
-import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
-import type { MemoryBudget } from '../../base/memory/budget.ts';
-import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
-import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
-import { spanOf, withoutRun } from '../runs/sent-run.ts';
+import { withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';
 import type { VolumeKeeper } from '../volume/volume-keeper.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { Reply } from '../../base/reply.ts';
 import { errorReply } from '../../base/reply.ts';
+import { ColdRequests } from '../cold-requests.ts';
+import { ForwardedWrites } from './forwarded-writes.ts';
+import { Forwarder } from './forwarder.ts';
+import { UpkeepTicks } from './upkeep-ticks.ts';
 
 /** Why writes that need more space are rejected (rule S17). */
 export type Fullness = 'no' | 'memory' | 'disk';
-
-/** The share of the leader's memory pool that the commands of all followers may take. */
-const FORWARDED_SHARE = 1 / 4;
-/** Such as the end of a blocked command's wait, which later writes rely on. */
-const ALWAYS_ACCEPTED_BYTES_MAX = 4096;
-/** From this feature level on, every member knows runs and tickets. */
-const RUNS_LEVEL = 4;
 
 const QUORUM_DAMAGED = errorReply(
   'ERR a majority of the members cannot apply writes, because their disks are damaged; nothing was changed',
 );
 
 export class CommandHandler implements ReplicaComponent {
+  readonly forwarder: Forwarder;
   readonly #replica: Replica;
   readonly #leader: Leader;
   readonly #clock: Clock;
-  readonly #watchdog: Watchdog;
-  readonly #limits: NodeLimits;
-  readonly #forwards: ForwardTable;
-  readonly #admission: Admission;
-  readonly #memory: MemoryBudget;
   readonly #freeze: Freeze;
   readonly #capacity: Capacity;
   readonly #firstFeatureLevel: number;
@@ -75,36 +54,29 @@ export class CommandHandler implements ReplicaComponent {
   #writes: WaitingOperation[] = [];
   /** They go before `#writes`. */
   readonly #undone: WaitingOperation[] = [];
-  readonly #answers: AnswerOutbox;
-  readonly #assemblers = new Map<MemberId, AnswerAssembler>();
-  /** The size of the operations that each follower has forwarded, until their outcome. */
-  readonly #forwardedBytes = new Map<MemberId, number>();
+  readonly #cold: ColdRequests<WaitingOperation>;
+  readonly #forwarded: ForwardedWrites;
+  readonly #ticks: UpkeepTicks;
   readonly #volume: VolumeKeeper;
   readonly #damageKeeper: DamageKeeper;
-  #tickInFlight = false;
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
 
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
-  constructor(
-    leader: Leader,
-    { replica, numbers, ports, limits, admission, memory, freeze, capacity, watchdog, volume, damageKeeper }: LeaderParts,
-    firstFeatureLevel: number,
-  ) {
-    this.#watchdog = watchdog;
+  constructor(leader: Leader, parts: LeaderParts, firstFeatureLevel: number) {
+    const { replica, ports, freeze, capacity, volume, damageKeeper } = parts;
+    this.forwarder = new Forwarder(parts);
+    this.#forwarded = new ForwardedWrites(parts);
+    this.#ticks = new UpkeepTicks(leader, parts, this);
+    this.#cold = new ColdRequests(replica, waitingCommands);
     this.#replica = replica;
     this.#leader = leader;
-    this.#admission = admission;
-    this.#memory = memory;
     this.#freeze = freeze;
     this.#capacity = capacity;
     this.#volume = volume;
     this.#damageKeeper = damageKeeper;
     this.#clock = ports.clock;
-    this.#limits = limits;
     this.#firstFeatureLevel = firstFeatureLevel;
-    this.#forwards = new ForwardTable(numbers, limits.scriptMsMax);
-    this.#answers = new AnswerOutbox((to, frame) => replica.network.send(to, 'bulk', frame));
     leader.onUndone = (write) => {
       this.#undone.push(write);
       this.keepOrder();
@@ -151,12 +123,12 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   get hasUnsentWrites(): boolean {
-    return this.#arrived.length + this.#writes.length > 0;
+    return this.#arrived.length + this.#writes.length > 0 || !this.#cold.isEmpty;
   }
 
   /** Removes a member's blocked commands before any waiting write runs. Only for the leader, during a turn. */
   forgetWaiters(member: string, done: OutcomeCallback): void {
-    const writes = this.#writes;
+    const writes = [...this.#cold.take(), ...this.#writes];
     this.#writes = [{ operation: { type: 'forget-waiters', member, currentProcess: 0 }, done }];
     for (const write of writes) {
       if (write.operation.type !== 'blocking' || write.operation.waiter.member !== member) this.#writes.push(write);
@@ -166,122 +138,45 @@ export class CommandHandler implements ReplicaComponent {
 
   /** @throws MalformedBytesError */
   onForwardRequest(from: PeerAddress, bytes: Uint8Array): void {
-    const { term, requests } = receiveForwardRequests(bytes, this.#replica.state.catalog);
-    const status = this.#replica.status;
-    const deadlineMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS;
-    const pages = this.#readAhead(requests);
-    for (const { request, operation, ticket } of requests) {
-      if (status.role !== 'leader' || status.term !== term) {
-        this.#answer(from, request, {
-          type: 'refused',
-          code: 'LOADING',
-          message: 'the command was forwarded to a former leader',
-        });
-        continue;
-      }
-      const bytes = operationBytes(operation);
-      const count = operation.type === 'run' ? operation.run.count : 1;
-      if (!this.#hasRoomFor(from.id, bytes / count, status)) {
-        this.#answer(from, request, { type: 'replied', reply: NO_MEMORY_FOR_COMMAND });
-        continue;
-      }
-      this.#admission.enter(bytes, count);
-      this.#countForwarded(from.id, bytes);
-      const done: OutcomeCallback = (outcome, part) => {
-        this.#admission.leave(part?.bytes ?? bytes, part?.count ?? count);
-        this.#countForwarded(from.id, -(part?.bytes ?? bytes));
-        this.#answer(from, request, outcome, spanOf(part));
-      };
-      this.#writes.push({ operation, done, deadlineMs, pages, ticket, origin: { member: from.id, request } });
-    }
-    this.#replica.wake();
-  }
-
-  #readAhead(requests: readonly Pick<WaitingOperation, 'operation'>[]): { readonly areLoading: boolean } {
-    const { readAhead } = this.#replica.state;
-    const search = (): void =>
-      requests.forEach(({ operation }) =>
-        operation.type === 'space' ? readAhead.rehearse(operation) : readAhead.commands(commandsOf(operation)),
-      );
-    const loading = readAhead.isWorthwhile ? readAhead.load(search) : null;
-    const pages = { areLoading: loading !== null };
-    void loading?.then(() => {
-      pages.areLoading = false;
-      this.#replica.wake();
-    });
-    return pages;
-  }
-
-  #countForwarded(from: MemberId, bytes: number): void {
-    this.#forwardedBytes.set(from, (this.#forwardedBytes.get(from) ?? 0) + bytes);
-  }
-
-  /** How much one follower may have forwarded before it has to wait for an answer. */
-  #shareBytes({ configuration }: CoreStatus): number {
-    const allBytes = Math.min(this.#limits.requestBytesMax, FORWARDED_SHARE * this.#memory.poolBytes);
-    return allBytes / Math.max(1, configuration.members.length);
-  }
-
-  #hasRoomFor(from: MemberId, bytes: number, status: CoreStatus): boolean {
-    if (bytes <= ALWAYS_ACCEPTED_BYTES_MAX) return true;
-    // A follower keeps to its share, but forgets the commands that a slow leader doesn't answer in time.
-    if (this.#memory.isShort && (this.#forwardedBytes.get(from) ?? 0) >= this.#shareBytes(status)) return false;
-    // It has checked that the command would fit here, but not whether other long ones arrive at the same time.
-    return (
-      bytes <= LONG_ARGUMENT_BYTES_MIN || (1 + COPIES_PER_REQUEST) * bytes <= this.#memory.spareBytes - this.#admission.bytes
-    );
-  }
-
-  /** @throws MalformedBytesError */
-  onForwardAnswer(from: MemberId, frame: ForwardAnswerFrame): void {
-    const assembler = this.#assemblers.get(from) ?? new AnswerAssembler();
-    this.#assemblers.set(from, assembler);
-    for (const { request, outcome, span } of assembler.push(frame)) this.#forwards.answered(from, request, outcome, span);
-    if (this.#arrived.length > 0) this.#replica.wake();
-  }
-
-  /** A connection to or from this member broke, so its answers may be lost. */
-  onUnreachable(id: MemberId): void {
-    this.#assemblers.delete(id);
-    this.#forwards.unreachable(id, this.#clock.monotonicMs());
+    this.#forwarded.receive(from, bytes, (write) => this.#writes.push(write));
   }
 
   /** Called on every tick. */
   expire(nowMs: number): void {
-    const leader = this.#replica.status.leader?.id;
-    if (leader && this.#watchdog.isBusy(leader)) this.#forwards.postpone(leader, nowMs);
-    this.#forwards.expire(nowMs);
+    this.forwarder.expire(nowMs);
     this.#refuseLate(nowMs);
     const { stopReason } = this.#volume;
     if (stopReason !== null && this.#replica.status.role === 'leader')
       this.#refuseUnsent(`the leader cannot write, because ${stopReason}`, 'OOM');
-    if (this.#answers.retry(nowMs)) this.#replica.wake();
-    this.#expireKeys();
-  }
-
-  roleChanged({ leader, term }: CoreStatus, nowMs: number): void {
-    if (leader) this.#forwards.followed(term, nowMs, this.#replica.protocol.isGapless);
-  }
-
-  /** Nothing that was forwarded under the old protocol can take effect any more. */
-  onProtocolSwitched(): void {
-    this.#forwards.passed(Number.POSITIVE_INFINITY);
+    this.#forwarded.retry(nowMs);
+    this.#ticks.check();
   }
 
   abandon(message: string): void {
-    this.#forwards.abandon(message);
+    this.forwarder.abandon(message);
     this.#refuseUnsent(message);
   }
 
   propose(status: CoreStatus): void {
     this.#mayOvertake = false;
     this.#leader.observe(status);
-    if (this.#undone.length > 0) this.#writes = [...this.#undone.splice(0), ...this.#writes];
+    if (this.#undone.length > 0 || !this.#cold.isEmpty) {
+      // An undone write must not end up behind a later one of its connection that waits for pages.
+      const resumed = this.#undone.length > 0 || status.role !== 'leader' ? this.#cold.take() : this.#cold.takeLoaded();
+      this.#writes = [...this.#undone.splice(0), ...resumed, ...this.#writes];
+    }
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
     this.#term = status.term;
     if (status.role === 'leader') this.#runWaiting();
     else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
     else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');
+  }
+
+  #forward(leader: Member, status: CoreStatus): void {
+    if (this.#arrived.length === 0) return;
+    // A write that can't be sent gets its outcome at once, and its connection may then add another.
+    const unsent = this.forwarder.send(this.#arrived.splice(0), leader, status);
+    this.#arrived = [...unsent, ...this.#arrived];
   }
 
   #runWaiting(): void {
@@ -303,19 +198,16 @@ export class CommandHandler implements ReplicaComponent {
     this.#arrived = [];
     const endMs = this.#clock.monotonicMs() + RUN_MS_PER_TURN;
     let hasBegun = false;
-    const cold: WaitingOperation[] = [];
-    const coldMembers = new Set<string | undefined>();
     for (let position = 0, write = writes[0]; write; write = writes[(position += 1)]) {
       const { operation } = write;
-      // To all others, that is the same as a delay in the network.
-      if (write.pages?.areLoading) coldMembers.add(write.origin?.member);
-      if (coldMembers.size > 0 && coldMembers.has(write.origin?.member)) {
-        cold.push(write);
-        continue;
+      if (!this.#cold.isEmpty) {
+        const earlier = this.#takeEndedBy(operation);
+        if (earlier.length > 0) writes.splice(position--, 0, ...earlier);
+        if (earlier.length > 0 || (!endsWaits(operation) && this.#cold.holds(connectionOf(write), write))) continue;
       }
       const isLate = hasBegun && this.#clock.monotonicMs() >= endMs;
       if (isLate || !this.#leader.isReady) {
-        this.#writes = [...cold, ...writes.slice(position), ...this.#writes];
+        this.#writes = [...writes.slice(position), ...this.#writes];
         if (isLate) this.#replica.wake();
         return false;
       }
@@ -325,12 +217,21 @@ export class CommandHandler implements ReplicaComponent {
         write.done(rejection);
         continue;
       }
-      const { count } = this.#leader.execute(write);
-      if (operation.type === 'run' && count < operation.run.count)
-        writes[position--] = waitingPart(write, operation.run.slice(count));
+      const { count, cold } = this.#leader.execute(write);
+      const isPartial = operation.type === 'run' && count < operation.run.count;
+      const rest = isPartial && count > 0 ? waitingPart(write, operation.run.slice(count)) : write;
+      if (cold) this.#cold.add(connectionOf(write), { ...rest, attempts: cold }, cold);
+      else if (isPartial) writes[position--] = rest;
     }
-    if (cold.length > 0) this.#writes = [...cold, ...this.#writes];
     return true;
+  }
+
+  /** A blocking command must run before the operation that ends its wait. Otherwise it could take an element for a client that is gone. */
+  #takeEndedBy(ending: OrderedOperation): WaitingOperation[] {
+    if (!endsWaits(ending)) return [];
+    const isEnded = ({ operation }: WaitingOperation): boolean =>
+      operation.type === 'blocking' && (ending.type !== 'stop-waiting' || ending.waiter.request === operation.waiter.request);
+    return this.#cold.take(isEnded).map((write) => ({ ...write, cannotWait: true }));
   }
 
   /** No key may expire early (rule S13). While the disk is full, only writes that need no more space are accepted (rule S17). */
@@ -350,61 +251,12 @@ export class CommandHandler implements ReplicaComponent {
       this.#leader.execute({ operation: { type: 'raise-feature-level', level }, done: () => undefined });
   }
 
-  awaits(): boolean {
-    return this.#forwards.bytes > 0;
-  }
-
-  applied(entry: Entry): void {
-    if (this.#forwards.bytes === 0) return;
-    const { state, status, protocol } = this.#replica;
-    for (const { member, request, reply } of entry.kind === 'command' ? state.outcomes : [])
-      if (member === status.id && this.#forwards.isOpen(request)) this.#forwards.applied(request, reply());
-    if (protocol.isGapless) this.#forwards.passed(entry.term);
-  }
-
-  installed(): void {
-    this.#forwards.covered();
-  }
-
   settle(): void {
-    if (!this.#answers.isEmpty) this.#answers.flush(this.#clock.monotonicMs());
-  }
-
-  #forward(leader: Member, status: CoreStatus): void {
-    if (this.#arrived.length === 0) return;
-    const isOld = this.#replica.state.featureLevel < RUNS_LEVEL;
-    if (isOld) this.#arrived = this.#arrived.flatMap(withoutRuns);
-    const nowMs = this.#clock.monotonicMs();
-    const { term } = status;
-    const shareBytes = this.#shareBytes(status);
-    let requests: ForwardedRequest[] = [];
-    let bytes = 0;
-    let isReachable = true;
-    const flush = (): void => {
-      if (requests.length === 0) return;
-      const frame = forwardRequestFrame(term, requests);
-      // If a frame could not be sent, later ones must not be sent either, to keep the order.
-      isReachable &&= this.#replica.network.send(leader, 'bulk', frame);
-      if (!isReachable) for (const { request } of requests) this.#forwards.notSent(request);
-      requests = [];
-      bytes = 0;
-    };
-    let sent = 0;
-    this.#arrived = shortFirst(this.#arrived);
-    for (const { operation, done, ticket } of this.#arrived) {
-      if (this.#forwards.bytes >= shareBytes) break;
-      sent += 1;
-      const { request } = this.#forwards.begin(operation, leader.id, term, nowMs, done);
-      requests.push({ request, operation, ticket: isOld ? undefined : ticket });
-      bytes += operationBytes(operation);
-      if (bytes >= this.#limits.entryBytesMax) flush();
-    }
-    this.#arrived = this.#arrived.slice(sent);
-    flush();
+    this.#forwarded.flush();
   }
 
   #refuseUnsent(message: string, code: 'LOADING' | 'OOM' = 'LOADING'): void {
-    const unsent = [...this.#undone.splice(0), ...this.#writes, ...this.#arrived];
+    const unsent = [...this.#undone.splice(0), ...this.#cold.take(), ...this.#writes, ...this.#arrived];
     this.#writes = [];
     this.#arrived = [];
     for (const { done } of unsent) done({ type: 'refused', code, message });
@@ -416,7 +268,7 @@ export class CommandHandler implements ReplicaComponent {
    */
   #refuseLate(nowMs: number): void {
     const isLate = ({ deadlineMs = Number.POSITIVE_INFINITY }: WaitingOperation): boolean => nowMs >= deadlineMs;
-    const late = this.#writes.filter(isLate);
+    const late = [...this.#cold.take(isLate), ...this.#writes.filter(isLate)];
     if (late.length === 0) return;
     this.#writes = this.#writes.filter((write) => !isLate(write));
     for (const { done } of late)
@@ -425,40 +277,13 @@ export class CommandHandler implements ReplicaComponent {
         code: 'LOADING',
         message: this.#leader.hasPausedScript
           ? 'the leader is running a slow script'
-          : 'timed out waiting for space in the log of the leader',
+          : 'timed out waiting for space in the log of the leader, or for its disk',
       });
-  }
-
-  /** Removes expired keys even if nobody reads them, keys above the limit, and the parts of an entry that was never finished, to free their memory. */
-  #expireKeys(): void {
-    const { status, state } = this.#replica;
-    if (status.role !== 'leader' || this.#tickInFlight || this.#replica.isStopped || state.isStandby) return;
-    const deadlineMs = state.nextDeadlineMs();
-    const hasLeftovers = (state.hasParts && state.drafts.isEmpty) || this.#leader.mustEvict || state.hasBacklog;
-    if (!hasLeftovers && (deadlineMs === null || deadlineMs > this.#replica.timeMs())) return;
-    this.#tickInFlight = true;
-    const done = ({ type }: Outcome): void => {
-      this.#tickInFlight = false;
-      if (type === 'replied' && state === this.#replica.state && state.featureLevel > 1 && state.hasBacklog)
-        this.#clock.schedule(0, () => this.#expireKeys());
-    };
-    const propose = (): void => {
-      if (this.#replica.status.role === 'leader') this.proposeOperation({ type: 'tick' }, done);
-      else this.#tickInFlight = false;
-    };
-    const loading = state.readAhead.loadForTick(this.#replica.timeMs());
-    if (loading) void loading.then(propose);
-    else propose();
   }
 
   /** For operations of the leader itself, such as a step of a shard or raising the feature level. They are never forwarded. */
   proposeOperation(operation: Operation, done: OutcomeCallback): void {
     this.#writes.push({ operation, done });
-    this.#replica.wake();
-  }
-
-  #answer(to: PeerAddress, request: number, outcome: Outcome, span?: number): void {
-    this.#answers.add(to, request, outcome, span);
     this.#replica.wake();
   }
 }
@@ -470,8 +295,6 @@ function singlesOf(waiting: WaitingOperation): WaitingOperation | WaitingOperati
     : waiting;
 }
 
-function withoutRuns(waiting: WaitingOperation): WaitingOperation | WaitingOperation[] {
-  const { operation, done } = waiting;
-  if (operation.type !== 'run') return waiting;
-  return operation.run.singles().map((single) => ({ operation: withoutRun(single), done: forPart(done, single) }));
+function endsWaits({ type }: OrderedOperation): boolean {
+  return type === 'stop-waiting' || type === 'forget-waiters';
 }

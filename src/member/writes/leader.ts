@@ -44,6 +44,8 @@ import { NoSpaceForEntry } from '../../store/entry-space.ts';
 import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import { WaiterMetDamage } from '../../store/executor.ts';
+import { Attempts } from '../../pages/attempts.ts';
+import { DirectCall } from '../../store/direct.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;
@@ -111,6 +113,8 @@ export class Leader implements ReplicaComponent {
   #current: Round | null = null;
   /** The run that is being executed. Its open part belongs to the current round. */
   #cursor: RunCursor | null = null;
+  /** The attempts of the last command, if that has missed pages. */
+  #cold: Attempts | null = null;
   /** The rounds before the current one, oldest first. */
   #closed: Round[] = [];
   /** The round that was undone by `#postpone`. It runs again once those have ended. */
@@ -167,9 +171,11 @@ export class Leader implements ReplicaComponent {
   /**
    * Runs an operation, a read in order with them, or the start of a run. Only while `isReady`.
    *
-   * @param isArriving see `ShardService.executeNow`. Otherwise at least one command is executed
+   * @param isArriving see `ShardService.executeNow`. Otherwise at least one command is executed, unless it misses pages
+   * @returns `cold` if the next command has to wait for its pages
    */
-  execute(waiting: WaitingOperation, isArriving = false): Executed {
+  execute(waiting: WaitingOperation, isArriving = false): Executed & { readonly cold?: Attempts | null } {
+    this.#cold = null;
     const { operation } = waiting;
     const before = this.#replyBytes;
     if (!this.#grants.admit(waiting)) {
@@ -187,7 +193,7 @@ export class Leader implements ReplicaComponent {
         operation.type === 'run'
           ? this.#executeRun(waiting, operation.run, isArriving)
           : this.#executeOne(waiting, operation.type === 'read-after-write' ? operation.command : operation, isArriving);
-      return { count: executed, replyBytes: this.#replyBytes - before };
+      return { count: executed, replyBytes: this.#replyBytes - before, cold: this.#cold };
     } catch (error) {
       if (!isUndoable(error)) throw error;
       this.#postpone(waiting, error);
@@ -243,12 +249,27 @@ export class Leader implements ReplicaComponent {
     const { origin } = waiting;
     const { type } = operation;
     const hasRoom = this.#grants.hasRoom(waiting) || (type !== 'command' && type !== 'transaction' && type !== 'blocking');
-    const reply =
-      type === 'command' ? this.#run(operation, isArriving, hasRoom, origin) : this.#write(operation, origin, hasRoom);
+    const reply = this.#patiently(waiting, operation, () =>
+      type === 'command' ? this.#run(operation, isArriving, hasRoom, origin) : this.#write(operation, origin, hasRoom),
+    );
     if (reply) this.#holdReply(waiting, this.#outcomeOf(waiting, reply));
-    else if (isArriving) return 0;
+    else if (isArriving || this.#cold) return 0;
     else if (operation.type === 'command') this.#runSlowly(operation, waiting);
     return 1;
+  }
+
+  /** Null, without any effect, if it has missed pages. Its keys are looked up first, so that a cold one opens no entry. */
+  #patiently<Value>({ attempts, cannotWait }: WaitingOperation, request: Operation | DirectCall, run: () => Value): Value | null {
+    const { readAhead } = this.#replica.state;
+    if (cannotWait || !readAhead.isNeeded) return run();
+    const result = readAhead.patiently((this.#cursor?.done ?? 0) === 0 ? attempts : undefined, () => {
+      const hasKeys =
+        request instanceof DirectCall ? !request.command.isWrite || readAhead.hasKeyOf(request) : readAhead.hasKeys(request);
+      return hasKeys ? run() : null;
+    });
+    if (!(result instanceof Attempts)) return result;
+    this.#cold = result;
+    return null;
   }
 
   #executeRun(waiting: WaitingOperation, run: Run, isArriving: boolean): number {
@@ -263,8 +284,16 @@ export class Leader implements ReplicaComponent {
     const workMax = state.work + WORK_PER_TURN;
     const replyBytesMax = this.#replyBytes + SHORT_REPLIES_BYTES;
     for (let next = cursor.next; next; next = cursor.next) {
-      if (!this.#runDirect(cursor)) {
-        const reply = this.#run(cursor.command(), isArriving, this.#grants.hasRoom(waiting));
+      const call = state.isStandby ? null : cursor.directCall();
+      const hasRun =
+        call !== null &&
+        (state.readAhead.isNeeded
+          ? this.#patiently(waiting, call, () => this.#runDirect(cursor, call))
+          : this.#runDirect(cursor, call));
+      if (hasRun === null) break;
+      if (!hasRun) {
+        const command = cursor.command();
+        const reply = this.#patiently(waiting, command, () => this.#run(command, isArriving, this.#grants.hasRoom(waiting)));
         if (!reply) break;
         cursor.add(
           this.#outcomeOf(waiting, reply),
@@ -334,10 +363,9 @@ export class Leader implements ReplicaComponent {
   }
 
   /** Runs the next command on the direct path. False, without any effect, if it has to take the general one. */
-  #runDirect(cursor: RunCursor): boolean {
+  #runDirect(cursor: RunCursor, call: DirectCall): boolean {
     const { state } = this.#replica;
-    const call = cursor.directCall();
-    if (!call || state.isStandby) return false;
+
     if (!call.command.isWrite) {
       if (!state.readDirectly(call, cursor.output, (this.#readTimeMs ??= this.#replica.timeMs()))) return false;
     } else {

@@ -6,13 +6,17 @@ import type { Command } from '../../store/command.ts';
 import type { Run } from '../../store/run.ts';
 import { forPart } from '../calls/command-service.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
+import { commandsOf } from '../../store/operation.ts';
+import type { Attempts } from '../../pages/attempts.ts';
 
 /** Everything that the leader executes in order of arrival. */
 export type OrderedOperation = Operation | ReadAfterWrite | OrderedRun;
 
 export interface WaitingOperation {
-  /** Only for a forwarded one. While its pages are read ahead, it waits, and so do the later ones of its member. */
-  readonly pages?: { readonly areLoading: boolean };
+  /** Set once it has missed pages. For a run, they belong to its first command. */
+  readonly attempts?: Attempts | undefined;
+  /** It reads its pages with the thread blocked, because a later operation relies on it. */
+  readonly cannotWait?: boolean;
   readonly operation: OrderedOperation;
   readonly done: OutcomeCallback;
   /** The operation is rejected if it has not run by then. */
@@ -26,14 +30,14 @@ export interface WaitingOperation {
   readonly outcome?: Outcome | undefined;
 }
 
-/** Only for an operation with a ticket. */
+/** Operations without a ticket count as one connection of their member. */
 export function connectionOf({ origin, ticket }: WaitingOperation): string {
   return `${origin?.member ?? ''}/${ticket?.connection}`;
 }
 
 /** A part of a waiting run that has to wait by itself. */
 export function waitingPart(waiting: WaitingOperation, run: Run): WaitingOperation {
-  return { ...waiting, operation: { type: 'run', run }, done: forPart(waiting.done, run) };
+  return { ...waiting, attempts: undefined, operation: { type: 'run', run }, done: forPart(waiting.done, run) };
 }
 
 /** Approximate size of an operation in the log. */
@@ -100,9 +104,7 @@ export function keysBytes(keys: readonly Key[]): number {
 }
 
 /** The commands whose keys it uses. */
-export function commandsOf(operation: WaitingOperation['operation']): Iterable<Command> {
-  if (operation.type === 'command') return [operation];
+export function waitingCommands({ operation }: WaitingOperation): Iterable<Command> {
   if (operation.type === 'run') return operation.run.parsed();
-  if (operation.type === 'transaction') return operation.commands;
-  return operation.type === 'blocking' || operation.type === 'read-after-write' ? [operation.command] : [];
+  return commandsOf(operation.type === 'read-after-write' ? operation.command : operation);
 }

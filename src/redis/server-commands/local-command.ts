@@ -11,7 +11,6 @@ import type { CommandDescription, CommandRow, Group } from '../command-row.ts';
 import { describeCommand, helpSubcommand, helpReply } from '../command-row.ts';
 import type { Address } from '../../base/address-book.ts';
 import { singleServerError } from './single-server.ts';
-import type { ReadAhead } from '../../store/read-ahead.ts';
 
 /** The service of one connection, and what all sessions of a server share. */
 export interface SessionEnvironment {
@@ -24,8 +23,6 @@ export interface SessionEnvironment {
   readonly master?: (() => Address) | undefined;
   /** Called before work that may take about this long (rule S18). */
   readonly expectWork?: ((ms: number) => void) | undefined;
-  /** Undefined while the member has no open data. */
-  readonly readAhead?: (() => ReadAhead | undefined) | undefined;
   /** Absent if the session has no member or no socket. */
   readonly copies?: Copies | undefined;
   readonly takeOver?: TakeOver;

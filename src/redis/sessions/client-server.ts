@@ -72,7 +72,6 @@ export interface ClientServerOptions {
   readonly events: ClientServerEvents;
   readonly memory?: MemoryBudget;
   readonly expectWork?: SessionEnvironment['expectWork'];
-  readonly readAhead?: SessionEnvironment['readAhead'];
   readonly copies?: SessionEnvironment['copies'];
   readonly tlsGate?: TlsGate | undefined;
   readonly clientCertificates?: NodeSettings['clientCertificates'];
@@ -105,7 +104,6 @@ export class ClientServer {
       registry: this.registry,
       passwords: () => this.#passwords(),
       expectWork: options.expectWork,
-      readAhead: options.readAhead,
       copies: options.copies,
       limits: {
         commandsInFlightMax: COMMANDS_IN_FLIGHT_MAX,

@@ -24,14 +24,14 @@ export class InputRuns {
     this.#context = context;
   }
 
-  /** Consumes nothing. Null unless the next command can be in a run. @param bytesMax the command that reaches it is the last one */
-  next(bytesMax: number): Run | null {
+  /** Consumes nothing. Null unless the next command can be in a run. */
+  next(): Run | null {
     const end = this.#parser.peek(words);
     if (end < 0 || !isOrdinary(this.#context)) return (this.#found = null);
     const found = this.#found;
     const { user } = this.#context.client;
     if (found?.source.input !== words.bytes || found.first.start !== this.#parser.offset || user !== this.#user)
-      this.#found = runAt(this.#parser.offset, end, this.#context, bytesMax);
+      this.#found = runAt(this.#parser.offset, end, this.#context);
     this.#user = user;
     return this.#found;
   }
@@ -44,13 +44,13 @@ export class InputRuns {
 }
 
 /** The first command is in `words`. */
-function runAt(firstStart: number, firstEnd: number, context: LocalContext, bytesMax: number): Run | null {
+function runAt(firstStart: number, firstEnd: number, context: LocalContext): Run | null {
   const { database, protocol, user } = context.client;
   const featureLevel = context.environment.service.commandFacts()?.featureLevel ?? 1;
   // Release 0.2.0 has other limits and errors, which only the general path knows.
   if (featureLevel === 1) return null;
   const input = words.bytes;
-  const endMax = firstStart + Math.min(bytesMax, DIRECT_BYTES_MAX);
+  const endMax = firstStart + DIRECT_BYTES_MAX;
   let commands: RunCommand[] | null = null;
   for (let start = firstStart, end = firstEnd; end >= 0; start = end, end = wholeCommandAt(input, start, words)) {
     const definition = end - start > DIRECT_BYTES_MAX ? null : RUN_SYNTAX.definitionOf(words);

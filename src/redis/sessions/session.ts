@@ -46,7 +46,6 @@ import type { User } from '../../users/user.ts';
 import { singleServerError } from '../server-commands/single-server.ts';
 import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
-import { ColdInput } from './cold-input.ts';
 import { awaitLevel, dependsOnLevel } from './level-wait.ts';
 import { InputRuns } from './input-runs.ts';
 import { SHARED_MESSAGE_BYTES_MIN, sharedMessage, SharedMessages } from './shared-messages.ts';
@@ -102,7 +101,6 @@ export class ClientSession {
   readonly #reporter: CommandReporter;
   readonly #window: PipelineWindow;
   readonly #runs: InputRuns;
-  readonly #cold: ColdInput;
   readonly #transactions: SessionTransactions;
   readonly #channels: SessionChannels;
   readonly #waits: SessionWaits;
@@ -116,7 +114,6 @@ export class ClientSession {
   #isPaused = false;
   /** No further command starts. The session is over once the open ones are answered. */
   #ending = false;
-  #receivedBytes = 0;
   /** Of the output that was not taken yet. */
   #countedOutputBytes = 0;
   #inputFinished = false;
@@ -152,7 +149,6 @@ export class ClientSession {
       ranQueued: (...command) => this.#reporter.ranQueued(...command),
     };
     this.#runs = new InputRuns(this.#parser, this.#context);
-    this.#cold = new ColdInput(client, environment, this.#parser);
     this.#transactions = new SessionTransactions(client, environment, calls);
     this.#channels = new SessionChannels(client, environment, calls, (reply, subscribers) => this.#push(reply, subscribers));
     this.#waits = new SessionWaits(client, environment.service, calls);
@@ -232,7 +228,6 @@ export class ClientSession {
   receive(bytes: Buffer): void {
     if (this.#ending || this.#disconnected || this.#draining) return;
     this.#environment.registry.bytesReceived += bytes.length;
-    this.#receivedBytes += bytes.length;
     this.#parser.push(bytes);
     this.resume();
   }
@@ -353,11 +348,8 @@ export class ClientSession {
         this.#environment.registry.unread.beforeCopies(copiedBytes, this.#pauseBefore(begin));
         continue;
       }
-      const loading = this.#cold.load(this.#receivedBytes);
-      if (loading) void loading.then(this.#pauseBefore(() => undefined));
-      if (loading) continue;
       const isPlain = !this.#transactions.isOpen && !this.#channels.isSubscribed;
-      const run = isPlain ? this.#runs.next(this.#cold.readyBytes) : null;
+      const run = isPlain ? this.#runs.next() : null;
       this.#isRunHeld = run !== null && !this.#submitRun(run);
       if (this.#isRunHeld) return;
       if (run) continue;

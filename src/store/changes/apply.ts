@@ -1,33 +1,29 @@
 /** Applies the changes that a leader has recorded (kinds.ts). Nothing here decides anything: no limit, no time, no command. */
-import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
 import { primarySiteFrom } from '../../base/primary-site.ts';
-import { readReply } from '../../base/reply-codec.ts';
-import { SPACE_NAMES } from '../../base/space.ts';
-import type { Announcement, WaiterId } from '../announcement.ts';
 import { decodeBatch } from '../batch-codec.ts';
 import { Collection } from '../collection.ts';
-import { collectionOf, storedValue, TYPES } from '../collections.ts';
-import { DATABASES_MAX } from '../../base/databases.ts';
+import { collectionOf, storedValue } from '../collections.ts';
 import { ElementTree } from '../element-tree.ts';
 import type { Entry } from '../entry.ts';
-import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { NotifiedEvents } from '../notifications.ts';
 import type { ForwardedOutcome } from '../operation.ts';
-import { SORT_KEYS } from '../../pages/slots.ts';
-import { SCRIPT_KINDS } from '../scripts.ts';
 import { setTimeBack } from '../set-time-back.ts';
 import { ShardState } from '../shard/shard-state.ts';
-import { StateHash } from '../state-hash.ts';
 import { EMPTY_VALUE, writeIntoValue } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { ChangeReader } from './bytes.ts';
-import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
+import { CHANGE, EDIT } from './kinds.ts';
 import { LIBRARY_ELEMENTS } from '../pace.ts';
 import { CURSOR_KEY_BYTES_MAX } from '../key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
 import { sweep } from '../sweeps.ts';
-import { applyLoss, readLoss } from '../content/loss.ts';
+import { applyLoss } from '../content/loss.ts';
+import { decodeChange, decodeEdit, keyOfPut, known } from './decode.ts';
+import type { Change, Put, RowName, ValueChange } from './decode.ts';
+import { assertNever } from '../../base/assert.ts';
+import type { SpaceName } from '../../base/space.ts';
 
 /**
  * @param outcomes receives those of forwarded operations; null if nobody waits for them
@@ -35,75 +31,48 @@ import { applyLoss, readLoss } from '../content/loss.ts';
  */
 export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes: ForwardedOutcome[] | null): void {
   while (!reader.isAtEnd) {
-    const kind = reader.byte();
+    const change = decodeChange(reader, outcomes);
     keyspace.pace.count(1);
-    if (kind === CHANGE.nextRevision) keyspace.nextRevision();
-    else if (kind === CHANGE.put) applyPut(keyspace, reader);
-    else if (kind <= CHANGE.patch) {
-      const key = readKey(reader);
-      const deadlineMs = reader.byte() === 0 ? null : reader.number();
-      keyspace.store(key, readValue(kind, keyspace, key, reader), deadlineMs);
-    } else if (kind === CHANGE.outcome) readOutcome(reader, outcomes);
-    else applyOther(kind, keyspace, reader);
+    if (change.kind === 'nextRevision') keyspace.nextRevision();
+    else if (change.kind === 'put') applyPut(keyspace, change, reader);
+    else applyOther(keyspace, change, reader);
     keyspace.settle();
   }
 }
 
-function readOutcome(reader: ChangeReader, outcomes: ForwardedOutcome[] | null): void {
-  if (!outcomes) {
-    reader.skip();
-    reader.number();
-    reader.skip();
-    return;
-  }
-  const member = reader.textLike(outcomes.at(-1)?.member ?? '');
-  const request = reader.number();
-  const start = reader.skip();
-  const end = reader.offset;
-  outcomes.push({ member, request, reply: () => readReply(new ByteReader(reader.view(start, end))) });
-}
-
 /** Most changes store a short string, which goes from the entry to its page without any object. */
-function applyPut(keyspace: Keyspace, reader: ChangeReader): void {
-  const database = readDatabase(reader);
-  const position = readPosition(reader);
-  const keyStart = reader.skip();
-  const keyEnd = reader.offset;
-  const deadlineMs = reader.byte() === 0 ? null : reader.number();
-  const type = known(TYPES[reader.byte()]);
-  const start = reader.skip();
-  const end = reader.offset;
+function applyPut(keyspace: Keyspace, put: Put, reader: ChangeReader): void {
+  const { database, position, keyStart, keyEnd, deadlineMs, type, start, end } = put;
   const isShort = type === 'string' && end - start <= COMPACT_VALUE_BYTES_MAX && keyEnd - keyStart <= CURSOR_KEY_BYTES_MAX;
   const at = isShort && keyspace.storesInPlace ? keyspace.cursorAt(database, position, reader.input, keyStart, keyEnd) : null;
   if (at?.isShortOrMissing) keyspace.storeShort(at, reader.input, start, end, deadlineMs);
   else {
     const value = known(storedValue(type, reader.view(start, end), keyspace.pages));
-    keyspace.store(new Key(reader.view(keyStart, keyEnd), database, position), value, deadlineMs);
+    keyspace.store(keyOfPut(put, reader), value, deadlineMs);
   }
 }
 
-function readValue(kind: number, keyspace: Keyspace, key: Key, reader: ChangeReader): Value {
-  if (kind === CHANGE.putTrees) {
-    const [type, header] = [known(TYPES[reader.byte()]), Buffer.from(reader.bytes())];
-    const trees = Array.from({ length: reader.number() }, () => edit(ElementTree.temporary(keyspace.pages), reader, keyspace));
+function changedValue(keyspace: Keyspace, change: ValueChange, reader: ChangeReader): Value {
+  const { key } = change;
+  if (change.kind === 'putTrees') {
+    const [type, header] = [change.type, Buffer.from(change.header)];
+    const trees = Array.from({ length: change.treeCount }, () => edit(ElementTree.temporary(keyspace.pages), reader, keyspace));
     return known(type === 'string' ? undefined : collectionOf(type, keyspace.pages, { packed: null, trees, header }));
   }
   const before = keyspace.held(key);
-  if (kind === CHANGE.patch) {
+  if (change.kind === 'patch') {
     if (keyspace.mayLack?.(key.position) === true) known(before);
     let value = before?.type === 'string' ? before.string : EMPTY_VALUE;
-    for (let left = reader.number(); left > 0; left -= 1)
-      value = writeIntoValue(value, reader.number(), reader.bytes(), keyspace.pages);
+    for (const { offset, bytes } of change.patches) value = writeIntoValue(value, offset, bytes, keyspace.pages);
     return value;
   }
   const collection = keyspace.changeable(collectionIn(before));
-  if (kind === CHANGE.splice) {
+  if (change.kind === 'splice') {
     let packed = known(collection.packed);
-    for (let left = reader.number(); left > 0; left -= 1)
-      packed = packed.spliceBytes(reader.number(), reader.number(), reader.bytes());
-    collection.packed = packed.withCount(reader.number());
+    for (const splice of change.splices) packed = packed.spliceBytes(...splice);
+    collection.packed = packed.withCount(change.count);
   } else {
-    collection.header = Buffer.from(reader.bytes());
+    collection.header = Buffer.from(change.header);
     for (const tree of collection.trees) edit(tree, reader, keyspace, collection.type === 'list');
   }
   return collection;
@@ -115,16 +84,15 @@ function collectionIn(entry: Entry | undefined): Collection {
 }
 
 function edit(tree: ElementTree, reader: ChangeReader, { pace }: Keyspace, isSequence = false): ElementTree {
-  for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
-    const place = reader.number();
+  for (let next = decodeEdit(reader); next; next = decodeEdit(reader)) {
+    const { code, place, key, value, count } = next;
     pace.count(1);
-    if (kind === EDIT.set) tree.set(place, reader.bytes(), reader.bytes());
-    else if (kind === EDIT.delete) tree.delete(place, reader.bytes());
-    else if (kind === EDIT.insertAt) tree.insertAt(place, reader.bytes());
-    else if (kind === EDIT.replaceAt) tree.replaceAt(place, reader.bytes());
-    else if (kind === EDIT.deleteAt) tree.deleteAt(place);
-    else if (kind === EDIT.deleteRange) deleteRange(tree, place, reader.number(), isSequence);
-    else throw new MalformedBytesError(`unsupported edit ${kind}`);
+    if (code === EDIT.set) tree.set(place, key, value);
+    else if (code === EDIT.delete) tree.delete(place, key);
+    else if (code === EDIT.insertAt) tree.insertAt(place, value);
+    else if (code === EDIT.replaceAt) tree.replaceAt(place, value);
+    else if (code === EDIT.deleteAt) tree.deleteAt(place);
+    else deleteRange(tree, place, count, isSequence);
   }
   return tree;
 }
@@ -134,165 +102,112 @@ function deleteRange(tree: ElementTree, rank: number, count: number, isSequence:
   tree.deleteRange(rank, count, isSequence);
 }
 
-function applyOther(kind: number, keyspace: Keyspace, reader: ChangeReader): void {
-  switch (kind) {
-    case CHANGE.remove:
-    case CHANGE.expire:
-    case CHANGE.evict:
-      known(keyspace.discard(readKey(reader), kind) ?? keyspace.mayLack);
-      if (kind === CHANGE.expire) keyspace.expiredKeys += 1;
+function applyOther(keyspace: Keyspace, change: Exclude<Change, Put>, reader: ChangeReader): void {
+  switch (change.kind) {
+    case 'putTrees':
+    case 'editTrees':
+    case 'patch':
+    case 'splice':
+      keyspace.store(change.key, changedValue(keyspace, change, reader), change.deadlineMs);
       return;
-    case CHANGE.move:
-    case CHANGE.copy: {
-      const [from, to] = [readKey(reader), readKey(reader)];
-      keyspace.carry(kind === CHANGE.move ? 'move' : 'copy', from, to, known(keyspace.held(from)));
+    case 'remove':
+    case 'expire':
+    case 'evict':
+      known(keyspace.discard(change.key, CHANGE[change.kind]) ?? keyspace.mayLack);
+      if (change.kind === 'expire') keyspace.expiredKeys += 1;
       return;
-    }
-    case CHANGE.flush:
-      keyspace.removeAll(readDatabase(reader));
+    case 'move':
+    case 'copy':
+      keyspace.carry(change.kind, change.from, change.to, known(keyspace.held(change.from)));
       return;
-    case CHANGE.swap:
-      keyspace.exchange(readDatabase(reader), readDatabase(reader));
+    case 'flush':
+      keyspace.removeAll(change.database);
       return;
-    case CHANGE.touchMissing:
+    case 'swap':
+      keyspace.exchange(change.first, change.second);
+      return;
+    case 'touchMissing':
       keyspace.touchMissing();
       return;
-    case CHANGE.putRow:
-    case CHANGE.removeRow: {
-      const [space, name, key] = [known(SPACE_NAMES[reader.number()]), reader.text(), reader.bytes()];
-      const [table, value] = [keyspace.spaces.table(space, name), kind === CHANGE.putRow ? reader.bytes() : null];
-      const { size } = table;
-      if (value) table.set(key, value);
-      else table.delete(key);
-      if (table.size !== size) keyspace.noteRow(space, name, key, value);
+    case 'row':
+      applyRow(keyspace, change.space, change.row, change.value);
       return;
-    }
-    case CHANGE.copyRow: {
-      const space = known(SPACE_NAMES[reader.number()]);
-      const from = { table: reader.text(), key: reader.bytes() };
-      const to = { table: reader.text(), key: reader.bytes() };
-      if (!keyspace.spaces.shareRow(space, from, to)) throw new MalformedBytesError('a change copies a row that does not exist');
+    case 'copyRow':
+      if (!keyspace.spaces.shareRow(change.space, change.from, change.to))
+        throw new MalformedBytesError('a change copies a row that does not exist');
       return;
-    }
-    case CHANGE.putScript: {
-      const scriptKind = known(SCRIPT_KINDS[reader.byte()]);
-      if (scriptKind === 'library') keyspace.pace.count(LIBRARY_ELEMENTS);
-      if (!keyspace.scripts.restore(scriptKind, reader.bytes()))
+    case 'putScript':
+      if (change.scriptKind === 'library') keyspace.pace.count(LIBRARY_ELEMENTS);
+      if (!keyspace.scripts.restore(change.scriptKind, change.source))
         throw new MalformedBytesError('a library in the log cannot be loaded');
       return;
-    }
-    case CHANGE.removeScript:
-      keyspace.scripts.drop(reader.text());
+    case 'removeScript':
+      keyspace.scripts.drop(change.text);
       return;
-    case CHANGE.removeLibrary:
-      keyspace.scripts.deleteLibrary(reader.text());
+    case 'removeLibrary':
+      keyspace.scripts.deleteLibrary(change.text);
       return;
-    case CHANGE.putWaiter: {
-      const deadline = reader.number();
-      const [operation] = decodeBatch(reader.bytes(), keyspace.catalog).operations;
-      const { waiter, command } = known(operation?.type === 'blocking' ? operation : undefined);
-      keyspace.waiters.add({ id: waiter, command: command.kept(), deadlineMs: deadline === 0 ? null : deadline - 1 });
+    case 'putWaiter':
+      addWaiter(keyspace, change.batch, change.deadline);
       return;
-    }
-    case CHANGE.removeWaiter:
-      keyspace.waiters.remove(known(keyspace.waiters.get(readWaiter(reader))));
+    case 'removeWaiter':
+      keyspace.waiters.remove(known(keyspace.waiters.get(change.waiter)));
       return;
-    case CHANGE.notifiedEvents:
-      keyspace.notifiedEvents = known(NotifiedEvents.parse(reader.text()));
+    case 'notifiedEvents':
+      keyspace.notifiedEvents = known(NotifiedEvents.parse(change.text));
       return;
-    case CHANGE.eviction:
-      keyspace.eviction = known(keyspace.eviction.with(reader.text()));
+    case 'eviction':
+      keyspace.eviction = known(keyspace.eviction.with(change.text));
       return;
-    case CHANGE.shard:
-      keyspace.shard = ShardState.fromText(reader.text());
+    case 'shard':
+      keyspace.shard = ShardState.fromText(change.text);
       return;
-    case CHANGE.slotWrites: {
-      const first = reader.number();
-      keyspace.setSlotWrites(
-        first,
-        Array.from({ length: reader.number() }, () => reader.number()),
-      );
+    case 'slotWrites':
+      keyspace.setSlotWrites(change.first, change.counts);
       return;
-    }
-    case CHANGE.featureLevel:
-      keyspace.featureLevel = reader.number();
+    case 'featureLevel':
+      keyspace.featureLevel = change.level;
       return;
-    case CHANGE.primarySite:
-      keyspace.primarySite = primarySiteFrom(reader.text());
+    case 'primarySite':
+      keyspace.primarySite = primarySiteFrom(change.text);
       return;
-    case CHANGE.clear:
+    case 'clear':
       keyspace.clear();
       return;
-    case CHANGE.resume:
-      keyspace.resume(
-        reader.number(),
-        { term: reader.number(), count: reader.number() },
-        new StateHash(reader.number(), reader.number()),
-      );
+    case 'resume':
+      keyspace.resume(change.timeMs, change.link, change.hash);
       return;
-    case CHANGE.setTimeBack:
-      setTimeBack(keyspace, reader.number(), reader.number());
+    case 'setTimeBack':
+      setTimeBack(keyspace, change.timeMs, change.caughtUpMs);
       return;
-    case CHANGE.sweep:
-      if (!sweep(keyspace, readKey(reader), reader.number()))
+    case 'sweep':
+      if (!sweep(keyspace, change.key, change.count))
         throw new MalformedBytesError('a change sweeps a key that is not a large sorted set');
       return;
-    case CHANGE.giveUp:
-      applyLoss(keyspace, readLoss(readDatabase(reader), reader));
+    case 'giveUp':
+      applyLoss(keyspace, change.loss);
       return;
-    case CHANGE.announce:
-      keyspace.announce(readAnnouncement(reader));
+    case 'announce':
+      keyspace.announce(change.announcement);
+      return;
+    case 'nextRevision':
+    case 'outcome':
       return;
     default:
-      throw new MalformedBytesError(`unsupported change ${kind}`);
+      assertNever(change);
   }
 }
 
-export function readAnnouncement(reader: ChangeReader): Announcement {
-  const type = known(ANNOUNCEMENTS[reader.byte()]);
-  switch (type) {
-    case 'event':
-      return { type, database: reader.number(), event: reader.text(), key: reader.bytes() };
-    case 'message':
-      return { type, channel: reader.bytes(), message: reader.bytes(), isSharded: reader.byte() === 1 };
-    case 'served':
-      return { type, waiter: readWaiter(reader), reply: readReply(new ByteReader(reader.bytes())) };
-    case 'forgotten':
-      return { type, waiter: readWaiter(reader) };
-    case 'check':
-      return { type, text: reader.text() };
-    case 'slots':
-      return { type };
-    case 'space':
-      return { type, space: known(SPACE_NAMES[reader.byte()]) };
-    case 'stream':
-      return { type, database: reader.number(), key: reader.byte() === 1 ? reader.bytes() : null };
-  }
+function applyRow(keyspace: Keyspace, space: SpaceName, { table: name, key }: RowName, value: Buffer | null): void {
+  const table = keyspace.spaces.table(space, name);
+  const { size } = table;
+  if (value) table.set(key, value);
+  else table.delete(key);
+  if (table.size !== size) keyspace.noteRow(space, name, key, value);
 }
 
-function readKey(reader: ChangeReader): Key {
-  const database = readDatabase(reader);
-  const position = readPosition(reader);
-  return new Key(reader.bytes(), database, position);
-}
-
-function readPosition(reader: ChangeReader): number {
-  const position = reader.number();
-  if (position >= SORT_KEYS) throw new MalformedBytesError(`a change has a key at ${position}, which is out of range`);
-  return position;
-}
-
-function readDatabase(reader: ChangeReader): number {
-  const database = reader.number();
-  if (database >= DATABASES_MAX) throw new MalformedBytesError(`there is no database ${database}`);
-  return database;
-}
-
-function readWaiter(reader: ChangeReader): WaiterId {
-  return { member: reader.text(), process: reader.number(), request: reader.number() };
-}
-
-function known<Found>(found: Found | null | undefined): Found {
-  if (found === undefined || found === null) throw new MalformedBytesError('a change refers to something that does not exist');
-  return found;
+function addWaiter(keyspace: Keyspace, batch: Buffer, deadline: number): void {
+  const [operation] = decodeBatch(batch, keyspace.catalog).operations;
+  const { waiter, command } = known(operation?.type === 'blocking' ? operation : undefined);
+  keyspace.waiters.add({ id: waiter, command: command.kept(), deadlineMs: deadline === 0 ? null : deadline - 1 });
 }

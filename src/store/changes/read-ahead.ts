@@ -1,18 +1,26 @@
-/** Tells `ReadAhead` what an entry is going to change. It ends at the first change that is rare or malformed. */
-import { MalformedBytesError } from '../../base/bytes.ts';
-import { DATABASES_MAX } from '../../base/databases.ts';
-import type { ElementTree } from '../element-tree.ts';
-import type { ReadAhead } from '../read-ahead.ts';
+/** Looks up what an entry is going to change, so that its pages are loaded together before it is applied. */
+import { readValue, readRemoved, readSwept } from '../lookups.ts';
+import { changesOf, isPart, joinParts, withPart } from './entry.ts';
+import type { Key } from '../key.ts';
+import { orderOf } from '../deadlines.ts';
+import { decodeChange, decodeEdit, keyOfPut } from './decode.ts';
 import type { ChangeReader } from './bytes.ts';
-import { changesOf } from './entry.ts';
-import { CHANGE, EDIT } from './kinds.ts';
-import { SPACE_NAMES } from '../../base/space.ts';
-import { readAnnouncement } from './apply.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { Keyspace } from '../keyspace.ts';
+import { EDIT } from './kinds.ts';
+import type { Edit } from './decode.ts';
+import type { ElementTree } from '../element-tree.ts';
+import { unlessDamaged } from '../../pages/page-file.ts';
 
-export function searchEntry(ahead: ReadAhead, payload: Uint8Array): void {
+/** Searching a long entry needs a copy of it. A longer one mostly brings its own data. */
+const JOINED_PARTS_MAX = 8;
+
+export function searchEntry(keyspace: Keyspace, payload: Buffer): void {
+  const { parts } = keyspace;
   try {
-    const reader = changesOf(payload);
-    for (let isKnown = true; reader && isKnown && !reader.isAtEnd && !ahead.isFull;) isKnown = searchChange(ahead, reader);
+    const entry = isPart(payload) && parts.length < JOINED_PARTS_MAX ? joinParts(withPart([...parts], payload)) : payload;
+    const reader = entry && changesOf(entry);
+    if (reader) while (!reader.isAtEnd && searchChange(keyspace, reader));
   } catch (error) {
     // Applying the entry reports that.
     if (!(error instanceof MalformedBytesError)) throw error;
@@ -20,67 +28,63 @@ export function searchEntry(ahead: ReadAhead, payload: Uint8Array): void {
 }
 
 /** False if the end of the change is unknown. */
-function searchChange(ahead: ReadAhead, reader: ChangeReader): boolean {
-  const kind = reader.byte();
-  if (kind === CHANGE.nextRevision) return true;
-  if (kind === CHANGE.outcome) return skip(reader, 'bnb');
-  if (kind === CHANGE.putRow || kind === CHANGE.removeRow || kind === CHANGE.copyRow) return searchRows(ahead, kind, reader);
-  if (kind === CHANGE.announce) {
-    readAnnouncement(reader);
-    return true;
+function searchChange(keyspace: Keyspace, reader: ChangeReader): boolean {
+  const { readAhead } = keyspace;
+  const change = decodeChange(reader, null);
+  if ('deadlineMs' in change) {
+    const [key, deadlineMs] = [change.kind === 'put' ? keyOfPut(change, reader) : change.key, change.deadlineMs];
+    readAhead.hasKey(key, true);
+    if (deadlineMs !== null)
+      readAhead.has(() => keyspace.databaseAt(key.database).deadlines.tree.locate(orderOf(deadlineMs), key.bytes));
   }
-  if (kind > CHANGE.expire && kind !== CHANGE.evict && kind !== CHANGE.sweep) return false;
-  const [database, position, start] = [reader.number(), reader.number(), reader.skip()];
-  if (database >= DATABASES_MAX) return false;
-  const collection = ahead.key(database, position, reader.input, start, reader.offset, true);
-  if (kind === CHANGE.sweep) ahead.sweep(collection, reader.number());
-  if (kind > CHANGE.patch) return true;
-  if (reader.byte() !== 0) reader.number();
-  switch (kind) {
-    case CHANGE.put:
-      reader.byte();
-      return skip(reader, 'b');
-    case CHANGE.patch:
-      return skip(reader, 'nb', reader.number());
-    case CHANGE.splice:
-      skip(reader, 'nnb', reader.number());
-      return skip(reader, 'n');
-    case CHANGE.editTrees:
-      reader.skip();
-      // Only the collection knows how many trees follow.
-      return collection?.trees.every((tree) => searchEdits(ahead, tree, reader)) ?? false;
+  switch (change.kind) {
+    case 'putTrees':
+      for (let left = change.treeCount; left > 0; left -= 1) while (decodeEdit(reader));
+      break;
+    case 'editTrees':
+      return searchEdits(keyspace, change.key, reader);
+    case 'splice':
+    case 'patch':
+      readAhead.has(() => readValue(keyspace, change.key, true));
+      break;
+    case 'remove':
+    case 'expire':
+    case 'evict':
+      readAhead.has(() => readRemoved(keyspace, change.key));
+      break;
+    case 'move':
+    case 'copy':
+      for (const key of [change.from, change.to]) readAhead.hasKey(key, true);
+      break;
+    case 'sweep':
+      readAhead.has(() => readSwept(keyspace, change.key, change.count));
+      break;
+    case 'row':
+    case 'copyRow':
+      for (const { table, key } of change.kind === 'row' ? [change.row] : [change.from, change.to])
+        readAhead.has(() => keyspace.spaces.table(change.space, table).has(key));
+      break;
     default:
-      return false;
-  }
-}
-
-function searchRows(ahead: ReadAhead, kind: number, reader: ChangeReader): boolean {
-  const space = SPACE_NAMES[reader.number()];
-  if (!space) return false;
-  ahead.row(space, reader.text(), reader.bytes());
-  if (kind === CHANGE.copyRow) ahead.row(space, reader.text(), reader.bytes());
-  else if (kind === CHANGE.putRow) reader.skip();
-  return true;
-}
-
-function searchEdits(ahead: ReadAhead, tree: ElementTree, reader: ChangeReader): boolean {
-  for (let kind = reader.byte(); kind !== EDIT.end; kind = reader.byte()) {
-    const place = reader.number();
-    if (ahead.isFull) return false;
-    if (kind === EDIT.set || kind === EDIT.delete) ahead.element(tree, place, reader.bytes());
-    else ahead.rank(tree, place);
-    if (kind === EDIT.set || kind === EDIT.insertAt || kind === EDIT.replaceAt) reader.skip();
-    else if (kind === EDIT.deleteRange) ahead.rank(tree, place + reader.number());
   }
   return true;
 }
 
-/** @param fields `n` for a number, `b` for bytes */
-function skip(reader: ChangeReader, fields: string, times = 1): true {
-  for (let left = times; left > 0; left -= 1)
-    for (const field of fields) {
-      if (field === 'n') reader.number();
-      else reader.skip();
-    }
-  return true;
+/** Only the collection knows how many trees follow, so this fails if its key is cold, or isn't stored yet. */
+function searchEdits(keyspace: Keyspace, key: Key, reader: ChangeReader): boolean {
+  const { readAhead } = keyspace;
+  // A lookup may run much later, when the tidier has moved the trees.
+  const treesNow = (): readonly ElementTree[] => readValue(keyspace, key, false)?.trees ?? [];
+  const trees = readAhead.has(treesNow) ? unlessDamaged([], treesNow) : [];
+  for (const [at, tree] of trees.entries()) {
+    let known: ElementTree | null = tree;
+    const search = (edit: Edit): boolean => readAhead.has(() => readEdited(known ?? treesNow()[at], edit));
+    for (let edit = decodeEdit(reader); edit; edit = decodeEdit(reader)) search(edit);
+    known = null;
+  }
+  return trees.length > 0;
+}
+
+function readEdited(tree: ElementTree | undefined, { code, place, key, count }: Edit): void {
+  if (code === EDIT.set || code === EDIT.delete) tree?.records.locate(place, key);
+  else for (const rank of [place, place + count]) tree?.records.locateRank(Math.min(rank, tree.size));
 }

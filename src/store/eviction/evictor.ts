@@ -7,6 +7,7 @@ import type { CommandBudget } from '../budget.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { EVICTIONS_PER_TICK_MAX, HEADROOM_SHARE } from '../limits.ts';
 import { Victims } from './victims.ts';
+import { COLD } from '../read-ahead.ts';
 
 export class Evictor {
   readonly #keyspace: Keyspace;
@@ -37,6 +38,7 @@ export class Evictor {
     if (neededBytes > 0 && !this.#budget.hasRoom(neededBytes)) this.#makeWantedRoom();
     const [revision, announced] = [keyspace.revision, keyspace.announcements.length];
     let reply = run();
+    if (reply === COLD) return reply;
     if (
       this.#wantedBytes > 0 &&
       neededBytes === 0 &&

@@ -110,7 +110,7 @@ test.each([
   expect([countsOf(leader).misses, pages.counts.pins]).toEqual([before.misses, pins]);
 });
 
-test('a script takes effect once, however often it is rehearsed, even if its keys exceed the cache', async () => {
+test('a script takes effect once, however often it is attempted, even if its keys exceed the cache', async () => {
   const { group, leader, run } = await withColdData(1, strings);
   const script = "for\ti=0,999\tdo\tredis.call('INCR','n')redis.call('APPEND','k'..i,'x')end";
   await run(['MGET k1 k2 k3']);

@@ -15,9 +15,9 @@ test('new pages fill a free extent before the gaps, but never one beyond the roo
 test('many pages are taken and freed at once like one by one', () => {
   const [allocator, pages] = [new Allocator(), new Bitmap()];
   for (let number = 1; number < 5000; number += 1) if (number !== 4000) pages.add(number);
-  allocator.changeAll('take', pages);
+  pages.chunkStarts.forEach((start) => allocator.changeChunk('take', pages, start));
   expect([allocator.allocate(), allocator.allocate(), allocator.count]).toEqual([4000, 5000, 5000]);
-  expect(() => allocator.changeAll('take', pages)).toThrow('one owner');
-  allocator.changeAll('free', pages);
+  expect(() => pages.chunkStarts.forEach((start) => allocator.changeChunk('take', pages, start))).toThrow('one owner');
+  pages.chunkStarts.forEach((start) => allocator.changeChunk('free', pages, start));
   expect([allocator.count, allocator.lowestFree, allocator.end]).toEqual([2, 1, 5001]);
 });

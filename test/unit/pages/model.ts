@@ -20,6 +20,7 @@ import type { Bookmark } from '../../../src/pages/tidy.ts';
 import { TREE_START, walkBlob, walkTree } from '../../../src/pages/walk.ts';
 import { restOfKey } from '../../../src/pages/leaf.ts';
 import type { BadPage, Reading } from '../../../src/pages/walk.ts';
+import { runAtOnce } from '../../../src/base/steps.ts';
 
 interface Item {
   readonly order: number;
@@ -220,7 +221,11 @@ class Run {
     await this.#disk.syncFolder('');
     const store = new PageStore(file, { bytesMax: 32 * PAGE_BYTES, poisonsFrames: true, skippedStamps: this.#random.uint32() });
     const durable = this.#durable;
-    const opened = durable && Pages.open(store, { ...durable.image, used: Bitmap.fromBytes(durable.image.used.bytes()) });
+    const opened =
+      durable &&
+      runAtOnce(
+        Pages.open(store, { ...durable.image, used: runAtOnce(Bitmap.decode(Buffer.concat(durable.image.used.pieces()))) }),
+      );
     if (durable && opened) durable.pin = opened.pin;
     this.#pages = opened?.pages ?? new Pages(store);
     this.#pages.garbage.isCollectedInBackground = true;

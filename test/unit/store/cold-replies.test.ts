@@ -9,6 +9,7 @@ import { Pages } from '../../../src/pages/pages.ts';
 import { prepareCommand } from '../../../src/redis/command-table.ts';
 import { STREAMED } from '../../../src/store/limits.ts';
 import { Driver, stateAt } from './driver.ts';
+import { Attempts } from '../../../src/pages/attempts.ts';
 
 const textOf = (at: number, length: number): string => String(at).padEnd(length, '-');
 
@@ -32,8 +33,9 @@ test.each([
   for (const bytes of [0, store.cache.bytesMax]) store.cache.resize(bytes);
   state.workInBackground();
   const before = { ...store.cache.counts };
-  await state.readAhead.load(() => state.readAhead.command(command));
-  const reply = state.read(command, driver.timeMs, STREAMED);
+  const read = (attempts?: Attempts) => state.readAhead.patiently(attempts, () => state.read(command, driver.timeMs, STREAMED));
+  let reply = read();
+  for (; reply instanceof Attempts; reply = read(reply)) await reply.load();
   assert(reply.type === 'lazy', 'it is streamed');
   expect(store.cache.counts.misses).toBe(before.misses);
   driver.line('FLUSHALL');

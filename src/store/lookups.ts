@@ -1,0 +1,55 @@
+/** What the read-ahead reads for a key without running its command. Each of these runs in an attempt. */
+import { touchBlob } from '../pages/blob.ts';
+import type { Keyspace } from './keyspace.ts';
+import { hashOf } from './key.ts';
+import type { Command } from './command.ts';
+import { SortedSetValue } from './values/sorted-set.ts';
+import { LargeValue } from './value.ts';
+import { orderOf } from './deadlines.ts';
+import type { Key } from './key.ts';
+import { Collection } from './collection.ts';
+
+/** How much of a long value is read with its key. */
+const VALUE_BYTES_MAX = 64 * 1024;
+
+/** The record of a key. For a change, also the place where its deadline is listed. */
+export function readKey(keyspace: Keyspace, { database, position, bytes }: Key, isWrite: boolean): void {
+  const { deadlineMs } = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
+  if (isWrite && deadlineMs !== null) keyspace.databaseAt(database).deadlines.tree.locate(orderOf(deadlineMs), bytes);
+}
+
+/** The start of a long value. Returns the key's collection, if that has trees. */
+export function readValue(keyspace: Keyspace, { database, position, bytes }: Key, needsString: boolean): Collection | null {
+  const cursor = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
+  if (!cursor.exists || cursor.isInRecord || (cursor.type === 'string' && !needsString)) return null;
+  const entry = cursor.entry();
+  const value = entry.hasTrees ? entry.value : entry.storedBytes(keyspace.pages);
+  if (value instanceof LargeValue) touchBlob(keyspace.pages, value.blob, 0, VALUE_BYTES_MAX);
+  return value instanceof Collection ? value : null;
+}
+
+/** What removing a key reads. */
+export function readRemoved(keyspace: Keyspace, key: Key): void {
+  readKey(keyspace, key, true);
+  keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
+}
+
+/** What a command probably needs of one of its keys. Its attempts find the rest. */
+export function readLikely(keyspace: Keyspace, { action, definition, arguments: words }: Command, key: Key): void {
+  readKey(keyspace, key, action.type === 'write');
+  if (definition.isScript || definition.categories.includes('keyspace')) return;
+  const collection = readValue(keyspace, key, READS_STRING.has(definition.name));
+  if (!collection || words.length < 3) return;
+  const { type, trees } = collection;
+  const name = type === 'hash' ? words[2] : words.at(-1);
+  if (name && (type === 'hash' || type === 'set' || type === 'zset'))
+    trees[type === 'zset' ? 1 : 0]?.records.locate(hashOf(name), name);
+}
+
+const READS_STRING: ReadonlySet<string> = new Set(['get', 'mget', 'getdel', 'getex', 'getset', 'pfadd', 'pfcount', 'pfmerge']);
+
+/** What the next sweep of a sorted set reads. */
+export function readSwept(keyspace: Keyspace, key: Key, count: number): void {
+  const set = readValue(keyspace, key, false);
+  if (set instanceof SortedSetValue) set.nextLeftovers(count);
+}
