@@ -19,6 +19,8 @@ import type { Checkpoint } from '../store/checkpoint.ts';
 import { TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
 import { runInTurns } from '../base/steps.ts';
 import { openingCheckpoint } from '../store/checkpoint.ts';
+import type { NodePorts } from './ports.ts';
+import { deflateOf } from './ports.ts';
 
 /** The name of the file while no checkpoint needs it. Every release deletes it at its start, so a rollback gets the space back. */
 const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
@@ -26,7 +28,7 @@ const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 /** After this time, a member is ready even if its cache is still filling. */
 const WARM_UP_MS_MAX = 30_000;
 
-export interface MemberPagesParts {
+export interface MemberPagesParts extends Pick<NodePorts, 'deflate'> {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
@@ -84,7 +86,14 @@ export class MemberPages {
     try {
       if (!source) return { pages, state: StateMachine.empty(catalog, new Pages(pages.store)), source };
       if (!isCheckpoint)
-        return { pages, state: await restoreState(saved.snapshots.chunks(source), clock, catalog, pages.store), source };
+        return {
+          pages,
+          state: await restoreState(saved.snapshots.chunks(source), clock, catalog, pages.store, {
+            deflate: deflateOf(parts),
+            roomBytes: () => Infinity,
+          }),
+          source,
+        };
       const { keyspace, pin, warmUp } = await runInTurns(
         openingCheckpoint(catalog, pages.store, await saved.checkpoints.whole(source)),
         clock,

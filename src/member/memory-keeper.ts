@@ -55,11 +55,11 @@ export class MemoryKeeper implements ReplicaComponent {
     this.#reports.set(from, { ...report, atMs: this.#parts.clock.monotonicMs() });
   }
 
-  /** @param catchUpBytesPerSecond the limit of this leader for a member that catches up. Followers hold back their clients, too */
-  onTick(nowMs: number, catchUpBytesPerSecond = Infinity): void {
+  /** @param bytesPerSecondMax the limit for a member that catches up, or for cooling. The other members hold back their clients, too */
+  onTick(nowMs: number, bytesPerSecondMax = Infinity): void {
     const { budget, taker, isLimited } = this.#parts;
     budget.relieve();
-    const own = Math.min(catchUpBytesPerSecond, writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0));
+    const own = Math.min(bytesPerSecondMax, writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0));
     budget.writeBytesPerSecondMax = own;
     budget.othersSpareBytes = Infinity;
     budget.areOthersCongested = false;
@@ -72,7 +72,7 @@ export class MemoryKeeper implements ReplicaComponent {
     // Older members can't read this part of a report (rule S16).
     const isCongested = budget.replies.isCongested && this.#parts.replica.state.featureLevel >= 4;
     const hasChanged = own !== this.#told.writeBytesPerSecondMax || isCongested !== this.#told.isCongested;
-    const slowsOthers = Math.min(catchUpBytesPerSecond, this.#told.writeBytesPerSecondMax) < Infinity;
+    const slowsOthers = Math.min(bytesPerSecondMax, this.#told.writeBytesPerSecondMax) < Infinity;
     const matters = isLimited || slowsOthers || isCongested || this.#told.isCongested;
     if (matters && (hasChanged || nowMs - this.#told.atMs >= REPORT_MS)) this.#tell(own, isCongested, nowMs);
   }

@@ -10,6 +10,8 @@ import { CacheUsage } from './cache-usage.ts';
 import type { Log } from './log.ts';
 import type { Replica } from './replica.ts';
 import type { Watchdog } from './watchdog.ts';
+import { readPatiently } from '../pages/attempts.ts';
+import type { StateMachine } from '../store/state-machine.ts';
 
 /** One turn frees this many pages, which takes about a millisecond. */
 const FREED_PAGES_PER_TURN = 4096;
@@ -42,6 +44,7 @@ export class PageKeeper {
   #waitingSinceMs = 0;
   #willClean = false;
   #isCollecting = false;
+  #isCounting = false;
   #reportedWriteError: string | null = null;
 
   constructor(parts: PageKeeperParts) {
@@ -94,6 +97,7 @@ export class PageKeeper {
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
     store.freeEnded();
+    if (!this.#isCounting && replica.state.isCountingEvictable) void this.#countEvictable(replica.state);
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
   }
 
@@ -111,6 +115,20 @@ export class PageKeeper {
     } catch (failure) {
       log.warn({ event: 'pages-not-trimmed', error: errorMessage(failure) }, 'failed to shorten the file of pages');
     }
+  }
+
+  async #countEvictable(state: StateMachine): Promise<void> {
+    const { store, clock, replica } = this.#parts;
+    const isDue = (): boolean => !replica.isStopped && replica.state === state && state.isCountingEvictable;
+    const count = (): void => {
+      if (isDue()) store.cache.uncounted(() => state.countEvictable(Math.ceil(store.cache.expectedCountMax / 2)));
+    };
+    this.#isCounting = true;
+    while (isDue()) {
+      await readPatiently(store, count, true, false);
+      await new Promise<void>((resolve) => clock.schedule(0, resolve));
+    }
+    this.#isCounting = false;
   }
 
   async #collect({ garbage }: Pages): Promise<void> {

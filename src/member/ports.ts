@@ -8,6 +8,8 @@ import type { ClusterId } from '../base/ids.ts';
 import type { Random } from '../base/random.ts';
 import type { Disk } from '../disk/disk.ts';
 import type { PeerAddress, PeerHandler, PeerNetwork } from '../net/peer/peer-network.ts';
+import type { Deflate } from '../layers/block.ts';
+import { deflateNow } from '../layers/block.ts';
 
 export type { PeerAddress, PeerHandler, PeerNetwork };
 
@@ -21,8 +23,14 @@ export interface NodePorts {
   readonly random: Random;
   /** The number of the cluster's newest generation, if something outside the members knows it (rule S5). */
   readonly announcedGeneration?: ((clusterId: ClusterId) => number) | undefined;
+  /** Without it, blocks are compressed on the main thread, which keeps a simulation deterministic. */
+  readonly deflate?: Deflate | undefined;
   /** See `CacheOptions`. */
   readonly poisonsFrames?: boolean;
   /** Opens the network for this member. @throws if it cannot be opened */
   readonly openNetwork: (handler: PeerHandler) => Promise<PeerNetwork>;
+}
+
+export function deflateOf({ deflate }: Pick<NodePorts, 'deflate'>): Deflate {
+  return deflate ?? (async (bytes) => deflateNow(bytes));
 }

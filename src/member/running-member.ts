@@ -82,6 +82,8 @@ import { DigestVotes } from './integrity/digest-votes.ts';
 import { RangeWalker } from './integrity/range-walker.ts';
 import type { Damage } from './integrity/damage.ts';
 import { GiveUp } from './integrity/give-up.ts';
+import { deflateOf } from './ports.ts';
+import { Cooler } from './volume/cooler.ts';
 
 export interface Reopening {
   readonly reason: string;
@@ -172,6 +174,7 @@ export class RunningMember implements PeerHandler {
   readonly damageKeeper: DamageKeeper;
   readonly memory: MemoryKeeper;
   readonly pageKeeper: PageKeeper;
+  readonly cooler: Cooler;
   /** Number of rejected peer connections since the start. */
   peerRefusals = 0;
   readonly #parts: RunningMemberParts;
@@ -283,6 +286,13 @@ export class RunningMember implements PeerHandler {
       keeper: this.volumeKeeper,
       clock,
       log: parts.log,
+    });
+    this.cooler = new Cooler({
+      replica,
+      leader: this.leader,
+      account: this.volume,
+      keeper: this.volumeKeeper,
+      ports: parts.ports,
     });
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
     this.#lastIndexAtStart = this.replica.status.lastIndex;
@@ -420,6 +430,7 @@ export class RunningMember implements PeerHandler {
       ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
       segmentBytes,
       roomBytes: () => this.volume.pageRoomBytes,
+      deflate: deflateOf(parts.ports),
       adopt: (state) => this.#adopt(state),
       needsReopening: (discardsData) => parts.events.needsReopening(discardsData),
     });
@@ -647,7 +658,8 @@ export class RunningMember implements PeerHandler {
     this.watchdog.beforeTick(nowMs);
     this.replica.onTick();
     this.#taker.checkMemory();
-    this.memory.onTick(nowMs, this.catchUp.writeLimit?.bytesPerSecond);
+    this.cooler.onTick(nowMs);
+    this.memory.onTick(nowMs, Math.min(this.cooler.writeBytesPerSecondMax, this.catchUp.writeLimit?.bytesPerSecond ?? Infinity));
     this.pageKeeper.onTick();
     this.volumeKeeper.onTick(nowMs);
     this.#peerVolumes.onTick(nowMs);

@@ -8,7 +8,7 @@ import type { PageStore } from './page-store.ts';
 import { mapConcurrently } from '../base/semaphore.ts';
 import { isPageError } from './page-file.ts';
 import { PAGE_BYTES } from './layout.ts';
-import type { Reference } from './layout.ts';
+import type { WantedPage } from './cache.ts';
 
 const ATTEMPTS_MAX = 256;
 /** The pages of the first attempt must stay until the last one. */
@@ -19,7 +19,7 @@ const STEPS_MAX = 1_000_000;
 const REPEATS_MAX = 2;
 const LOOKUPS_AT_ONCE = 12;
 
-export type Attempted<Value> = { readonly value: Value } | { readonly missing: readonly Reference[] };
+export type Attempted<Value> = { readonly value: Value } | { readonly missing: readonly WantedPage[] };
 
 /** Reads what one key or element needs, without changing the data. */
 export type Lookup = () => unknown;
@@ -28,7 +28,7 @@ export type Lookup = () => unknown;
 export function attempt<Value>({ cache, lastStamp }: PageStore, work: () => Value): Attempted<Value> {
   const { wanted: outer, counts } = cache;
   const { hits } = counts;
-  const missing: Reference[] = (cache.wanted = []);
+  const missing: WantedPage[] = (cache.wanted = []);
   if (!outer) cache.wantedStampMax = lastStamp;
   try {
     return { value: work() };
@@ -43,11 +43,12 @@ export function attempt<Value>({ cache, lastStamp }: PageStore, work: () => Valu
 }
 
 /** The pages that a lookup needs next; none if it is complete. The work that follows the lookup reports any damage. */
-export function missingFor(store: PageStore, lookup: Lookup): readonly Reference[] {
+export function missingFor(store: PageStore, lookup: Lookup): readonly WantedPage[] {
   const { counts } = store.cache;
   const { hits } = counts;
   try {
     const result = attempt(store, lookup);
+    if (!store.cache.wanted) store.afterLookup();
     return 'missing' in result ? result.missing : NONE;
   } catch (error) {
     if (isPageError(error)) return NONE;
@@ -57,14 +58,14 @@ export function missingFor(store: PageStore, lookup: Lookup): readonly Reference
   }
 }
 
-const NONE: readonly Reference[] = [];
+const NONE: readonly WantedPage[] = [];
 
 /** Notices when loading a page doesn't help. */
 class Progress {
   #stamp = 0;
   #repeats = 0;
 
-  continuesWith(missing: readonly Reference[]): boolean {
+  continuesWith(missing: readonly WantedPage[]): boolean {
     const stamp = missing.at(-1)?.stamp ?? 0;
     this.#repeats = stamp === this.#stamp ? this.#repeats + 1 : 0;
     this.#stamp = stamp;
@@ -78,7 +79,7 @@ export class Attempts {
   readonly seed: number;
   readonly #store: PageStore;
   readonly #progress = new Progress();
-  #missing: readonly Reference[] = [];
+  #missing: readonly WantedPage[] = [];
   #lookups: Lookup[] = [];
   #roundsLeft = ATTEMPTS_MAX;
   #stepsLeft = STEPS_MAX;
@@ -108,7 +109,7 @@ export class Attempts {
     return null;
   }
 
-  addAbandoned(missing: readonly Reference[], steps: number): void {
+  addAbandoned(missing: readonly WantedPage[], steps: number): void {
     this.#stepsLeft -= steps;
     this.#missing = missing;
     if (missing.length > 0 && !this.#progress.continuesWith(missing)) this.#roundsLeft = 0;
@@ -136,12 +137,12 @@ export class Attempts {
         this.#roundsLeft = 0;
         return;
       }
-      await this.#store.background.load(this.#charge(missing), false, true);
+      await this.#store.background.load(this.#charge(missing), missing[0]?.keptShare !== undefined, true);
     }
   }
 
   /** Returns as many of the pages as may still be loaded, but at least the one that has ended the attempt. */
-  #charge(missing: readonly Reference[]): readonly Reference[] {
+  #charge(missing: readonly WantedPage[]): readonly WantedPage[] {
     const distinct = new Map(
       missing
         .slice(-1)
@@ -149,7 +150,7 @@ export class Attempts {
         .map((page) => [page.stamp, page]),
     );
     const pages = [...distinct.values()].slice(0, Math.max(1, this.#pagesLeft));
-    this.#pagesLeft -= pages.filter((page) => !this.#store.background.isReading(page)).length;
+    for (const page of pages) if (!this.#store.background.isReading(page)) this.#pagesLeft -= page.keptShare ?? 1;
     return pages;
   }
 }

@@ -1,6 +1,6 @@
 /** Reads and writes pages while the thread does other work: ahead of commands, ahead of eviction, and for checkpoints. */
 import type { Cache } from './cache.ts';
-import { DIRTY, NO_FRAME, RETIRED } from './frames.ts';
+import { DIRTY, NO_FRAME, PASSING, RETIRED } from './frames.ts';
 import { damageOf, holdsLaterVersion, PAGE_BYTES } from './layout.ts';
 import type { Reference } from './layout.ts';
 import { PagesClosedError } from './page-file.ts';
@@ -132,6 +132,12 @@ export class Background {
       if (cache.writeError) break;
     }
     this.#isCleaning = false;
+  }
+
+  /** Writes the new pages that will be evicted first, so that their eviction doesn't block the thread. It never rejects. */
+  async writePassing(): Promise<void> {
+    const { frames, newestPassing } = this.#cache;
+    await this.#writeAll(newestPassing, (frame) => (frames.flagsOf(frame) & PASSING) !== 0);
   }
 
   /**

@@ -38,6 +38,12 @@ export function spanOf(length: number): number {
   return span;
 }
 
+/** About what a blob of this length takes, including its index. */
+export function blobPageBytes(length: number): number {
+  const count = Math.ceil(length / BLOB_PAGE_BYTES);
+  return (count + (count > 1 ? Math.ceil(count / INDEX_WIDTH) : 0)) * PAGE_BYTES;
+}
+
 const view = new Page();
 const spare = Page.withMemory();
 const path: Page[] = [];
@@ -160,10 +166,13 @@ export interface BlobWrite {
   /** That of the blob afterwards, which isn't shorter than before. */
   readonly length: number;
   readonly isShadowed: boolean;
+  /** Its pages aren't likely to be needed soon. By default, that goes for a long write. */
+  readonly isPassing?: boolean;
 }
 
 /** Overwrites or extends a blob, which must not be used afterwards unless a pin or the journal keeps it. */
-export function writeBlob(pages: Pages, blob: Blob, { offset, bytes, length, isShadowed }: BlobWrite): Blob {
+export function writeBlob(pages: Pages, blob: Blob, write: BlobWrite): Blob {
+  const { offset, bytes, length, isShadowed, isPassing = bytes.length > STAYING_PAGES_MAX * BLOB_PAGE_BYTES } = write;
   const span = spanOf(length);
   let { root } = blob;
   for (let had = spanOf(blob.length); had < span && root.number !== NO_PAGE; had *= INDEX_WIDTH) {
@@ -172,7 +181,6 @@ export function writeBlob(pages: Pages, blob: Blob, { offset, bytes, length, isS
     writeReference(view.bytes, indexSlotAt(view, 0), root.number, root.stamp);
     root = { number: view.number, stamp: view.stamp };
   }
-  const isPassing = bytes.length > STAYING_PAGES_MAX * BLOB_PAGE_BYTES;
   for (let at = 0; at < bytes.length;) {
     const inPage = (offset + at) % BLOB_PAGE_BYTES;
     const count = Math.min(bytes.length - at, BLOB_PAGE_BYTES - inPage);

@@ -17,7 +17,7 @@ export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
 /** A victim is the best of this many frames. */
 const SAMPLE_FRAMES = 8;
-/** Scans and long values take turns in this many frames, or in an eighth of a small cache. */
+/** The pages of scans, long values and blocks are evicted first, except for this many of the newest, or an eighth of a small cache. */
 const PASSING_FRAMES_MAX = 1024;
 /** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
 const OVERDRAFT_SHARE = 1 / 8;
@@ -54,6 +54,11 @@ export const NO_EVENTS: CacheEvents = {
 /** Ends an attempt (attempts.ts). There is only one, because a stack trace takes longer than most attempts. */
 export const ABANDONED = new Error('a page is not cached');
 
+export interface WantedPage extends Reference {
+  /** Set if only a copy of one of its records will stay in the cache: the share of a page that this takes. */
+  readonly keptShare?: number;
+}
+
 export class Cache {
   readonly frames: Frames;
   readonly file: PageFile;
@@ -81,7 +86,7 @@ export class Cache {
   /** While this is set, every page that is read counts as passing (long-scan.ts). */
   isScanning = false;
   /** Set during an attempt: the pages to load if it is abandoned. */
-  wanted: Reference[] | null = null;
+  wanted: WantedPage[] | null = null;
   /** Later pages were created by the attempt itself, so loading them would not help the next one. */
   wantedStampMax = 0;
   #isCounting = true;
@@ -352,11 +357,30 @@ export class Cache {
     if (!frames.hasFree) this.#makeRoom();
     const frame = frames.assign(number, stamp);
     frames.setUsedAt(frame, this.step);
-    // While there is room, the page can stay.
-    const passes = isPassing && this.isFull;
-    frames.setFlags(frame, passes ? flags | PASSING : flags);
-    if (passes) this.#passing.push(frame);
+    frames.setFlags(frame, isPassing ? flags | PASSING : flags);
+    if (isPassing) this.#addPassing(frame);
     return frame;
+  }
+
+  #addPassing(frame: number): void {
+    // Frames that were freed or used again stay in the list until their turn, so it is cleaned now and then.
+    if (this.#passing.length >= 2 * this.#framesMax) {
+      const waiting = this.#passing
+        .slice(this.#passingStart)
+        .filter((each, at) => this.#isPassingAt(each, this.#passingStart + at));
+      [this.#passing, this.#passingStart] = [waiting, 0];
+      for (const [at, each] of waiting.entries()) this.frames.setPassingAt(each, at);
+    }
+    this.frames.setPassingAt(frame, this.#passing.push(frame) - 1);
+  }
+
+  #isPassingAt(frame: number, at: number): boolean {
+    return (this.frames.flagsOf(frame) & PASSING) !== 0 && this.frames.passingAt(frame) === at;
+  }
+
+  /** The frames that passing pages have taken last. */
+  get newestPassing(): readonly number[] {
+    return this.#passing.slice(-4 * PASSING_FRAMES_MAX);
   }
 
   #makeRoom(): void {
@@ -378,10 +402,9 @@ export class Cache {
 
   #evictPassing(): boolean {
     const keptCount = Math.min(PASSING_FRAMES_MAX, this.#framesMax >>> 3);
-    if (this.#passingStart > keptCount) [this.#passing, this.#passingStart] = [this.#passing.slice(this.#passingStart), 0];
     while (this.#passing.length - this.#passingStart > keptCount) {
-      const frame = this.#passing[this.#passingStart++] ?? NO_FRAME;
-      if ((this.frames.flagsOf(frame) & PASSING) !== 0 && this.#evict(frame)) return true;
+      const frame = this.#passing[this.#passingStart] ?? NO_FRAME;
+      if (this.#isPassingAt(frame, this.#passingStart++) && this.#evict(frame)) return true;
     }
     return false;
   }

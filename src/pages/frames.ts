@@ -149,6 +149,15 @@ export class Frames {
     return true;
   }
 
+  /** Its place in the cache's list of passing frames. It shares a word with the mark: a page that changes is no longer passing. */
+  passingAt(frame: number): number {
+    return ~(this.#words[frame * WORDS + MARK] ?? 0);
+  }
+
+  setPassingAt(frame: number, at: number): void {
+    this.#words[frame * WORDS + MARK] = ~at;
+  }
+
   usedAt(frame: number): number {
     return this.#floats[frame * FLOATS + USED_AT] ?? 0;
   }

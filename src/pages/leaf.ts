@@ -26,8 +26,10 @@ export const LONG_KEY_BYTES = KEY_HEAD_BYTES + 4 + REFERENCE_BYTES;
 export const PAYLOAD_BYTES_MAX = ROOM_BYTES - LEAF_SLOT_BYTES - (1 + 2 + 2) - SHORT_KEY_BYTES_MAX;
 export const REFERENCES_MAX = 3;
 
-/** The flags of a slot: the number of references in the payload, and this bit. */
+/** The flags of a slot: the number of references in the payload, and these bits. */
 export const LONG_KEY = 4;
+/** The owner of the tree has the same record elsewhere. Storing the record again clears it. From feature level 5 on. */
+export const COPY = 8;
 
 function wordOf({ base }: Page, at: number): number {
   return (base >>> 2) + HEADER_WORDS + SLOT_WORDS * at;

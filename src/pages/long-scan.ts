@@ -10,6 +10,8 @@ import { forEachReference } from './references.ts';
 import type { Tree } from './tree.ts';
 import { heightOf } from './slots.ts';
 import { scanningCursors } from './cursor.ts';
+import { readPatiently } from './attempts.ts';
+import { unlessDamaged } from './page-file.ts';
 
 /** Two such windows fit into the frames that scans take turns in. */
 const WINDOW_PAGES_MAX = 256;
@@ -21,6 +23,18 @@ interface Window {
   readonly end: number;
   readonly pages: number;
 }
+
+/** A walk that isn't a plain cursor. */
+export interface ScanningWalk {
+  readonly tree: Tree;
+  /** About how much of it is done, from 0 to 1. */
+  readonly share: number;
+  /** Reads what it needs next, without advancing. */
+  touchNext(): void;
+}
+
+/** For each fork, the last such walk of a long scan. */
+export const scanningWalks = new WeakMap<Pages, ScanningWalk>();
 
 const view = new Page();
 
@@ -38,6 +52,9 @@ export async function* longScan<Piece>(
     const next = passing(pages, () => pieces.next());
     if (next.done) return;
     yield next.value;
+    const walk = scanningWalks.get(pages);
+    if (walk)
+      await readPatiently(pages.store, () => passing(pages, () => unlessDamaged(undefined, () => walk.touchNext())), true, false);
     const cursor = scanningCursors.get(pages);
     if (!cursor || !readsAhead) continue;
     const { tree, rank } = cursor;

@@ -27,6 +27,8 @@ export class PageStore {
   lastStamp = 1;
   /** How many replaced pages have had to wait for a pin so far. */
   retiredCount = 0;
+  /** Called between commands, after the read-ahead has looked something up. It may use the pages. */
+  afterLookup: () => void = () => undefined;
   readonly #skippedStamps: number;
   /** The chunks of ended versions whose pages are not free yet. */
   readonly #unfreed: { readonly pages: Bitmap; readonly start: number }[] = [];

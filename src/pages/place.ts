@@ -2,7 +2,7 @@
 import { copyBytes } from '../base/bytes.ts';
 import { readBlob } from './blob.ts';
 import type { Page } from './frames.ts';
-import { flagsAt, KEY_HEAD_BYTES, leafOrderAt, LONG_KEY, REFERENCES_MAX, restOfKey, startAt } from './leaf.ts';
+import { COPY, flagsAt, KEY_HEAD_BYTES, leafOrderAt, LONG_KEY, REFERENCES_MAX, restOfKey, startAt } from './leaf.ts';
 import type { Pages } from './pages.ts';
 import { copyOfRange, lengthBytes, readLength } from './record.ts';
 
@@ -20,14 +20,22 @@ export class Place {
   flags = 0;
 
   show(page: Page, at: number): this {
-    const { bytes } = page;
-    const start = startAt(page, at);
+    return this.showRecord(page.bytes, startAt(page, at), leafOrderAt(page, at), flagsAt(page, at));
+  }
+
+  /** The same record with bytes of its own. */
+  copy(): Place {
+    return new Place().showRecord(copyOfRange(this.bytes, this.start, this.end), 0, this.order, this.flags);
+  }
+
+  /** For a record outside of a leaf. */
+  showRecord(bytes: Buffer, start: number, order: number, flags = 0): this {
     const keyLength = readLength(bytes, start + 1);
     const lengthAt = start + 1 + lengthBytes(keyLength);
     const payloadLength = readLength(bytes, lengthAt);
     if (this.bytes !== bytes) this.bytes = bytes;
-    this.order = leafOrderAt(page, at);
-    this.flags = flagsAt(page, at);
+    this.order = order;
+    this.flags = flags;
     this.start = start;
     this.keyStart = lengthAt + lengthBytes(payloadLength);
     this.payloadStart = this.keyStart + keyLength;
@@ -43,6 +51,11 @@ export class Place {
   /** How many references the payload ends with. */
   get references(): number {
     return this.flags & REFERENCES_MAX;
+  }
+
+  /** See `COPY`. */
+  get isCopy(): boolean {
+    return (this.flags & COPY) !== 0;
   }
 
   get hasLongKey(): boolean {

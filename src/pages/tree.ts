@@ -10,6 +10,7 @@ import { Page } from './frames.ts';
 import { KIND, NO_PAGE, numberAt, stampAt, writeNumber, writeReference } from './layout.ts';
 import type { Reference } from './layout.ts';
 import {
+  COPY,
   forEachLeafReference,
   insertRecord,
   KEY_HEAD_BYTES,
@@ -97,11 +98,11 @@ export class Tree implements Shape, TreeRoot {
   }
 
   /** Like `locate`, and quicker if the last search was for this very buffer, whose bytes must not have changed. */
-  locateAgain(order: number, key: Buffer): Place | null {
+  locateAgain(order: number, key: Buffer, start = 0, end = key.length): Place | null {
     const { sought } = path;
-    const isSame = sought.key === key && sought.order === order && sought.start === 0 && sought.end === key.length;
+    const isSame = sought.key === key && sought.order === order && sought.start === start && sought.end === end;
     this.pages.begin();
-    if (!isSame || soughtRank >= 0 || !path.keepFor(this)) return this.locate(order, key);
+    if (!isSame || soughtRank >= 0 || !path.keepFor(this)) return this.locate(order, key, start, end);
     return path.isFound ? this.#found() : null;
   }
 
@@ -169,6 +170,14 @@ export class Tree implements Shape, TreeRoot {
       Object.assign(stored, { key: longKey, start: 0, end: LONG_KEY_BYTES, flags: LONG_KEY });
     } else this.#storeKey();
     return this.#replace(tag, payloadLength, references, weight - weightBefore);
+  }
+
+  /** Sets or clears the flag of the located record. */
+  setIsCopy(isCopy: boolean): void {
+    this.#resume();
+    changePath(this, path.depth, 0, 0);
+    const { flags } = this.#found();
+    setFlagsAt(path.at(path.depth), path.stepAt(path.depth), isCopy ? flags | COPY : flags & ~COPY);
   }
 
   /** Fills `stored` from the search. */

@@ -54,7 +54,7 @@ export interface TreeVisitor {
 }
 
 /** Shorter than a bound that was cut, so that a comparison with one is exact. */
-const MARK_BYTES_MAX = BOUND_BYTES_MAX - 1;
+export const MARK_BYTES_MAX = BOUND_BYTES_MAX - 1;
 const ZEROS = Buffer.alloc(BLOB_PAGE_BYTES);
 const sparePages: Page[] = [];
 
@@ -176,7 +176,7 @@ const [earlier, later] = [new Place(), new Place()];
 function flawOfLeaf(leaf: Page, child: Child, to: Bound | null): string | null {
   for (let at = 0; at < countOf(leaf); at += 1) {
     later.show(leaf, at);
-    if (later.flags !== 0 && isBare(child.stamp)) return HIDES_REFERENCES;
+    if ((later.references > 0 || later.hasLongKey) && isBare(child.stamp)) return HIDES_REFERENCES;
     const isInOrder = at === 0 ? compareWith(later, child) >= 0 : follows(later, earlier.show(leaf, at - 1));
     if (!isInOrder || (to && compareWith(later, to) > 0)) return 'its records are out of order';
   }
@@ -195,7 +195,7 @@ function follows(place: Place, before: Place): boolean {
 
 export interface BlobVisitor {
   /** Gets the bytes of each page of data, which are valid during the call. False ends the walk at this page. */
-  piece(bytes: Buffer): boolean;
+  piece(bytes: Buffer, index: number): boolean | Reading<boolean>;
   gap(bad: BadPage): void;
 }
 
@@ -208,9 +208,10 @@ export function* walkBlob({ root, length }: Blob, from: number, visitor: BlobVis
     const leftBytes = length - first * BLOB_PAGE_BYTES;
     let end: number | null = null;
     if (reason !== null) visitor.gap({ page, reason });
-    else if (span === 1)
-      end = visitor.piece((isHole ? ZEROS : target.bytes.subarray(SEAL_BYTES)).subarray(0, leftBytes)) ? null : first;
-    else {
+    else if (span === 1) {
+      const result = visitor.piece((isHole ? ZEROS : target.bytes.subarray(SEAL_BYTES)).subarray(0, leftBytes), first);
+      end = (typeof result === 'boolean' ? result : yield* result) ? null : first;
+    } else {
       const below = span / INDEX_WIDTH;
       const count = Math.min(INDEX_WIDTH, Math.ceil(leftBytes / BLOB_PAGE_BYTES / below));
       const children = Array.from({ length: count }, (_, at) =>

@@ -9,10 +9,11 @@ import { RUN_PAGES_MAX } from './read-runs.ts';
 const READS_AT_ONCE = 4;
 
 /** The pages that the next start should read. */
-export function cachedPages({ frames }: Cache, used: Bitmap): Bitmap {
+export function cachedPages({ frames, isFull }: Cache, used: Bitmap): Bitmap {
   const cached = new Bitmap();
   for (let frame = 0; frame < frames.count; frame += 1)
-    if ((frames.flagsOf(frame) & PASSING) === 0 && used.has(frames.numberOf(frame))) cached.add(frames.numberOf(frame));
+    if ((!isFull || (frames.flagsOf(frame) & PASSING) === 0) && used.has(frames.numberOf(frame)))
+      cached.add(frames.numberOf(frame));
   return cached;
 }
 

@@ -41,6 +41,7 @@ import { EtcdInterface } from '../etcd/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { heapBoundBytesOf } from '../api/sizing.ts';
 import { FILE_BYTES_MAX } from '../pages/layout.ts';
+import { deflateInPool } from '../disk/node-deflate.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -108,6 +109,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     clock: systemClock,
     random: systemRandom,
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
+    deflate: deflateInPool,
     openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
   };
   const { totalBytes } = await disk.space();

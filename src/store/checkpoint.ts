@@ -21,11 +21,15 @@ import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Steps } from '../base/steps.ts';
 import { runAtOnce } from '../base/steps.ts';
 import { cachedPages, warmUp } from '../pages/warm-up.ts';
+import type { Table } from '../layers/table.ts';
+import { BUCKET_BYTES, readLayers, writeLayers } from '../layers/table-codec.ts';
+import { assert } from '../base/assert.ts';
+import { rootWithoutLayers } from '../layers/table.ts';
 
 const CHECKPOINT_VERSION = 1;
-/** From this feature level on, a checkpoint ends with the looseness of its pages, and with the pages that were cached. */
-const LOOSENESS_LEVEL = 5;
-const SLOT_BYTES = 10;
+/** From this feature level on, keys cool into layers. A checkpoint then also has the looseness of its pages, and those that were cached. */
+export const LAYERS_LEVEL = 5;
+const SLOT_BYTES = 10 + BUCKET_BYTES;
 /** For the garbage, the blocked commands, and the file system's own needs. */
 const OTHER_BYTES_MAX = 1024 * 1024;
 
@@ -52,7 +56,7 @@ export class Checkpoint {
     // Any parts belong to one of these entries.
     this.#parts = journals.length > 0 ? [] : [...keyspace.parts];
     this.#roots = encodeRoots(keyspace);
-    this.#cached = keyspace.featureLevel >= LOOSENESS_LEVEL ? cachedPages(keyspace.pages.cache, this.#image.used) : null;
+    this.#cached = keyspace.featureLevel >= LAYERS_LEVEL ? cachedPages(keyspace.pages.cache, this.#image.used) : null;
   }
 
   /** Whether this page has to be on disk. */
@@ -102,17 +106,17 @@ export function* openingCheckpoint(catalog: Catalog, store: PageStore, bytes: Bu
   keyspace.index = index;
   if (keyspace.featureLevel > 1)
     keyspace.parts = Array.from({ length: decodeLink(reader, keyspace) }, () => Buffer.from(reader.bytes()));
-  for (let left = reader.uint32(); left > 0; left -= 1) keyspace.openDatabase(reader.uint8(), readDatabase(reader));
+  for (let left = reader.uint32(); left > 0; left -= 1) keyspace.openDatabase(reader.uint8(), readDatabase(reader, keyspace));
   for (let left = reader.uint32(); left > 0; left -= 1) {
     const space = SPACE_NAMES[reader.uint8()];
     if (!space) throw new MalformedBytesError('the checkpoint contains an unsupported space');
     keyspace.spaces.open(space, reader.text(), readRoot(reader));
   }
   const excessBytes = Math.max(0, used.count * PAGE_BYTES - keyspace.dataBytes);
-  pages.looseness.slackBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
-  pages.looseness.releasedBytes = keyspace.featureLevel >= LOOSENESS_LEVEL ? reader.float64() : excessBytes;
+  pages.looseness.slackBytes = keyspace.featureLevel >= LAYERS_LEVEL ? reader.float64() : excessBytes;
+  pages.looseness.releasedBytes = keyspace.featureLevel >= LAYERS_LEVEL ? reader.float64() : excessBytes;
   const fitting = used.count * PAGE_BYTES <= store.cache.bytesMax ? used.clone() : new Bitmap();
-  const cached = keyspace.featureLevel >= LOOSENESS_LEVEL ? yield* Bitmap.decode(reader.bytes()) : fitting;
+  const cached = keyspace.featureLevel >= LAYERS_LEVEL ? yield* Bitmap.decode(reader.bytes()) : fitting;
   reader.end();
   return { keyspace, pin, warmUp: () => warmUp(pages, cached, stamp) };
 }
@@ -122,37 +126,54 @@ export function rootsOf(keyspace: Keyspace): readonly Tree[] {
   return [...keyspace.allDatabases.flatMap(({ trees }) => trees), ...keyspace.spaces.stored().map(({ tree }) => tree.records)];
 }
 
+export function tablesOf({ allDatabases }: Keyspace): readonly Table[] {
+  return allDatabases.map(({ records }) => records);
+}
+
 /** The most that the two files of a checkpoint take, without the parts of a long entry. */
 export function checkpointBytesMaxOf({ pages, scripts, allDatabases }: Keyspace): number {
   const slots = allDatabases.reduce((sum, { records }) => sum + Math.min(SLOTS, records.size), 0);
   return OTHER_BYTES_MAX + 2 * (2 * Math.ceil(pages.store.allocator.end / 8) + scripts.bytes + slots * SLOT_BYTES);
 }
 
-function encodeRoots({ databases, spaces, pages, featureLevel }: Keyspace): Buffer {
+function encodeRoots(keyspace: Keyspace): Buffer {
+  const { databases, spaces, pages, featureLevel } = keyspace;
   const writer = new ByteWriter().uint32(databases.length);
-  for (const { number, roots } of databases) writeDatabase(writer.uint8(number), roots);
+  for (const { number, roots } of databases) writeDatabase(writer.uint8(number), roots, keyspace);
   const tables = spaces.stored();
   writer.uint32(tables.length);
   for (const { space, name, tree } of tables) writeRoot(writer.uint8(SPACE_NAMES.indexOf(space)).text(name), tree.records);
-  if (featureLevel >= LOOSENESS_LEVEL) writer.float64(pages.looseness.slackBytes).float64(pages.looseness.releasedBytes);
+  if (featureLevel >= LAYERS_LEVEL) writer.float64(pages.looseness.slackBytes).float64(pages.looseness.releasedBytes);
   return writer.view();
 }
 
-function writeDatabase(writer: ByteWriter, { records, deadlines, fieldDeadlines, tombstones, slotBytes }: DatabaseRoots): void {
-  for (const root of [records, deadlines, fieldDeadlines, tombstones.young, tombstones.old]) writeRoot(writer, root);
+function writeDatabase(
+  writer: ByteWriter,
+  { records, deadlines, fieldDeadlines, tombstones, slotBytes, matching }: DatabaseRoots,
+  { featureLevel, eviction }: Keyspace,
+): void {
+  for (const root of [records.top, deadlines, fieldDeadlines, tombstones.young, tombstones.old]) writeRoot(writer, root);
   writer.uint53(tombstones.floor).uint32(slotBytes?.reduce((count, bytes) => count + Number(bytes > 0), 0) ?? 0);
   slotBytes?.forEach((bytes, slot) => {
     if (bytes > 0) writer.uint16(slot).uint53(bytes);
   });
+  assert(featureLevel >= LAYERS_LEVEL || records.directory.size === 0, 'earlier releases can open the checkpoint');
+  if (featureLevel < LAYERS_LEVEL) return;
+  writeLayers(writer, records);
+  const counted = matching?.filter.text === eviction.filter.text ? matching : { end: 0, bytes: 0 };
+  writer.uint53(counted.end).float64(counted.bytes);
 }
 
-function readDatabase(reader: ByteReader): DatabaseRoots {
-  const [records, deadlines, fieldDeadlines] = [readRoot(reader), readRoot(reader), readRoot(reader)];
+function readDatabase(reader: ByteReader, { featureLevel, eviction }: Keyspace): DatabaseRoots {
+  const [top, deadlines, fieldDeadlines] = [readRoot(reader), readRoot(reader), readRoot(reader)];
   const tombstones = { young: readRoot(reader), old: readRoot(reader), floor: reader.uint53() };
   const slotBytes = new Float64Array(SLOTS);
   for (let left = reader.uint32(); left > 0; left -= 1) slotBytes[reader.uint16()] = reader.uint53();
   const dataBytes = slotBytes.reduce((sum, bytes) => sum + bytes, 0);
-  return { records, deadlines, fieldDeadlines, tombstones, dataBytes, slotBytes, matching: null };
+  const records = featureLevel < LAYERS_LEVEL ? rootWithoutLayers(top) : readLayers(reader, top);
+  const matching =
+    featureLevel < LAYERS_LEVEL ? null : { filter: eviction.filter, end: reader.uint53(), bytes: reader.float64() };
+  return { records, deadlines, fieldDeadlines, tombstones, dataBytes, slotBytes, matching };
 }
 
 function writeReference(writer: ByteWriter, { number, stamp }: Reference): ByteWriter {

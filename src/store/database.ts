@@ -2,23 +2,30 @@
 import { copyBytes } from '../base/bytes.ts';
 import { ALL_SLOTS, SLOTS } from '../base/slots.ts';
 import type { SlotRange } from '../base/slots.ts';
-import { Cursor, placesFrom } from '../pages/cursor.ts';
 import type { Pages } from '../pages/pages.ts';
 import { INTEGER_BYTES, writeInteger } from '../pages/record.ts';
 import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
 import type { TreeRoot } from '../pages/tree.ts';
-import { Deadlines, SWEEP_LISTED_MS, UNDONE_BY_RECORD } from './deadlines.ts';
+import { Deadlines, SWEEP_LISTED_MS } from './deadlines.ts';
 import { Entry, entryBytes, HAS_DEADLINE } from './entry.ts';
 import type { KeyRecord } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
 import type { KeyCursor } from './key-cursor.ts';
-import type { Pace } from './pace.ts';
 import { NO_TOMBSTONES, Tombstones } from './tombstones.ts';
 import type { TombstoneRoots } from './tombstones.ts';
 import type { ScanBudget } from './walk.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
+import { isComplete, countMore } from '../layers/tally.ts';
+import { EMPTY_TABLE, Table } from '../layers/table.ts';
+import type { Place } from '../pages/place.ts';
+import { KEY_RECORDS } from './record-format.ts';
+import { placesIn, skippingDamage } from '../layers/walks.ts';
+import { SORT_KEYS } from '../pages/slots.ts';
+import type { Places } from '../layers/walks.ts';
+import type { Tally } from '../layers/tally.ts';
+import type { TableRoot } from '../layers/table.ts';
 
 /** Skips the keys that don't start with `prefix`, and charges `walk` for them. */
 interface PrefixFilter {
@@ -26,9 +33,14 @@ interface PrefixFilter {
   readonly walk: ScanBudget;
 }
 
+/** The bytes of the keys that a filter matches. */
+export interface Matching extends Tally {
+  readonly filter: KeyFilter;
+}
+
 /** All that is needed to open a database. It never changes. */
 export interface DatabaseRoots {
-  readonly records: TreeRoot;
+  readonly records: TableRoot;
   readonly deadlines: TreeRoot;
   readonly fieldDeadlines: TreeRoot;
   readonly tombstones: TombstoneRoots;
@@ -36,11 +48,11 @@ export interface DatabaseRoots {
   /** The same for each slot; null until there is a key. */
   readonly slotBytes: Float64Array | null;
   /** The same for the keys that the last filter matches. */
-  readonly matching: { readonly filter: KeyFilter; readonly bytes: number } | null;
+  readonly matching: Readonly<Matching> | null;
 }
 
 const EMPTY: DatabaseRoots = {
-  ...{ records: EMPTY_ROOT, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
+  ...{ records: EMPTY_TABLE, deadlines: EMPTY_ROOT, fieldDeadlines: EMPTY_ROOT, tombstones: NO_TOMBSTONES },
   ...{ dataBytes: 0, slotBytes: null, matching: null },
 };
 
@@ -57,7 +69,7 @@ function bytesIfMatching(entry: Entry, filter: KeyFilter): number {
 
 export class Database {
   readonly number: number;
-  readonly records: Tree;
+  readonly records: Table;
   readonly deadlines: Deadlines;
   /** The hashes whose fields have deadlines, by the earliest one; then the sorted sets that need a sweep. */
   readonly fieldDeadlines: Deadlines;
@@ -69,11 +81,11 @@ export class Database {
   #slotBytes: Float64Array | null;
   /** Whether `roots` has handed out that array, so that a change needs a copy. */
   #sharesSlotBytes = true;
-  #matching: { readonly filter: KeyFilter; bytes: number } | null;
+  #matching: Matching | null;
 
   constructor(number: number, pages: Pages, roots = EMPTY) {
     this.number = number;
-    this.records = new Tree(pages, UNDONE_BY_RECORD, roots.records);
+    this.records = new Table(pages, KEY_RECORDS, roots.records);
     this.deadlines = new Deadlines(pages, roots.deadlines);
     this.fieldDeadlines = new Deadlines(pages, roots.fieldDeadlines);
     this.tombstones = new Tombstones(pages, roots.tombstones);
@@ -96,12 +108,12 @@ export class Database {
   }
 
   get trees(): readonly Tree[] {
-    return [this.records, this.deadlines.tree, this.fieldDeadlines.tree, ...this.tombstones.trees];
+    return [...this.records.trees, this.deadlines.tree, this.fieldDeadlines.tree, ...this.tombstones.trees];
   }
 
   /** Whether the database is indistinguishable from a new one. */
   get isUnused(): boolean {
-    return this.records.size === 0 && this.tombstones.isEmpty;
+    return !this.records.hasPages && this.tombstones.isEmpty;
   }
 
   /**
@@ -110,12 +122,11 @@ export class Database {
    */
   replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): number {
     const { records, dataBytes } = this;
-    const place = records.locateAgain(key.position, key.bytes);
-    if (after) {
-      const length = after.end - after.payloadStart;
-      const { bytes, payloadStart } = records.put(after.tag, length, after.references);
-      copyBytes(after.bytes, after.payloadStart, bytes, payloadStart, length);
-    } else if (place) records.remove();
+    const name = { position: key.position, keyBytes: key.bytes, keyStart: 0, keyEnd: key.bytes.length };
+    if (!after) records.remove(name);
+    // Only an undo brings such a record, and nothing has cooled since it was read (rule S34).
+    else if (after.lacksPages) records.uncover(name);
+    else records.putRecord(name, after);
     const [beforeMs, afterMs] = [before?.deadlineMs ?? null, after?.deadlineMs ?? null];
     if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);
     if (after) this.#account(key, entryBytes(key.bytes.length, after.length, afterMs !== null), afterMs !== null);
@@ -134,7 +145,7 @@ export class Database {
     const lengthBefore = key.valueEnd - key.valueStart;
     const hasDeadline = deadlineMs !== null;
     const valueAt = hasDeadline ? 2 * INTEGER_BYTES : INTEGER_BYTES;
-    const { bytes: page, payloadStart } = this.records.put(hasDeadline ? HAS_DEADLINE : 0, valueAt + length);
+    const { bytes: page, payloadStart } = this.records.put(key, hasDeadline ? HAS_DEADLINE : 0, valueAt + length);
     writeInteger(page, payloadStart, revision);
     if (hasDeadline) writeInteger(page, payloadStart + INTEGER_BYTES, deadlineMs);
     copyBytes(value, start, page, payloadStart + valueAt, length);
@@ -149,7 +160,8 @@ export class Database {
 
   /** @param bytes negative if the key has become smaller */
   #account(key: Key | KeyCursor, bytes: number, hasDeadline: boolean): void {
-    if (this.#matching?.filter.matches(key, hasDeadline)) this.#matching.bytes += bytes;
+    if (this.#matching && key.position < this.#matching.end && this.#matching.filter.matches(key, hasDeadline))
+      this.#matching.bytes += bytes;
     this.#add(key, bytes);
   }
 
@@ -167,65 +179,75 @@ export class Database {
     [this.dataBytes, this.#slotBytes, this.#matching] = [0, null, null];
   }
 
-  /** The first call with a filter looks at every key. Later ones take constant time. */
-  bytesMatching(filter: KeyFilter, pace: Pace): number {
+  /** It reads no pages. Until `countMatching` has seen all keys, it is an estimate from those so far, or all data if there are none. */
+  bytesMatching(filter: KeyFilter): number {
     if (filter.matchesAll) return this.dataBytes;
-    if (this.#matching?.filter.text === filter.text) return this.#matching.bytes;
-    pace.count(this.records.size >>> 3);
-    let bytes = 0;
-    // Keys in damaged pages can't be evicted.
-    for (const cursor = new Cursor(this.records, 0); cursor.rank < this.records.size;)
-      bytes += unlessDamaged(0, () => (cursor.next() ? bytesIfMatching(new Entry(cursor, this.records.pages), filter) : 0));
-    this.#matching = { filter, bytes };
-    return bytes;
+    const matching = this.#matchingFor(filter);
+    if (isComplete(matching)) return Math.max(0, matching.bytes);
+    const slots = matching.end / positionOfSlot(1);
+    let seenBytes = (slots % 1) * this.bytesIn(Math.floor(slots));
+    for (let slot = 0; slot + 1 <= slots; slot += 1) seenBytes += this.bytesIn(slot);
+    return Math.round(this.dataBytes * (seenBytes > 0 ? Math.min(1, matching.bytes / seenBytes) : 1));
+  }
+
+  hasCounted(filter: KeyFilter): boolean {
+    return filter.matchesAll || isComplete(this.#matchingFor(filter));
+  }
+
+  /** Looks at about this many more keys. It can run as an attempt. Keys in damaged pages can't be evicted, so they don't count. */
+  countMatching(filter: KeyFilter, count: number): void {
+    const [matching, { records }] = [this.#matchingFor(filter), this];
+    const weigh = (place: Place): number => unlessDamaged(0, () => bytesIfMatching(new Entry(place, records.pages), filter));
+    countMore(
+      matching,
+      skippingDamage(matching.end, (order) => placesIn(records, order)),
+      count,
+      weigh,
+    );
+  }
+
+  #matchingFor(filter: KeyFilter): Matching {
+    if (this.#matching?.filter.text === filter.text) return this.#matching;
+    return (this.#matching = { filter, bytes: 0, end: this.records.size === 0 ? SORT_KEYS : 0 });
   }
 
   bytesIn(slot: number): number {
     return this.#slotBytes?.[slot] ?? 0;
   }
 
-  /** The number of keys before this slot. */
-  rankOfSlot(slot: number): number {
-    return slot === SLOTS ? this.records.size : slot === 0 ? 0 : this.records.rankOf(positionOfSlot(slot));
-  }
-
   /** The number of keys in these slots, including expired ones. */
   keysIn(slots: readonly SlotRange[]): number {
-    return slots.reduce((sum, { first, last }) => sum + this.rankOfSlot(last + 1) - this.rankOfSlot(first), 0);
+    return slots.reduce((sum, { first, last }) => sum + this.records.countIn(first, last), 0);
   }
 
   /** All keys, including expired ones. */
   *entries(): Generator<Entry, void, undefined> {
-    for (const place of placesFrom(this.records, 0)) yield new Entry(place, this.records.pages);
+    for (const place of placesIn(this.records)) yield new Entry(place, this.records.pages);
   }
 
-  /** Records in order, starting at a position; with `slots`, only those in them. Each is valid until the next use of the pages. */
-  *recordsFrom(
-    position: number,
-    slots: readonly SlotRange[] = [ALL_SLOTS],
-    filter?: PrefixFilter,
-  ): Generator<Cursor, void, undefined> {
+  /** Records in order, starting at a position; with `slots`, only those in them. Each is valid until the pages are used for anything but its key. */
+  *recordsFrom(position: number, slots: readonly SlotRange[] = [ALL_SLOTS], filter?: PrefixFilter): Places {
     for (const { first, last } of slots) {
       const end = positionOfSlot(last + 1);
       if (position >= end) continue;
-      const cursor = new Cursor(this.records, this.records.rankOf(Math.max(position, positionOfSlot(first))));
-      while (cursor.next() && cursor.order < end) {
-        const common = filter ? this.#commonBytes(cursor, filter.prefix) : 0;
+      for (const found of placesIn(this.records, Math.max(position, positionOfSlot(first)), end - 1)) {
+        // Reading a long key uses the pages.
+        const place = found.hasLongKey ? found.copy() : found;
+        const common = filter ? this.#commonBytes(place, filter.prefix) : 0;
         // The budget ends at a key, never at a page, because pages differ between members.
         if (filter && !(common === filter.prefix.length ? filter.walk.canContinue : filter.walk.skip(common))) return;
-        if (!filter || common === filter.prefix.length) yield cursor;
+        if (!filter || common === filter.prefix.length) yield place;
       }
     }
   }
 
   /** The number of bytes at the start of a key that equal those of `prefix`. */
-  #commonBytes(cursor: Cursor, prefix: Buffer): number {
-    const { hasLongKey, keyLength } = cursor;
-    const [bytes, start] = hasLongKey ? [cursor.key(this.records.pages), 0] : [cursor.bytes, cursor.keyStart];
+  #commonBytes(place: Place, prefix: Buffer): number {
+    const { hasLongKey, keyLength } = place;
+    const [bytes, start] = hasLongKey ? [place.key(this.records.pages), 0] : [place.bytes, place.keyStart];
     const length = Math.min(keyLength, prefix.length);
     let common = 0;
     while (common < length && bytes[start + common] === prefix[common]) common += 1;
-    if (hasLongKey) cursor.moveTo(cursor.rank);
     return common;
   }
 }

@@ -1,13 +1,13 @@
 /** The databases of a keyspace, and the changes that concern a whole one. Each such change returns its inverse. */
 import { assert } from '../base/assert.ts';
 import { DATABASES_MAX } from '../base/databases.ts';
-import { placesFrom } from '../pages/cursor.ts';
 import type { Pages } from '../pages/pages.ts';
 import { Database } from './database.ts';
 import type { DatabaseRoots } from './database.ts';
 import { FLUSH_TOMBSTONES_MAX } from './limits.ts';
 import { Tombstones } from './tombstones.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
+import { placesIn } from '../layers/walks.ts';
 
 /** It may run on the databases of a fork. */
 export type DatabasesInverse = (databases: Databases) => void;
@@ -43,6 +43,7 @@ export class Databases {
   open(number: number, roots?: DatabaseRoots): void {
     const database = new Database(number, this.#pages, roots);
     this.dataBytes += database.dataBytes - this.at(number).dataBytes;
+    this.at(number).records.abandon();
     this.all[number] = database;
   }
 
@@ -65,7 +66,7 @@ export class Databases {
     const database = this.at(number);
     const { records, tombstones, roots } = database;
     const markEach = (): boolean => {
-      for (const { order } of placesFrom(records, 0)) tombstones.add(order, revision);
+      for (const { order } of placesIn(records)) tombstones.add(order, revision);
       return true;
     };
     if (records.size > FLUSH_TOMBSTONES_MAX || !(mayDiffer ? unlessDamaged(false, markEach) : markEach()))

@@ -11,7 +11,7 @@ import { PageDamagedError } from '../pages/page-file.ts';
 import { ABANDONED } from '../pages/cache.ts';
 
 /** The undo log restores the records of keys, and with them their deadlines. */
-export const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
+const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
 
 /** A sorted set that needs a sweep is listed after the hashes whose fields expire, at a time that never comes. */
 export const SWEEP_LISTED_MS = SORT_KEYS - 1;

@@ -22,7 +22,7 @@ import { hasBytesAt } from './key.ts';
 import { COMPACT_VALUE_BYTES_MAX, VALUE_BYTES_MAX } from './limits.ts';
 import { Packed } from './packed.ts';
 import type { ReplyMemory } from './reply-memory.ts';
-import { LargeValue, valueBytes } from './value.ts';
+import { blobLengthOf, LargeValue, valueBytes } from './value.ts';
 import type { StringValue, Value } from './value.ts';
 import { hasPackedDeadlines } from './values/field-deadlines.ts';
 
@@ -36,7 +36,7 @@ export const HAS_TREES = 4;
 const HASH = 1;
 
 /** The serial, and the earliest deadline of a field plus one. */
-const FACTS_BYTES = 2 * INTEGER_BYTES;
+export const FACTS_BYTES = 2 * INTEGER_BYTES;
 /** The size and the weight of each tree follow the collection's header, and their roots end the record. */
 const TOTALS_BYTES = 2 * INTEGER_BYTES;
 
@@ -112,6 +112,11 @@ export class KeyRecord {
     return (this.tag & HAS_TREES) !== 0;
   }
 
+  /** See `LargeValue.lacksPages`. */
+  get lacksPages(): boolean {
+    return (this.tag & IS_LARGE) !== 0 && this.references === 0 && blobLengthOf(this.length) > 0;
+  }
+
   /** Stays the same while the trees of a collection change, or while a long string doesn't. 0 for a short value. */
   get serial(): number {
     return this.isShort ? 0 : readInteger(this.bytes, this.valueStart);
@@ -175,6 +180,11 @@ export class KeyRecord {
     const reference = this.#referenceAt(at);
     return new ElementTree(pages, { number: numberAt(bytes, reference), stamp: stampAt(bytes, reference), size, weight });
   }
+}
+
+/** It is valid as long as the place is. */
+export function recordAt({ tag, bytes, payloadStart, end, references }: Place): KeyRecord {
+  return new KeyRecord(tag, bytes, payloadStart, end, references);
 }
 
 /** Gives each collection with trees one handle for the whole command. */

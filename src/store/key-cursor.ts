@@ -2,11 +2,11 @@
 import { present } from '../base/assert.ts';
 import type { Place } from '../pages/place.ts';
 import { INTEGER_BYTES, readInteger } from '../pages/record.ts';
-import type { Tree } from '../pages/tree.ts';
 import type { ValueType } from './collections.ts';
 import { Entry, HAS_DEADLINE, HAS_TREES, IS_LARGE, storedFieldDeadlineAt, typeOfTag, valueOffsetOf } from './entry.ts';
 import { hasBytesAt } from './key.ts';
 import { hasPackedDeadlines } from './values/field-deadlines.ts';
+import type { Table } from '../layers/table.ts';
 
 /** Longer keys are only handled as objects. */
 export const CURSOR_KEY_BYTES_MAX = 255;
@@ -31,7 +31,7 @@ export class KeyCursor {
   valueStart = 0;
   valueEnd = 0;
   #place: Place | null = null;
-  #records: Tree | null = null;
+  #records: Table | null = null;
 
   /** Null if the key doesn't exist. */
   get type(): ValueType | null {
@@ -68,7 +68,7 @@ export class KeyCursor {
     this.keyBytes = NO_BYTES;
   }
 
-  moveTo(records: Tree, database: number, position: number, key: Buffer, keyStart: number, keyEnd: number): void {
+  moveTo(records: Table, database: number, position: number, key: Buffer, keyStart: number, keyEnd: number): void {
     this.database = database;
     this.position = position;
     this.keyBytes = key;

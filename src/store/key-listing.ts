@@ -111,7 +111,7 @@ export class KeyListing implements LazyReply {
       if (place.order === end) break;
       const key = place.key(fork.pages);
       fork.pace.count(1);
-      if (this.#matches(key) && place.moveTo(place.rank) && !fork.isExpired(new Entry(place, fork.pages))) keys.push(key);
+      if (this.#matches(key) && !fork.isExpired(new Entry(place, fork.pages))) keys.push(key);
     }
     // A few matches would otherwise keep the memory of all the keys around them.
     return { keys: ownCopies(keys), next: end };

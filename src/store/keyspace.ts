@@ -45,6 +45,7 @@ import type { ScanBudget } from './walk.ts';
 import { SlotWrites } from './shard/slot-writes.ts';
 import { ANY_ROOM, EntrySpace } from './entry-space.ts';
 import { ReadAhead } from './read-ahead.ts';
+import { randomOrder } from '../layers/walks.ts';
 
 /** In entries of format 2, the state hash covers the content of values up to this length, and distinguishes these kinds of changes. */
 const HASHED_VALUE_BYTES_MAX = 64;
@@ -53,6 +54,8 @@ const ADDED = 2;
 const REMOVED = 3;
 const FLUSHED = 4;
 const SWAPPED = 5;
+
+const QUICKLY_COUNTED_KEYS_MAX = 10_000;
 
 /** A point in the open entry to which the leader can go back. */
 export interface Savepoint {
@@ -161,11 +164,27 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     return (this.#usage = this.eviction.isEnabled ? (this.#usage ?? new KeyUsage()) : null);
   }
 
-  /** The part of `dataBytes` that may be evicted. */
+  /** The part of `dataBytes` that may be evicted. A member counts it in the background, and has an estimate meanwhile. */
   get evictableBytes(): number {
-    const eviction = this.eviction;
-    const covered = eviction.isEnabled ? this.databases.filter(({ number }) => eviction.coversDatabase(number)) : [];
-    return covered.reduce((sum, database) => sum + database.bytesMatching(eviction.filter, this.pace), 0);
+    if (!this.eviction.isEnabled) return 0;
+    const isQuick = this.size <= QUICKLY_COUNTED_KEYS_MAX && this.pages.isCached;
+    if (isQuick || !this.expiry.isSliced) while (this.isCountingEvictable) this.countEvictable(Infinity);
+    return this.#evictableDatabases.reduce((sum, database) => sum + database.bytesMatching(this.eviction.filter), 0);
+  }
+
+  get isCountingEvictable(): boolean {
+    return this.#evictableDatabases.some((database) => !database.hasCounted(this.eviction.filter));
+  }
+
+  /** See `Database.countMatching`. */
+  countEvictable(count: number): void {
+    const { filter } = this.eviction;
+    this.#evictableDatabases.find((database) => !database.hasCounted(filter))?.countMatching(filter, count);
+  }
+
+  get #evictableDatabases(): readonly Database[] {
+    const { eviction } = this;
+    return eviction.isEnabled ? this.databases.filter(({ number }) => eviction.coversDatabase(number)) : [];
   }
 
   /** Call this before a command runs. */
@@ -173,7 +192,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     const { usage } = this;
     if (!usage || !definition.usesKeys) return;
     for (const key of keys)
-      if (!this.#seemsMissing(key) && this.databaseAt(key.database).records.locateAgain(key.position, key.bytes))
+      if (!this.#seemsMissing(key) && this.databaseAt(key.database).records.locate(key.position, key.bytes))
         usage.use(key, nowMs);
   }
 
@@ -385,7 +404,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     if (type === null) return true;
     for (const key of keys) {
       if (this.#seemsMissing(key)) continue;
-      const place = this.databaseAt(key.database).records.locateAgain(key.position, key.bytes);
+      const place = this.databaseAt(key.database).records.locate(key.position, key.bytes);
       if (place && typeOfTag(place.tag) !== type && this.find(key)) return false;
     }
     return true;
@@ -408,7 +427,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   /** Finds a key even if it has expired. */
   held(key: Key): Entry | undefined {
-    const place = this.databaseAt(key.database).records.locateAgain(key.position, key.bytes);
+    const place = this.databaseAt(key.database).records.locate(key.position, key.bytes);
     return place ? new Entry(place, this.pages, this.#values) : undefined;
   }
 
@@ -453,10 +472,9 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     }
   }
 
-  /** The position of a random key, chosen by `draw`; 0 if there are no keys. It doesn't depend on the pages, which differ between members. */
+  /** The position of a random key, chosen by `draw`; 0 if there are no keys. Below feature level 5, it is the same on all members. */
   positionBy(database: number, draw: number): number {
-    const { records } = this.databaseAt(database);
-    return records.locateRank(draw % Math.max(1, records.size))?.order ?? 0;
+    return randomOrder(this.databaseAt(database).records, draw);
   }
 
   /** The revision that last changed a key, whether or not the key exists. */

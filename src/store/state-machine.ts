@@ -41,11 +41,12 @@ import type { Catalog } from './catalog.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
 import type { Pages } from '../pages/pages.ts';
-import { Checkpoint, checkpointBytesMaxOf, rootsOf } from './checkpoint.ts';
+import { Checkpoint, checkpointBytesMaxOf, rootsOf, tablesOf } from './checkpoint.ts';
 import { nextToSweep } from './sweeps.ts';
 import type { Tree } from '../pages/tree.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
 import { searchEntry } from './changes/read-ahead.ts';
+import type { Table } from '../layers/table.ts';
 
 export interface KeyContent {
   readonly database: number;
@@ -217,6 +218,11 @@ export class StateMachine {
     return rootsOf(this.#keyspace);
   }
 
+  /** The same for the tables of keys. */
+  get tables(): readonly Table[] {
+    return tablesOf(this.#keyspace);
+  }
+
   get checkpointBytesMax(): number {
     return checkpointBytesMaxOf(this.#keyspace);
   }
@@ -353,6 +359,15 @@ export class StateMachine {
   /** The part of `dataBytes` that may be evicted. */
   get evictableBytes(): number {
     return this.#keyspace.evictableBytes;
+  }
+
+  get isCountingEvictable(): boolean {
+    return this.#keyspace.isCountingEvictable;
+  }
+
+  /** See `Database.countMatching`. */
+  countEvictable(count: number): void {
+    this.#keyspace.countEvictable(count);
   }
 
   /** Whether the first parts of a long entry were applied, and its last one was not. */
@@ -509,6 +524,11 @@ export class StateMachineRestorer {
 
   constructor(catalog: Catalog, pages: Pages) {
     this.#reader = new KeyspaceReader(catalog, pages);
+  }
+
+  /** See `KeyspaceReader.keyspace`. */
+  get keyspace(): Keyspace | null {
+    return this.#reader.keyspace;
   }
 
   /** @throws MalformedBytesError if the bytes are not a state, or have an unknown format version */

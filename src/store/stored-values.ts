@@ -72,7 +72,7 @@ export class StoredValues implements CollectionHandles {
     if (value instanceof LargeValue) {
       const own = isOwn ? value : value.copyInto(this.#pages, this.#onPage);
       const serial = isOwn && !value.hasPatches ? value.serial : this.#newSerial();
-      return { type, content: own.hasPatches ? own.withPatchesStored() : own, serial, fieldDeadlineMs };
+      return { type, content: own.hasPatches || own.lacksPages ? own.withPatchesStored() : own, serial, fieldDeadlineMs };
     }
     if (value.length <= COMPACT_VALUE_BYTES_MAX) return { type, content: value, serial: 0, fieldDeadlineMs };
     return { type, content: LargeValue.store(this.#pages, value), serial: this.#newSerial(), fieldDeadlineMs };

@@ -45,7 +45,7 @@ interface Pending {
 }
 
 /** How much of a value of this length is in pages. */
-function blobLengthOf(length: number): number {
+export function blobLengthOf(length: number): number {
   const rest = length % BLOB_PAGE_BYTES;
   return rest > END_BYTES_MAX ? length : length - rest;
 }
@@ -70,15 +70,17 @@ export class LargeValue {
   }
 
   /** Writes the bytes into new pages. The end still refers to them. */
-  static store(pages: Pages, bytes: Buffer): LargeValue {
+  static store(pages: Pages, bytes: Buffer, isShadowed = true): LargeValue {
     const length = blobLengthOf(bytes.length);
-    const write = { offset: 0, bytes: bytes.subarray(0, length), length, isShadowed: true };
+    const write = { offset: 0, bytes: bytes.subarray(0, length), length, isShadowed };
     return new LargeValue(pages, length === 0 ? EMPTY_BLOB : writeBlob(pages, EMPTY_BLOB, write), bytes.subarray(length));
   }
 
   /** From what `encode` has written. The end is a view of those bytes. */
   static decode(pages: Pages, bytes: Buffer, start: number, end: number, serial = 0): LargeValue {
-    const length = blobLengthOf(LargeValue.lengthAt(bytes, start));
+    const whole = LargeValue.lengthAt(bytes, start);
+    // In a layer, the record has the whole value.
+    const length = end - start - LENGTH_BYTES === whole ? 0 : blobLengthOf(whole);
     const endsAt = length === 0 ? end : end - REFERENCE_BYTES;
     const blob = length === 0 ? EMPTY_BLOB : { root: referenceAt(bytes, endsAt), length };
     return new LargeValue(pages, blob, bytes.subarray(start + LENGTH_BYTES, endsAt), serial);
@@ -115,6 +117,11 @@ export class LargeValue {
     const copy = new LargeValue(pages, blob, this.end, 0, this.length);
     copy.#pending = this.#pending;
     return copy;
+  }
+
+  /** Whether it comes from a layer, and needs pages before its record fits into a leaf. */
+  get lacksPages(): boolean {
+    return this.end.length > END_BYTES_MAX;
   }
 
   get hasPatches(): boolean {

@@ -18,6 +18,7 @@ const LAYERS = [
   'member',
   'users',
   'store disk net advisor',
+  'layers',
   'consensus lua kubernetes pages',
   'api system',
   'base',

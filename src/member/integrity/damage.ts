@@ -79,7 +79,9 @@ export class Damage {
     await this.recheck(pages);
     if (!isCheckpoint) return;
     const roots = contentParts(offlineKeyspace).flatMap(({ kind, tree }) =>
-      kind === 'keys' || kind === 'rows' ? [tree.root] : [],
+      kind === 'keys' || kind === 'rows'
+        ? ('trees' in tree ? tree.trees : [tree]).filter(({ size }) => size > 0).map(({ root }) => root)
+        : [],
     );
     const reasons = await Promise.all(roots.map((root) => pages.store.background.probe(root)));
     const [[root], [reason]] = [roots, reasons];

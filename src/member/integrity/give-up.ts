@@ -111,7 +111,7 @@ export class GiveUp {
         const loss = currentLoss(found, trial.databaseAt(found.database));
         if (!loss) return refuse('busy');
         applyLoss(trial, loss);
-        recordLoss(recorder, loss);
+        recordLoss(recorder, { ...loss, dataBytes: trial.databaseAt(loss.database).dataBytes });
       }
       const [keys, payloads] = [size - trial.size, sealEntry(trial, replica.status.term, recorder.out, Infinity)];
       const hash = trial.hash.toString();

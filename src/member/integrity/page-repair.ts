@@ -24,6 +24,7 @@ import type { OwnCatchUp } from '../snapshots/catch-up.ts';
 import { acceptSnapshot, trySnapshot } from '../snapshots/incoming.ts';
 import type { IncomingParts, IncomingSnapshot } from '../snapshots/incoming.ts';
 import type { SnapshotOffer } from '../../net/peer/frame.ts';
+import { deflateOf } from '../ports.ts';
 
 /** The answer to a request that no offer follows. No transfer has this number. */
 export const NO_SNAPSHOT = { type: 'snapshot-receipt', transfer: 0, receivedBytes: 0, state: 'refused' } as const;
@@ -99,7 +100,7 @@ async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: L
     // The start that follows needs a segment.
     const bytesMax = (await ports.disk.space()).freeBytes + pages.occupiedBytes() - config.limits.segmentBytes;
     const roomBytes = (): number => bytesMax - pages.store.usedBytes;
-    const target = { files: saved.snapshots, pages, catalog, clock: ports.clock, roomBytes };
+    const target = { files: saved.snapshots, pages, catalog, clock: ports.clock, roomBytes, deflate: deflateOf(ports) };
     return await new SnapshotFetch(parts, target, base).run(source ? 0 : DISCARDED_WAIT_MS);
   } finally {
     await pages.close();

@@ -13,6 +13,7 @@ import { StateMachine } from '../../store/state-machine.ts';
 import type { MemberPages } from '../member-pages.ts';
 import { restoreState } from './state.ts';
 import { Pages } from '../../pages/pages.ts';
+import type { LoadCooling } from '../../store/load-cooler.ts';
 
 /** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets a state must end it. */
 export type DurableSnapshot = { readonly base: LogBase } & (
@@ -30,13 +31,11 @@ export interface IncomingSnapshot {
   abandon(): Promise<void>;
 }
 
-export interface IncomingParts {
+export interface IncomingParts extends LoadCooling {
   readonly files: SnapshotFiles;
   readonly pages: Pick<MemberPages, 'store' | 'save'>;
   readonly catalog: Catalog;
   readonly clock: Clock;
-  /** What further pages may take on the disk. */
-  readonly roomBytes: () => number;
   /** Called before the pages of a stream that has filled the disk are freed. */
   readonly filledDisk?: () => void;
 }
@@ -137,7 +136,7 @@ class IncomingStream implements IncomingSnapshot {
     if (this.#isTrial) while (!(await chunks.next()).done);
     const state = this.#isTrial
       ? StateMachine.empty(catalog, new Pages(pages.store))
-      : await restoreState(chunks, clock, catalog, pages.store);
+      : await restoreState(chunks, clock, catalog, pages.store, this.#parts);
     this.#loaded = { base, state };
   }
 

@@ -56,7 +56,9 @@ export class SnapshotInstaller {
       needsReopening(false);
       return true;
     }
-    const state = isFile ? await restoreState(files.chunks(snapshot.stored), clock, catalog, pages.store) : snapshot.state;
+    const state = isFile
+      ? await restoreState(files.chunks(snapshot.stored), clock, catalog, pages.store, this.#parts)
+      : snapshot.state;
     adopt(state);
     const earlier = replica.state;
     const installed = replica.offerSnapshot({ from, leaderTerm, base, state });

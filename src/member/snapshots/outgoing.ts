@@ -10,11 +10,11 @@ import { isPageError } from '../../pages/page-file.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import { longScan } from '../../pages/long-scan.ts';
-import { scanningCursors } from '../../pages/cursor.ts';
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 import { CachedWalk } from '../../pages/cached-walk.ts';
 import { walkContent } from '../../store/content/walk.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
+import { scannedShareOf } from '../../layers/walks.ts';
 
 /** The size of the checksum at the end of a snapshot file. */
 const CHECKSUM_BYTES = 4;
@@ -135,11 +135,11 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
 }
 
 /** `dataBytes` counts short records nearly twice, so the size of a stream is estimated from its keys so far. 0 unless it is at a key. */
-function walkedShare({ pages, databases, dataBytes }: Keyspace): number {
-  const cursor = scanningCursors.get(pages);
+function walkedShare({ databases, dataBytes }: Keyspace): number {
   let bytes = 0;
   for (const database of databases) {
-    if (cursor?.tree === database.records) return (bytes + (database.dataBytes * cursor.rank) / cursor.tree.size) / dataBytes;
+    const share = scannedShareOf(database.records);
+    if (share !== null) return (bytes + database.dataBytes * share) / dataBytes;
     bytes += database.dataBytes;
   }
   return 0;

@@ -4,6 +4,8 @@ import type { Clock } from '../../base/clock.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { PageStore } from '../../pages/page-store.ts';
 import { Pages } from '../../pages/pages.ts';
+import { LoadCooler } from '../../store/load-cooler.ts';
+import type { LoadCooling } from '../../store/load-cooler.ts';
 
 /** Until V8 has compiled the code, one chunk can take 100 ms. So it is decoded in pieces, and other work runs after this time. */
 const TURN_MS_MAX = 10;
@@ -15,17 +17,23 @@ export async function restoreState(
   clock: Clock,
   catalog: Catalog,
   store: PageStore,
+  cooling: LoadCooling,
 ): Promise<StateMachine> {
   const pages = new Pages(store);
   try {
-    return await load(chunks, new StateMachineRestorer(catalog, pages), clock);
+    return await load(chunks, new StateMachineRestorer(catalog, pages), clock, new LoadCooler(cooling));
   } catch (error) {
     pages.end();
     throw error;
   }
 }
 
-async function load(chunks: AsyncIterable<Buffer>, restorer: StateMachineRestorer, clock: Clock): Promise<StateMachine> {
+async function load(
+  chunks: AsyncIterable<Buffer>,
+  restorer: StateMachineRestorer,
+  clock: Clock,
+  cooler: LoadCooler,
+): Promise<StateMachine> {
   for await (const chunk of chunks) {
     let turnStartMs = clock.monotonicMs();
     for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
@@ -35,6 +43,7 @@ async function load(chunks: AsyncIterable<Buffer>, restorer: StateMachineRestore
       }
       restorer.push(chunk.subarray(start, start + PIECE_BYTES));
     }
+    await cooler.cool(restorer.keyspace);
   }
   return restorer.finish();
 }

@@ -120,7 +120,7 @@ export class Leader implements ReplicaComponent {
   /** The round that was undone by `#postpone`. It runs again once those have ended. */
   #unfit: { readonly round: Round; readonly relief: Relief | undefined } | null = null;
   /** See `whenDrained`. */
-  #onDrained: (() => void) | null = null;
+  readonly #onDrained: (() => void)[] = [];
   /** How many more bytes may be uncommitted. */
   #roomBytes = 0;
   #replyBytes = 0;
@@ -589,7 +589,7 @@ export class Leader implements ReplicaComponent {
     this.#continueIfDrained();
     const { limits, memory, volume } = this.#parts;
     const isWaiting =
-      this.#unfit !== null || this.#onDrained !== null || this.#closed.some(({ entry, index }) => entry && index === 0);
+      this.#unfit !== null || this.#onDrained.length > 0 || this.#closed.some(({ entry, index }) => entry && index === 0);
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
     this.#roomBytes =
       isWaiting || !isLeader || !volume.mayRun() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
@@ -597,19 +597,16 @@ export class Leader implements ReplicaComponent {
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }
 
-  /** Runs some work once no entry can be undone. Operations wait meanwhile. One caller at a time. */
+  /** Runs some work once no entry can be undone. Operations wait meanwhile. */
   async whenDrained<Value>(work: () => Value): Promise<Value> {
     if (this.#replica.state.drafts.isEmpty) return work();
     this.#roomBytes = 0;
-    return new Promise((resolve) => (this.#onDrained = () => resolve(work())));
+    return new Promise((resolve) => this.#onDrained.push(() => resolve(work())));
   }
 
   #continueIfDrained(): void {
-    const onDrained = this.#onDrained;
-    if (onDrained && this.#replica.state.drafts.isEmpty) {
-      this.#onDrained = null;
-      onDrained();
-    }
+    if (this.#onDrained.length > 0 && this.#replica.state.drafts.isEmpty)
+      for (const onDrained of this.#onDrained.splice(0)) onDrained();
     const unfit = this.#unfit;
     if (!unfit || this.#closed.length > 0) return;
     this.#unfit = null;

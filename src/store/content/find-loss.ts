@@ -1,5 +1,4 @@
 /** Works out a `Loss`. What a damaged page holds can't change, so a slow walk through a fork finds all of it, apart from the final ranks. */
-import { SLOTS } from '../../base/slots.ts';
 import type { Place } from '../../pages/place.ts';
 import type { Tree } from '../../pages/tree.ts';
 import { readAtOnce } from '../../pages/walk-reads.ts';
@@ -8,9 +7,14 @@ import type { Gap, Reading } from '../../pages/walk.ts';
 import { listedMsOf } from '../database.ts';
 import type { Database } from '../database.ts';
 import { orderOf } from '../deadlines.ts';
-import { entryBytes, KeyRecord } from '../entry.ts';
-import { Key, slotAt } from '../key.ts';
+import { Key } from '../key.ts';
 import type { Listing, Loss } from './loss.ts';
+import type { Table } from '../../layers/table.ts';
+import { findCut, isLostIn } from '../../layers/cut.ts';
+import { walkRecords } from './walk.ts';
+import { INTEGER_BYTES } from '../../pages/record.ts';
+import { intervalOf } from '../../layers/checked-sources.ts';
+import { recordAt } from '../entry.ts';
 
 /** A loss is one entry, so the names in it are limited. */
 const NAME_BYTES_MAX = 2 * 1024 * 1024;
@@ -19,25 +23,20 @@ const NAME_OVERHEAD_BYTES = 12;
 /** Null if none of its trees has a gap. Damage within a value doesn't count: deleting its key ends that. */
 export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' | null> {
   const { number, records, deadlines, fieldDeadlines, tombstones } = database;
-  const readableBytes = new Float64Array(SLOTS);
-  const ofKeys = yield* gapsOf(records, (place) => {
-    const [record, slot] = [recordAt(place), slotAt(place.order)];
-    const listedBytes = listedMsOf(record) === null ? 0 : entryBytes(place.keyLength, 0, false);
-    readableBytes[slot] =
-      (readableBytes[slot] ?? 0) + entryBytes(place.keyLength, record.length, record.deadlineMs !== null) + listedBytes;
-  });
-  const [ranges, listings, unlistedKeys] = [[ofKeys], new Array<Listing>(), new Array<Buffer>()];
-  let nameBytes = 0;
+  const ofKeys = yield* gapsOf(records, () => undefined);
+  const keys = findCut(records, ofKeys.map(intervalOf));
+  const [ranges, listings, unlistedKeys] = [new Array<Gap[]>(), new Array<Listing>(), new Array<Buffer>()];
+  let nameBytes = keys.kept.size * INTEGER_BYTES;
   const fits = (keyLength: number): boolean => (nameBytes += keyLength + NAME_OVERHEAD_BYTES) <= NAME_BYTES_MAX;
   for (const { tree } of [deadlines, fieldDeadlines]) {
     ranges.push(
       yield* gapsOf(tree, (place) => {
         const listing = { isOfFields: tree !== deadlines.tree, order: place.order, key: place.key(tree.pages) };
-        if (mayHold(ofKeys, new Key(listing.key, number).position) && fits(listing.key.length)) listings.push(listing);
+        if (isLostIn(keys, new Key(listing.key, number).position) && fits(listing.key.length)) listings.push(listing);
       }),
     );
   }
-  const [, ofDeadlines = [], ofFields = []] = ranges;
+  const [ofDeadlines = [], ofFields = []] = ranges;
   if (ofDeadlines.length + ofFields.length > 0) {
     yield* gapsOf(records, (place) => {
       const record = recordAt(place);
@@ -45,21 +44,19 @@ export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' |
       if (isUnlisted && fits(place.keyLength)) unlistedKeys.push(place.key(records.pages));
     });
   }
-  let gapCount = ranges.flat().length;
+  let gapCount = ofKeys.length + ranges.flat().length;
   for (const tree of tombstones.trees) gapCount += (yield* gapsOf(tree, () => undefined)).length;
   if (gapCount === 0) return null;
-  const lost = Array.from(readableBytes, (bytes, slot) => [slot, database.bytesIn(slot) - bytes] as const).filter(
-    ([, bytes]) => bytes > 0,
-  );
-  return nameBytes > NAME_BYTES_MAX
-    ? 'too-large'
-    : { database: number, ranges, slotBytes: new Map(lost), listings, unlistedKeys };
+  return nameBytes > NAME_BYTES_MAX ? 'too-large' : { database: number, keys, ranges, dataBytes: null, listings, unlistedKeys };
 }
 
-/** With the ranks that its gaps have now; null if one of them is gone. */
-export function currentLoss(loss: Loss<Gap>, { trees }: Database): Loss<Gap> | null {
+/** With the keys that are readable now, and the ranks that its gaps have now; null if one of those is gone. */
+export function currentLoss(loss: Loss<Gap>, { records, deadlines, fieldDeadlines }: Database): Loss<Gap> | null {
+  const trees = [deadlines.tree, fieldDeadlines.tree];
   const ranges = loss.ranges.map((gaps, at) => gaps.flatMap((gap) => (trees[at] ? sameGapsIn(trees[at], gap) : [])));
-  return ranges.flat().length === loss.ranges.flat().length ? { ...loss, ranges } : null;
+  return ranges.flat().length === loss.ranges.flat().length
+    ? { ...loss, ranges, keys: findCut(records, loss.keys.intervals) }
+    : null;
 }
 
 function sameGapsIn(tree: Tree, { from, page }: Gap): readonly Gap[] {
@@ -74,9 +71,9 @@ function sameGapsIn(tree: Tree, { from, page }: Gap): readonly Gap[] {
   return found;
 }
 
-function* gapsOf(tree: Tree, visit: (place: Place) => void): Reading<Gap[]> {
+function* gapsOf(tree: Tree | Table, visit: (place: Place) => void): Reading<Gap[]> {
   const gaps: Gap[] = [];
-  yield* walkTree(tree, TREE_START, {
+  yield* walkRecords(tree, TREE_START, {
     gap: (gap) => gaps.push(gap),
     record: (place) => {
       visit(place);
@@ -88,8 +85,4 @@ function* gapsOf(tree: Tree, visit: (place: Place) => void): Reading<Gap[]> {
 
 function mayHold(gaps: readonly Gap[], order: number | null): boolean {
   return order !== null && gaps.some(({ from, to }) => from.order <= orderOf(order) && orderOf(order) <= (to?.order ?? Infinity));
-}
-
-function recordAt({ tag, bytes, payloadStart, end, references }: Place): KeyRecord {
-  return new KeyRecord(tag, bytes, payloadStart, end, references);
 }

@@ -1,18 +1,19 @@
 /** The change that gives up what damaged pages of a database held (rule S32). It reads none of them, and has the same effect on intact members. */
 import { MalformedBytesError } from '../../base/bytes.ts';
-import { Tree } from '../../pages/tree.ts';
-import type { TreeRoot } from '../../pages/tree.ts';
 import type { ChangeReader } from '../changes/bytes.ts';
 import { CHANGE } from '../changes/kinds.ts';
 import type { ChangeRecorder } from '../changes/recorder.ts';
 import { listedMsOf } from '../database.ts';
 import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
-
-export interface Ranks {
-  readonly rank: number;
-  readonly count: number;
-}
+import type { Cut } from '../../layers/cut.ts';
+import { PageDamagedError } from '../../pages/page-file.ts';
+import type { Ranks } from '../../pages/remove-ranks.ts';
+import { applyCut } from '../../layers/cut.ts';
+import { removeRanks } from '../../pages/remove-ranks.ts';
+import { entryBytes, recordAt } from '../entry.ts';
+import { SLOTS } from '../../base/slots.ts';
+import { present } from '../../base/assert.ts';
 
 /** A record among the deadlines of keys, or of fields. */
 export interface Listing {
@@ -23,17 +24,18 @@ export interface Listing {
 
 export interface Loss<Range extends Ranks = Ranks> {
   readonly database: number;
-  /** Among the keys, their deadlines, and those of fields, each in ascending order. */
+  readonly keys: Cut;
+  /** Among the deadlines of keys, and those of fields, each in ascending order. A standby may list fewer sweeps. */
   readonly ranges: readonly (readonly Range[])[];
-  /** What the lost keys have counted for, by slot. */
-  readonly slotBytes: ReadonlyMap<number, number>;
+  /** What the database has afterwards. It differs on a member that has other damage among these keys. Null until it is known. */
+  readonly dataBytes: number | null;
   /** These are removed if their keys are gone. */
   readonly listings: readonly Listing[];
   /** These are listed again if they still exist. */
   readonly unlistedKeys: readonly Buffer[];
 }
 
-export function recordLoss(recorder: ChangeRecorder, { database, ranges, slotBytes, listings, unlistedKeys }: Loss): void {
+export function recordLoss(recorder: ChangeRecorder, { database, keys, ranges, dataBytes, listings, unlistedKeys }: Loss): void {
   const { out } = recorder;
   const list = <Item>(items: readonly Item[], fieldsOf: (item: Item) => readonly (number | Buffer)[]): void => {
     for (const field of [items.length, ...items.flatMap(fieldsOf)]) {
@@ -43,7 +45,9 @@ export function recordLoss(recorder: ChangeRecorder, { database, ranges, slotByt
   };
   recorder.record(CHANGE.giveUp, database);
   for (const ofTree of ranges) list(ofTree, ({ rank, count }) => [rank, count]);
-  list([...slotBytes], (pair) => pair);
+  list(keys.intervals, ({ first, last }) => [first, last]);
+  list([...keys.kept], (order) => [order]);
+  out.number(present(dataBytes, 'a loss is tried before it is recorded'));
   list(listings, ({ isOfFields, order, key }) => [Number(isOfFields), order, key]);
   list(unlistedKeys, (key) => [key]);
 }
@@ -52,8 +56,12 @@ export function readLoss(database: number, reader: ChangeReader): Loss {
   const list = <Item>(read: () => Item): Item[] => Array.from({ length: reader.number() }, read);
   return {
     database,
-    ranges: Array.from({ length: 3 }, () => list(() => ({ rank: reader.number(), count: reader.number() }))),
-    slotBytes: new Map(list(() => [reader.number(), reader.number()] as const)),
+    ranges: Array.from({ length: 2 }, () => list(() => ({ rank: reader.number(), count: reader.number() }))),
+    keys: {
+      intervals: list(() => ({ first: reader.number(), last: reader.number() })),
+      kept: new Set(list(() => reader.number())),
+    },
+    dataBytes: reader.number(),
     listings: list(() => ({ isOfFields: reader.number() === 1, order: reader.number(), key: reader.bytes() })),
     unlistedKeys: list(() => reader.bytes()),
   };
@@ -65,20 +73,10 @@ export function applyLoss(keyspace: Keyspace, loss: Loss): void {
   if (keyspace.pages.journal) throw new MalformedBytesError('keys were given up, whose names are unknown');
   const { database, ranges } = loss;
   keyspace.databaseAt(database).tombstones.raiseFloor(keyspace.revision);
-  const { roots } = keyspace.databaseAt(database);
-  if (keyspace.mayLack || ranges[0]?.some(({ rank, count }) => rank + count > roots.records.size))
-    throw new MalformedBytesError('a change gives up keys that do not exist');
-  const slotBytes = roots.slotBytes?.map((bytes, slot) => Math.max(0, bytes - (loss.slotBytes.get(slot) ?? 0))) ?? null;
-  keyspace.openDatabase(database, {
-    records: without(keyspace, roots.records, ranges[0]),
-    deadlines: without(keyspace, roots.deadlines, ranges[1]),
-    fieldDeadlines: without(keyspace, roots.fieldDeadlines, ranges[2]),
-    tombstones: roots.tombstones,
-    dataBytes: slotBytes?.reduce((sum, bytes) => sum + bytes, 0) ?? 0,
-    slotBytes,
-    matching: null,
-  });
+  if (keyspace.mayLack) throw new MalformedBytesError('a change gives up keys that do not exist');
+  cutKeys(keyspace, loss);
   const { deadlines, fieldDeadlines } = keyspace.databaseAt(database);
+  for (const [at, { tree }] of [deadlines, fieldDeadlines].entries()) removeRanks(tree, ranges[at] ?? []);
   for (const { isOfFields, order, key } of loss.listings) {
     keyspace.pace.count(1);
     if (!keyspace.held(new Key(key, database))) (isOfFields ? fieldDeadlines : deadlines).move(order, null, key);
@@ -93,16 +91,20 @@ export function applyLoss(keyspace: Keyspace, loss: Loss): void {
   keyspace.changedKeys?.addAll();
 }
 
-function without({ pages }: Keyspace, root: TreeRoot, ranges: readonly Ranks[] = []): TreeRoot {
-  const tree = new Tree(pages, { isShadowed: true, weigh: null }, root);
-  removeRanges(tree, ranges);
-  return tree.root;
-}
-
-/** A range may reach beyond the end, because a standby may list fewer sweeps. */
-export function removeRanges(tree: Tree, ranges: readonly Ranks[]): void {
-  for (const { rank, count } of ranges.toReversed()) {
-    if (rank === 0 && count >= tree.size) tree.clear();
-    else if (rank < tree.size) tree.removeRange(rank, Math.min(count, tree.size - rank));
-  }
+function cutKeys(keyspace: Keyspace, loss: Loss): void {
+  const database = keyspace.databaseAt(loss.database);
+  const slotBytes = database.roots.slotBytes?.slice() ?? new Float64Array(SLOTS);
+  const bad = applyCut(database.records, loss.keys, (slot, places) => {
+    let bytes = 0;
+    for (const place of places) {
+      const record = recordAt(place);
+      bytes += entryBytes(place.keyLength, record.length, record.deadlineMs !== null);
+      if (listedMsOf(record) !== null) bytes += entryBytes(place.keyLength, 0, false);
+      keyspace.pace.count(1);
+    }
+    slotBytes[slot] = bytes;
+  });
+  const dataBytes = slotBytes.reduce((sum, bytes) => sum + bytes, 0);
+  if (bad && dataBytes !== (loss.dataBytes ?? dataBytes)) throw new PageDamagedError(bad.page.number, bad.page.stamp, bad.reason);
+  keyspace.openDatabase(loss.database, { ...database.roots, dataBytes, slotBytes, matching: null });
 }

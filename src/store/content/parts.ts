@@ -1,8 +1,8 @@
 /** The trees of a keyspace, in the order in which its content is walked. */
 import type { Tree } from '../../pages/tree.ts';
 import type { Keyspace } from '../keyspace.ts';
+import type { Table } from '../../layers/table.ts';
 
-/** In the order of `Database.trees`. */
 const DATABASE_KINDS = ['keys', 'deadlines', 'field deadlines', 'young tombstones', 'old tombstones'] as const;
 
 export interface ContentPart {
@@ -13,15 +13,18 @@ export interface ContentPart {
   readonly kind: (typeof DATABASE_KINDS)[number] | 'rows';
   /** Null for rows. */
   readonly database: number | null;
-  readonly tree: Tree;
+  readonly tree: Tree | Table;
 }
 
-/** Those that aren't empty. They are valid until the keyspace changes. */
+/** Those that aren't empty. A table may still have pages after its last key was deleted, so it counts while there are tombstones. They are valid until the keyspace changes. */
 export function contentParts({ allDatabases, spaces }: Keyspace): readonly ContentPart[] {
-  const ofDatabases = allDatabases.flatMap(({ number, trees }) =>
+  const ofDatabases = allDatabases.flatMap(({ number, records, deadlines, fieldDeadlines, tombstones }) =>
     DATABASE_KINDS.flatMap((kind, at): ContentPart[] => {
-      const [tree, id] = [trees[at], `database/${String(number).padStart(3, '0')}/${at}`];
-      return tree && tree.size > 0 ? [{ id, name: `the ${kind} of database ${number}`, kind, database: number, tree }] : [];
+      const tree = [records, deadlines.tree, fieldDeadlines.tree, ...tombstones.trees][at];
+      const id = `database/${String(number).padStart(3, '0')}/${at}`;
+      return tree && (tree.size > 0 || (tree === records && !tombstones.isEmpty))
+        ? [{ id, name: `the ${kind} of database ${number}`, kind, database: number, tree }]
+        : [];
     }),
   );
   const tables = spaces.stored().map(({ space, name, tree }): ContentPart => {
@@ -37,6 +40,6 @@ export function contentParts({ allDatabases, spaces }: Keyspace): readonly Conte
 }
 
 /** The others depend on the history, which a standby or a restore doesn't share. */
-export function isDigested({ kind }: ContentPart): boolean {
-  return kind === 'keys' || kind === 'deadlines' || kind === 'rows';
+export function isDigested({ kind, tree }: ContentPart): boolean {
+  return tree.size > 0 && (kind === 'keys' || kind === 'deadlines' || kind === 'rows');
 }

@@ -1,22 +1,28 @@
 /** Removes what can't be read from a keyspace that no member runs, so that the rest can be saved as a snapshot. */
 import type { Keyspace } from '../keyspace.ts';
-import { applyLoss, removeRanges } from './loss.ts';
+import { applyLoss } from './loss.ts';
 import type { ContentGap } from './walk.ts';
+import { findCut } from '../../layers/cut.ts';
+import { intervalOf } from '../../layers/checked-sources.ts';
+import { removeRanks } from '../../pages/remove-ranks.ts';
 
 /**
- * Afterwards, the keyspace lists no deadlines, and counts its bytes wrongly. A snapshot has neither.
+ * Afterwards, the keyspace lists no deadlines. A snapshot has no such list.
  *
  * @param gaps all that a walk has found
  */
 export function cutOut(keyspace: Keyspace, gaps: readonly ContentGap[]): void {
   const everything = [{ rank: 0, count: Infinity }];
-  for (const { number: database } of keyspace.databases) {
+  for (const { number: database, records } of keyspace.databases) {
     const own = gaps.filter(({ part }) => part.database === database);
-    const ranges = [own.filter(({ part }) => part.kind === 'keys'), everything, everything];
-    if (own.length > 0) applyLoss(keyspace, { database, ranges, slotBytes: new Map(), listings: [], unlistedKeys: [] });
+    const ofKeys = own.filter(({ part }) => part.kind === 'keys');
+    const keys = findCut(records, ofKeys.map(intervalOf));
+    for (const { isInRecord, from } of ofKeys) if (isInRecord) keys.kept.delete(from.order);
+    if (own.length > 0)
+      applyLoss(keyspace, { database, keys, ranges: [everything, everything], dataBytes: null, listings: [], unlistedKeys: [] });
   }
   for (const { tree } of keyspace.spaces.stored())
-    removeRanges(
+    removeRanks(
       tree.records,
       gaps.filter(({ part }) => part.tree === tree.records),
     );

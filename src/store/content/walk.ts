@@ -10,16 +10,21 @@ import { KEY_HEAD_BYTES, restOfKey } from '../../pages/leaf.ts';
 import type { Place } from '../../pages/place.ts';
 import { Tree } from '../../pages/tree.ts';
 import { TREE_START, walkBlob, walkTree } from '../../pages/walk.ts';
-import type { BadPage, Gap, Reading } from '../../pages/walk.ts';
+import type { BadPage, Gap, Reading, TreeMark, TreeVisitor } from '../../pages/walk.ts';
 import { Collection } from '../collection.ts';
 import { OUTSIDE } from '../element-tree.ts';
 import { KeyRecord } from '../entry.ts';
 import { finalMix, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { StateHash } from '../state-hash.ts';
-import { LargeValue } from '../value.ts';
+import { blobLengthOf, LargeValue } from '../value.ts';
 import { contentParts, isDigested } from './parts.ts';
 import type { ContentPart } from './parts.ts';
+import type { Table } from '../../layers/table.ts';
+import { LAST_ORDER } from '../../layers/layer.ts';
+import { walkTable } from '../../layers/checked-walk.ts';
+import { BLOB_PAGE_BYTES } from '../../pages/blob.ts';
+import { NO_KEY } from '../../pages/branch.ts';
 
 /** A range has about this much content. A record counts at least for the second size, which limits their number. */
 export const RANGE_BYTES = 4 * 1024 * 1024;
@@ -101,7 +106,8 @@ export function shownKey(key: Buffer): string {
 export function describeGap({ part, isInRecord, count, from, to }: ContentGap): string {
   if (isInRecord) return `${shownKey(from.key)} among ${part.name}`;
   const slots = part.kind === 'keys' ? `, in the slots from ${slotAt(from.order)} ${to ? `to ${slotAt(to.order)}` : 'on'}` : '';
-  return `${count} ${part.kind === 'rows' ? 'rows ' : ''}of ${part.name}${slots}`;
+  const isEstimate = !(part.tree instanceof Tree) && part.tree.hasLayers;
+  return `${isEstimate ? 'about ' : ''}${count} ${part.kind === 'rows' ? 'rows ' : ''}of ${part.name}${slots}`;
 }
 
 /** The whole of a short key, and the head of a long one. */
@@ -110,7 +116,7 @@ export function keyHeadOf({ bytes, keyStart, payloadStart, hasLongKey }: Place):
 }
 
 /** What a record refers to. */
-type Piece = Blob | Tree | { readonly withLeftovers: Tree };
+type Piece = Blob | Buffer | Tree | { readonly withLeftovers: Tree };
 
 class ContentWalk {
   readonly #observer: ContentObserver;
@@ -136,9 +142,9 @@ class ContentWalk {
   }
 
   /** @param part null for the tree of a collection */
-  *#tree(tree: Tree, from: Mark | null, part: ContentPart | null): Reading<Mark | null> {
+  *#tree(tree: Tree | Table, from: Mark | null, part: ContentPart | null): Reading<Mark | null> {
     const progress = { left: from?.left ?? GROWTH_FACTOR * tree.size, within: from?.within };
-    const end = yield* walkTree(tree, from ? { ...from, key: Buffer.from(from.key, 'base64') } : TREE_START, {
+    const end = yield* walkRecords(tree, from ? { ...from, key: Buffer.from(from.key, 'base64') } : TREE_START, {
       gap: (gap) => (part ? this.#onGap({ ...gap, part, isInRecord: false }) : void (this.#bad ??= gap)),
       record: (place, rank) => {
         if (place.order !== from?.order) progress.within = undefined;
@@ -162,7 +168,7 @@ class ContentWalk {
       const start = at === from?.piece ? from.mark : null;
       const mark = yield* piece instanceof Tree
         ? this.#tree(piece, start, null)
-        : 'root' in piece
+        : !('withLeftovers' in piece)
           ? this.#blob(piece, start)
           : this.#undigested(piece.withLeftovers, start);
       if (mark) return finish({ piece: at, mark });
@@ -179,19 +185,20 @@ class ContentWalk {
     return mark;
   }
 
-  *#blob(blob: Blob, from: Mark | null): Reading<Mark | null> {
-    const skip = yield* walkBlob(blob, from?.skip ?? 0, {
-      gap: (bad) => void (this.#bad ??= bad),
-      piece: (bytes) => {
-        if (this.#bytesLeft <= 0) return false;
-        this.#addBytes(bytes);
-        return true;
-      },
-    });
+  *#blob(blob: Blob | Buffer, from: Mark | null): Reading<Mark | null> {
+    const piece = (bytes: Buffer): boolean => {
+      if (this.#bytesLeft <= 0) return false;
+      this.#addBytes(bytes);
+      return true;
+    };
+    const skip =
+      'root' in blob
+        ? yield* walkBlob(blob, from?.skip ?? 0, { gap: (bad) => void (this.#bad ??= bad), piece })
+        : walkLikeBlob(blob, from?.skip ?? 0, piece);
     return skip === null ? null : { order: 0, key: '', skip, left: 0 };
   }
 
-  #addKey({ pages }: Tree, place: Place): Piece[] {
+  #addKey({ pages }: Tree | Table, place: Place): Piece[] {
     const record = new KeyRecord(place.tag, place.bytes, place.payloadStart, place.end, place.references);
     const pieces = this.#addName(place);
     this.#addNumber(record.tag >>> 4);
@@ -210,7 +217,7 @@ class ContentWalk {
     return pieces;
   }
 
-  #addElement({ pages }: Tree, place: Place): Piece[] {
+  #addElement({ pages }: Tree | Table, place: Place): Piece[] {
     const { tag, bytes, payloadStart, end } = place;
     const value = tag === OUTSIDE ? LargeValue.decode(pages, bytes, payloadStart, end) : bytes.subarray(payloadStart, end);
     return this.#addValue(value, this.#addName(place));
@@ -225,7 +232,11 @@ class ContentWalk {
 
   #addValue(value: Buffer | LargeValue, pieces: Piece[]): Piece[] {
     this.#addNumber(value.length);
-    this.#addBytes(value instanceof LargeValue ? value.end : value);
+    // A value from a layer counts like the same one in pages.
+    const pagedLength = value instanceof LargeValue && value.lacksPages ? blobLengthOf(value.length) : 0;
+    const end = value instanceof LargeValue ? value.end : value;
+    this.#addBytes(pagedLength > 0 ? end.subarray(pagedLength) : end);
+    if (pagedLength > 0) pieces.push(end.subarray(0, pagedLength));
     if (value instanceof LargeValue && value.blob.length > 0) pieces.push(value.blob);
     return pieces;
   }
@@ -256,4 +267,27 @@ class ContentWalk {
     this.#hasGap = true;
     this.#observer.gap?.(gap);
   }
+}
+
+/** The records of a table have no ranks. */
+export function walkRecords(tree: Tree | Table, from: TreeMark, visitor: TreeVisitor): Reading<TreeMark | null> {
+  if (tree instanceof Tree) return walkTree(tree, from, visitor);
+  return walkTable(tree, from, {
+    record: (place) => visitor.record(place, 0),
+    gap: ({ page, reason, count, first, last }) =>
+      visitor.gap({
+        page,
+        reason,
+        count,
+        rank: 0,
+        from: { order: first, key: NO_KEY },
+        to: last < LAST_ORDER ? { order: last + 1, key: NO_KEY } : null,
+      }),
+  });
+}
+
+function walkLikeBlob(bytes: Buffer, from: number, piece: (bytes: Buffer) => boolean): number | null {
+  for (let page = from; page * BLOB_PAGE_BYTES < bytes.length; page += 1)
+    if (!piece(bytes.subarray(page * BLOB_PAGE_BYTES, (page + 1) * BLOB_PAGE_BYTES))) return page;
+  return null;
 }

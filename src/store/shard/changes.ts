@@ -9,7 +9,7 @@ import { Collection } from '../collection.ts';
 import { collectionOf, storedValue, TYPES } from '../collections.ts';
 import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
-import { Key, slotAt, slotOf } from '../key.ts';
+import { Key, positionOfSlot, slotAt, slotOf } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { VALUE_BYTES_MAX } from '../limits.ts';
 import { NotifiedEvents } from '../notifications.ts';
@@ -18,9 +18,8 @@ import { valueBytes } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { Element } from '../element-tree.ts';
 import { KEY_BYTES_MAX } from '../format-2/limits.ts';
-import { unsharedPlaces } from '../../pages/cursor.ts';
-import type { Database } from '../database.ts';
-import { Entry } from '../entry.ts';
+import { Entry, recordAt } from '../entry.ts';
+import { possiblyChanged, removedKeys } from '../../layers/walks.ts';
 
 /** Applying a chunk of this size takes a few milliseconds. A single value may be longer. */
 export const CHUNK_BYTES = 128 * 1024;
@@ -63,11 +62,11 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
     if (!sent.has(source)) yield new ByteWriter().uint8(SCRIPT).uint8(SCRIPT_KINDS.indexOf(kind)).bytes(source);
   for (const database of new Set([...before.databases, ...now.databases].map(({ number }) => number))) {
     const [old, current] = [before.databaseAt(database), now.databaseAt(database)];
-    for (const range of slots) {
-      for (const { position, key } of unsharedEntries(old, current, range))
-        if (!current.records.locate(position, key)) yield changeOf(REMOVED, database, key);
-      for (const entry of unsharedEntries(current, old, range))
-        if (entry.revision > before.revision) yield* keyChanges(database, entry);
+    for (const { first, last } of slots) {
+      const interval = { first: positionOfSlot(first), last: positionOfSlot(last + 1) - 1 };
+      for (const key of removedKeys(old.records, current.records, interval)) yield changeOf(REMOVED, database, key);
+      for (const place of possiblyChanged(old.records, current.records, interval))
+        if (recordAt(place).revision > before.revision) yield* keyChanges(database, new Entry(place, now.pages));
     }
   }
 }
@@ -80,13 +79,6 @@ function levelCheck(slots: readonly SlotRange[]): ByteWriter {
   let tag = 0;
   while (!rangeAround(slots, slotOf(Buffer.from(String(tag))))) tag += 1;
   return changeOf(REMOVED, 0, Buffer.from(`{${tag}}`.padEnd(KEY_BYTES_MAX + 1)));
-}
-
-/** The keys in these slots, except for those in leaves that the other version of the database has, too. */
-function* unsharedEntries(database: Database, other: Database, { first, last }: SlotRange): Generator<Entry, void, undefined> {
-  const { records } = database;
-  for (const place of unsharedPlaces(records, other.records, database.rankOfSlot(first), database.rankOfSlot(last + 1)))
-    yield new Entry(place, records.pages);
 }
 
 function changeOf(kind: number, database: number, key: Buffer): ByteWriter {

@@ -97,6 +97,11 @@ export class KeyspaceReader {
     return reader;
   }
 
+  /** What has been loaded so far; null before the header. Its keys may cool between two chunks. */
+  get keyspace(): Keyspace | null {
+    return this.#keyspace;
+  }
+
   /** Of the keys and rows that are complete. */
   get dataBytes(): number {
     return this.#keyspace?.dataBytes ?? 0;

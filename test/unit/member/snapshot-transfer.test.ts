@@ -25,6 +25,7 @@ import { restoreState } from '../../../src/member/snapshots/state.ts';
 import { assert, present } from '../../../src/base/assert.ts';
 import { outgoingFile } from '../../../src/member/snapshots/outgoing.ts';
 import { acceptSnapshot } from '../../../src/member/snapshots/incoming.ts';
+import { deflateOf } from '../../../src/member/ports.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
@@ -75,14 +76,20 @@ class Stream {
     const pages = { store: memoryPages().store, save: () => Promise.reject(new Error('a file needs no checkpoint')) };
     this.receiver = new SnapshotReceiver({
       accept: (offer) =>
-        acceptSnapshot({ files: receiving, pages, catalog: CATALOG, clock: this.time, roomBytes: () => Infinity }, offer),
+        acceptSnapshot(
+          { files: receiving, pages, catalog: CATALOG, clock: this.time, deflate: deflateOf({}), roomBytes: () => Infinity },
+          offer,
+        ),
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));
       },
       received: async (snapshot, from, leaderTerm) => {
         assert('stored' in snapshot, 'a file was offered');
-        const state = await restoreState(receiving.chunks(snapshot.stored), this.time, CATALOG, memoryPages().store);
+        const state = await restoreState(receiving.chunks(snapshot.stored), this.time, CATALOG, memoryPages().store, {
+          deflate: deflateOf({}),
+          roomBytes: () => Infinity,
+        });
         this.received.push({ from, leaderTerm, base: snapshot.base, state });
         return true;
       },

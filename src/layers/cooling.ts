@@ -1,0 +1,238 @@
+/**
+ * One step of cooling: the unused records of a range leave the top, and become a new layer together with the small layers below. It is planned
+ * and installed while no change can be undone. In between, the layer is built in the background, and the table may change (rule S34).
+ */
+import { buildLayers } from './builder.ts';
+import type { Place } from '../pages/place.ts';
+import { LayerSource, ListSource, Merge, windowBytesOf } from './merge.ts';
+import type { Deflate } from './block.ts';
+import type { Bytes, Layer } from './layer.ts';
+import { bytesInBlock, DELETED, recordLike } from './block.ts';
+import { numberAt, REFERENCE_BYTES, stampAt } from '../pages/layout.ts';
+import { readBlob } from '../pages/blob.ts';
+import type { Table } from './table.ts';
+import { freeMemory } from '../base/free-memory.ts';
+import { mix } from './filter.ts';
+import { Cursor } from '../pages/cursor.ts';
+import type { NewLayer } from './builder.ts';
+import { compareKeys } from '../pages/record.ts';
+import type { Range } from './directory.ts';
+import { unlessDamaged } from '../pages/page-file.ts';
+import { tableKeyOf } from './table.ts';
+import { readPatiently } from '../pages/attempts.ts';
+import { assert } from '../base/assert.ts';
+
+/** Installing this many takes about 10 ms. */
+export const VISITED_RECORDS_MAX = 4096;
+
+export interface CoolingLimits {
+  /** A larger range splits. It is measured before compression. */
+  readonly rangeBytesMax: number;
+  /** A merge reads at most this much from the disk. */
+  readonly mergedBytesMax: number;
+  /** A range with a higher share of outdated records becomes one layer. */
+  readonly deadShareMax: number;
+  /** Which records leave the top. With `none`, they only do so in a range that is merged anyway. */
+  readonly cools: 'none' | 'unused' | 'all';
+}
+
+export class Cooling {
+  /** The first order that it doesn't cover. */
+  readonly end: number;
+  /** Whether the next step continues in the same range, and has to wait for this one. */
+  readonly isPartial: boolean;
+  visitedCount = 0;
+  /** What the top loses. */
+  warmBytes = 0;
+  readonly #table: Table;
+  readonly #generation: number;
+  readonly #limits: CoolingLimits;
+  readonly #start: number;
+  readonly #range: Range;
+  /** Copies of the records that leave the top, as it has them. */
+  readonly #leaving: Place[] = [];
+  /** The changes among them, as a layer has them, and a stand-in for each changed record that stays. */
+  readonly #records: Place[] = [];
+  readonly #standIns = new Set<Place>();
+  readonly #keptOrders: number[] = [];
+  #recordBytes = 0;
+  /** How many of the newest layers it replaces. */
+  #mergedCount: number;
+  #hiddenBytes = 0;
+  #built: readonly NewLayer[] | null = null;
+
+  /** Plans the step. It changes nothing, so it can run as an attempt. @throws PageDamagedError */
+  constructor(table: Table, start: number, limits: CoolingLimits) {
+    [this.#table, this.#generation, this.#limits, this.#start] = [table, table.generation, limits, start];
+    const range = table.directory.rangeAt(start);
+    const isWasteful = (range.layers[0]?.deadBytes ?? 0) > limits.deadShareMax * rawBytesOf(range.layers);
+    const end = Math.min(range.last + 1, table.warm.end);
+    this.end = limits.cools === 'none' && !isWasteful ? end : this.#collect(end);
+    this.isPartial = range.layers.length > 0 && this.end <= range.last;
+    this.#range = range.layers.length > 0 ? range : { ...range, last: this.end - 1 };
+    this.#mergedCount = this.#chooseMerged(isWasteful && !this.isPartial);
+  }
+
+  /** About what it writes, before compression. */
+  get rawBytes(): number {
+    return this.#recordBytes + rawBytesOf(this.#range.layers.slice(0, this.#mergedCount));
+  }
+
+  /** Returns the first order that it hasn't visited. */
+  #collect(end: number): number {
+    const table = this.#table;
+    const { top, warmth, format, pages } = table;
+    const { rangeBytesMax, cools } = this.#limits;
+    for (let [cursor, last] = [new Cursor(top, top.rankOf(this.#start)), -1]; cursor.next() && cursor.order < end;) {
+      const { order, tag, isCopy } = cursor;
+      if (order !== last && (this.visitedCount >= VISITED_RECORDS_MAX || 2 * this.#recordBytes >= rangeBytesMax)) return order;
+      last = order;
+      this.visitedCount += 1;
+      if (cursor.hasLongKey) continue;
+      const weight = table.weigh(cursor);
+      const isHot = tag !== DELETED && cools !== 'all' && warmth.isReused(order);
+      const record = weight === 0 || isHot ? null : cursor.copy();
+      const cold =
+        record && !isCopy && record.references > 0 ? unlessDamaged(null, () => format.withoutPages(record, pages)) : record;
+      if (record && cold) this.#leave(record, cold, weight);
+      else this.#keep(record ?? cursor);
+    }
+    return end;
+  }
+
+  #leave(record: Place, cold: Place, weight: number): void {
+    this.#leaving.push(record);
+    this.warmBytes += weight;
+    if (record.isCopy) return;
+    this.#records.push(cold);
+    this.#recordBytes += bytesInBlock(cold);
+  }
+
+  #keep(record: Place): void {
+    this.#keptOrders.push(record.order);
+    if (record.isCopy) return;
+    const standIn = recordLike(record, DELETED, 0);
+    this.#records.push(standIn);
+    this.#standIns.add(standIn);
+  }
+
+  /** Ranges grow at the same rate. The thresholds differ between layers, so that not all large merges come at the same time. */
+  #chooseMerged(isWasteful: boolean): number {
+    const { layers } = this.#range;
+    const { rangeBytesMax, mergedBytesMax } = this.#limits;
+    const spread = (layer: Layer | undefined): number => mix(layer?.id ?? 0, 0) / 2 ** 30;
+    let [rawBytes, readBytes, count] = [this.#recordBytes, 0, 0];
+    const isTooLarge = rawBytes > 0 && rawBytes + rawBytesOf(layers) > rangeBytesMax * (1 - spread(layers.at(-1)) / 4);
+    const takesAll = (isWasteful || isTooLarge) && layers.reduce((sum, { data }) => sum + data.length, 0) <= mergedBytesMax;
+    for (const layer of layers) {
+      readBytes += layer.data.length;
+      if (!takesAll && (readBytes > mergedBytesMax || layer.rawBytes > rawBytes * (0.5 + 1.5 * spread(layer)))) break;
+      rawBytes += layer.rawBytes;
+      count += 1;
+    }
+    return count;
+  }
+
+  /** Null if the table or the range has been replaced. The tidier may have moved the pages of its layers. */
+  #rangeNow(): Range | null {
+    const { generation, directory, pages } = this.#table;
+    const { first, last, layers } = this.#range;
+    const now = generation === this.#generation && pages.isOpen ? directory.rangeAt(first) : null;
+    return now && now.last >= last && now.layers[0]?.id === layers[0]?.id ? { ...now, last } : null;
+  }
+
+  /** Builds the new layers in memory. @throws PageDamagedError, PagesClosedError */
+  async build(deflate: Deflate): Promise<void> {
+    const { pages, top } = this.#table;
+    const merged = await this.#loadMerged();
+    this.#mergedCount = merged.length;
+    // Only a merge of all layers may drop marks. With the stand-ins, it also drops what the top has replaced.
+    const isWhole = merged.length === this.#range.layers.length;
+    const records = isWhole ? this.#records : this.#records.filter((record) => !this.#standIns.has(record));
+    const merge = new Merge(
+      pages,
+      [new ListSource(records), ...merged.map((layer) => new LayerSource(pages, layer))],
+      this.#range.last,
+    );
+    const parts = isWhole ? Math.max(1, Math.round((2 * this.rawBytes) / this.#limits.rangeBytesMax)) : 1;
+    const built = await buildLayers(merge, this.#range, {
+      dropsMarks: isWhole,
+      partBytes: parts > 1 ? this.rawBytes / parts : Infinity,
+      deflate,
+    });
+    this.#hiddenBytes = merge.hiddenBytes;
+    for (const { data } of merged) freeMemory(data);
+    await this.#read(() => {
+      if (!this.#rangeNow() || this.#leaving.length === 0) return;
+      for (const cursor = new Cursor(top, top.rankOf(this.#start)); cursor.next() && cursor.order < this.end;)
+        cursor.rank = cursor.leafEnd - 1;
+    }, false);
+    this.#built = built;
+  }
+
+  /** It stops before a layer that is damaged or gone. */
+  async #loadMerged(): Promise<Layer<Buffer>[]> {
+    const loaded: Layer<Buffer>[] = [];
+    for (const [at, layer] of this.#range.layers.slice(0, this.#mergedCount).entries()) {
+      const head = await this.#load(layer.head, () => this.#rangeNow()?.layers[at]?.head);
+      const data = await this.#load(layer.data, () => this.#rangeNow()?.layers[at]?.data);
+      if (!head || !data) break;
+      loaded.push({ ...layer, head, data });
+    }
+    return loaded;
+  }
+
+  /** It holds no pin, which would make every change copy its pages. So it looks the blob up again before each read. */
+  async #load(planned: Bytes, blobNow: () => Bytes | undefined): Promise<Buffer | null> {
+    if (planned instanceof Uint8Array) return planned;
+    const { pages } = this.#table;
+    const [bytes, pieceBytes] = [Buffer.allocUnsafeSlow(planned.length), 4 * windowBytesOf(pages)];
+    for (let start = 0; start < bytes.length; start += pieceBytes) {
+      const read = (): boolean => {
+        const blob = blobNow();
+        if (blob && 'root' in blob) readBlob(pages, blob, start, Math.min(blob.length, start + pieceBytes), bytes, start, true);
+        return blob !== undefined;
+      };
+      if (!(await this.#read(() => unlessDamaged(false, read), true))) return null;
+    }
+    return bytes;
+  }
+
+  #read<Value>(read: () => Value, isPassing: boolean): Promise<Value> {
+    const { store, cache } = this.#table.pages;
+    return readPatiently(store, () => cache.uncounted(read), isPassing, false);
+  }
+
+  /**
+   * Changes no content. It does nothing if the step is outdated, or wasn't built.
+   * @throws PageDamagedError, and the table is intact; PagesUnwritableError, and it is unusable
+   */
+  install(): void {
+    const [table, built, range] = [this.#table, this.#built, this.#rangeNow()];
+    if (!built || !range) return;
+    assert(table.pages.journal === null, 'records do not cool within an entry');
+    // A key that was deleted meanwhile may have got no mark, because no layer had it yet.
+    for (const key of this.#leaving.map(tableKeyOf)) if (!table.locateInTop(key)) table.mark(key, 0);
+    if (built.length > 0 || this.#mergedCount > 0) {
+      const isClean = this.#mergedCount === range.layers.length && !this.isPartial;
+      const freedBytes = isClean ? (this.#range.layers[0]?.deadBytes ?? 0) : this.#hiddenBytes;
+      table.onLayersChanged();
+      table.directory.replace(range, this.#mergedCount, built, Math.max(0, (range.layers[0]?.deadBytes ?? 0) - freedBytes));
+    }
+    for (const record of this.#leaving) this.#removeIfUnchanged(record);
+    for (const order of this.#keptOrders) table.warmth.forget(order);
+  }
+
+  #removeIfUnchanged(record: Place): void {
+    const [table, key, { bytes, end }] = [this.#table, tableKeyOf(record), record];
+    const now = table.locateInTop(key);
+    if (!now || compareKeys(now.bytes, now.start, now.end, bytes, 0, end) !== 0) return;
+    table.removeFromTop(key, 0);
+    for (let at = end - record.references * REFERENCE_BYTES; at < end; at += REFERENCE_BYTES)
+      table.pages.detach(numberAt(bytes, at), stampAt(bytes, at), false);
+  }
+}
+
+function rawBytesOf(layers: readonly Layer[]): number {
+  return layers.reduce((sum, { rawBytes }) => sum + rawBytes, 0);
+}

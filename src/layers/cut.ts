@@ -1,0 +1,120 @@
+/** Gives up the unreadable keys of a table. A cut names orders, so it has the same effect on an intact copy with other layers. It blocks the thread. */
+import type { BadPage, Gap } from '../pages/walk.ts';
+import { CheckedRanges, intervalOf } from './checked-sources.ts';
+import type { Place } from '../pages/place.ts';
+import { openLayers, walkMerged, walkTable } from './checked-walk.ts';
+import type { Table } from './table.ts';
+import { readAtOnce } from '../pages/walk-reads.ts';
+import { placesIn } from './walks.ts';
+import { buildAtOnce } from './builder.ts';
+import { BUCKET_ORDERS } from './table.ts';
+import type { OnGap } from './checked-sources.ts';
+import type { Ranks } from '../pages/remove-ranks.ts';
+import { NO_TOTALS } from './directory.ts';
+import { removeRanks } from '../pages/remove-ranks.ts';
+import type { Range } from './directory.ts';
+import { TREE_START, walkTree } from '../pages/walk.ts';
+import type { Places } from './walks.ts';
+import type { Interval } from './layer.ts';
+
+export interface Cut {
+  /** In ascending order, and apart from each other. */
+  readonly intervals: readonly Interval[];
+  /** The orders of the keys among them that are readable. */
+  readonly kept: ReadonlySet<number>;
+}
+
+export function isLostIn({ intervals, kept }: Cut, order: number): boolean {
+  return !kept.has(order) && intervals.some(({ first, last }) => first <= order && order <= last);
+}
+
+/** The cut for what can't be read now within these gaps. */
+export function findCut(table: Table, gaps: readonly Interval[]): Cut & { readonly kept: Set<number> } {
+  const [intervals, kept] = [new Array<{ first: number; last: number }>(), new Set<number>()];
+  for (const { first, last } of gaps.toSorted((left, right) => left.first - right.first)) {
+    const before = intervals.at(-1);
+    if (before && first <= before.last + 1) before.last = Math.max(before.last, last);
+    else intervals.push({ first, last: Math.max(first, last) });
+  }
+  for (const { first, last } of intervals) {
+    const record = ({ order }: Place): boolean => order <= last && Boolean(kept.add(order));
+    readAtOnce(table.pages, walkTable(table, { ...TREE_START, order: first }, { record, gap: () => undefined }));
+  }
+  return { intervals, kept };
+}
+
+/**
+ * Removes the lost keys from the top and from all layers, so that no older value comes back. It is never undone.
+ * @param onRecounted called for each bucket that has lost keys, with its remaining records
+ * @returns the first bad page that it has dropped. If that held further keys, the table now lacks those too
+ * @throws PageDamagedError, and the table is unusable
+ */
+export function applyCut(
+  table: Table,
+  cut: Cut,
+  onRecounted: (bucket: number, places: Iterable<Place>) => void,
+): BadPage | undefined {
+  if (cut.intervals.length === 0) return undefined;
+  const gaps: (BadPage & Interval)[] = [];
+  const { size } = table.top;
+  table.abandon();
+  for (const interval of cut.intervals) cutTop(table, cut, interval, gaps);
+  cutLayers(table, cut, gaps);
+  table.size -= size - table.top.size;
+  Object.assign(table.warm, { end: 0, bytes: 0 });
+  const buckets = new Set<number>();
+  for (const { first, last } of [...cut.intervals, ...gaps])
+    for (let bucket = Math.floor(first / BUCKET_ORDERS); bucket * BUCKET_ORDERS <= last; bucket += 1) buckets.add(bucket);
+  for (const bucket of buckets) {
+    const places = (): Places => placesIn(table, bucket * BUCKET_ORDERS, (bucket + 1) * BUCKET_ORDERS - 1);
+    let count = 0;
+    for (const walk = places(); !walk.next().done;) count += 1;
+    table.count(bucket * BUCKET_ORDERS, count - table.countIn(bucket, bucket), 0, 0);
+    onRecounted(bucket, places());
+  }
+  return gaps[0];
+}
+
+function overlap(one: Interval, other: Interval): boolean {
+  return one.first <= other.last && other.first <= one.last;
+}
+
+function cutTop({ top, pages }: Table, cut: Cut, interval: Interval, gaps: (BadPage & Interval)[]): void {
+  const lost: Ranks[] = [];
+  const record = ({ order }: Place, rank: number): boolean => {
+    if (order <= interval.last && isLostIn(cut, order)) lost.push({ rank, count: 1 });
+    return order <= interval.last;
+  };
+  const gap = (found: Gap): void => {
+    if (!overlap(intervalOf(found), interval)) return;
+    lost.push(found);
+    gaps.push({ ...found, ...intervalOf(found) });
+  };
+  readAtOnce(pages, walkTree(top, { ...TREE_START, order: interval.first }, { record, gap }));
+  removeRanks(top, lost);
+}
+
+function cutLayers(table: Table, cut: Cut, gaps: (BadPage & Interval)[]): void {
+  const { pages, directory } = table;
+  const onGap: OnGap = (gap) => gaps.push(gap);
+  const [ranges, affected, unlisted] = [new CheckedRanges(table, 0, onGap), new Array<Range>(), new Array<Ranks>()];
+  let rank = 0;
+  Object.assign(directory.totals, NO_TOTALS);
+  for (let range = readAtOnce(pages, ranges.next()); range; range = readAtOnce(pages, ranges.next())) {
+    const found = range;
+    if (range.rank > rank) unlisted.push({ rank, count: range.rank - rank });
+    rank = range.rank + range.layers.length;
+    for (const layer of range.layers) directory.account(layer, 1);
+    if (cut.intervals.some((interval) => overlap(interval, found))) affected.push(range);
+  }
+  removeRanks(directory.tree, [...unlisted, { rank, count: Infinity }]);
+  for (const range of affected) {
+    const places: Place[] = [];
+    const sources = readAtOnce(pages, openLayers(pages, range.layers, 0, onGap));
+    readAtOnce(
+      pages,
+      walkMerged(sources, range.last, (place) => isLostIn(cut, place.order) || places.push(place.copy()) > 0),
+    );
+    directory.replace(range, range.layers.length, buildAtOnce(places, range), 0);
+  }
+}

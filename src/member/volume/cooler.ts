@@ -1,0 +1,155 @@
+/** Runs the hand (layers/hand.ts) for a member's data in the background, and slows writers that outrun it. */
+import type { Room } from '../../layers/policy.ts';
+import type { Replica } from '../replica.ts';
+import { deflateOf } from '../ports.ts';
+import { Warmth } from '../../layers/warmth.ts';
+import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
+import type { Leader } from '../writes/leader.ts';
+import type { VolumeKeeper } from './volume-keeper.ts';
+import type { NodePorts } from '../ports.ts';
+import { PAGE_BYTES } from '../../pages/layout.ts';
+import type { StateMachine } from '../../store/state-machine.ts';
+import { nextWork, warmBytesMaxOf } from '../../layers/policy.ts';
+import { Hand } from '../../layers/hand.ts';
+import type { HandParts } from '../../layers/hand.ts';
+import type { VolumeAccount } from './account.ts';
+import { isPageError } from '../../pages/page-file.ts';
+
+/** From this multiple of the top's limit on, writes are slowed, and at the second one they reach their lowest rate. */
+const SLOWED_FILL = 1.2;
+const SLOWEST_FILL = 1.6;
+const WRITE_BYTES_PER_SECOND_MIN = 256 * 1024;
+/** After whole laps that have gained nothing, for example because of damage. */
+const REST_MS = 2000;
+/** The notes on the use of records take one byte for this much of the cache. */
+const CACHE_BYTES_PER_USE = 128;
+const USE_SLOTS_MAX = 2 ** 24;
+
+export interface CoolerParts {
+  readonly replica: Replica;
+  readonly leader: Pick<Leader, 'whenDrained'>;
+  readonly account: VolumeAccount;
+  readonly keeper: VolumeKeeper;
+  readonly ports: Pick<NodePorts, 'clock' | 'deflate'>;
+}
+
+export class Cooler {
+  /** For the throttle of writes. */
+  writeBytesPerSecondMax = Infinity;
+  readonly #parts: CoolerParts;
+  #current: { readonly state: StateMachine; readonly hand: Hand } | null = null;
+  #isRunning = false;
+  #restsUntilMs = 0;
+  /** Of the recent rounds; older ones count less. */
+  readonly #recent = { bytes: 0, ms: 1 };
+  /** The lowest fill since the top's limit has last fallen below its size. Writers aren't to blame for that much. */
+  #inheritedFill = 1;
+  #warmBytesMax = Infinity;
+
+  constructor(parts: CoolerParts) {
+    this.#parts = parts;
+  }
+
+  /** Of the member's data. */
+  get totals(): Hand['totals'] {
+    return this.#hand.totals;
+  }
+
+  onTick(nowMs: number): void {
+    const { replica, account } = this.#parts;
+    const { state } = replica;
+    this.writeBytesPerSecondMax = Infinity;
+    if (state.featureLevel < LAYERS_LEVEL) return;
+    const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
+    const fill = this.#fillOf(totals.warmBytes, warmBytesMaxOf(totals, room));
+    if (this.#warmBytesMax === Infinity) return;
+    warmth.nextMoment(Math.min(USE_SLOTS_MAX, Math.ceil(room.cacheBytes / CACHE_BYTES_PER_USE)));
+    warmth.mayCopy = fill < SLOWEST_FILL && !account.isFull && account.pageRoomBytes > account.reserveBytes;
+    state.pages.store.afterLookup();
+    if (!this.#isRunning && nowMs >= this.#restsUntilMs && nextWork(totals, room)) void this.#run(state, this.#hand);
+    if (!this.#isRunning || fill <= SLOWED_FILL || this.#recent.bytes === 0) return;
+    const share = Math.max(1 / 8, (SLOWEST_FILL - fill) / (SLOWEST_FILL - SLOWED_FILL));
+    this.writeBytesPerSecondMax = Math.round(
+      Math.max(WRITE_BYTES_PER_SECOND_MIN, (1000 * share * this.#recent.bytes) / this.#recent.ms),
+    );
+  }
+
+  #fillOf(warmBytes: number, bytesMax: number): number {
+    const fill = warmBytes / bytesMax;
+    this.#inheritedFill = Math.max(1, SLOWED_FILL * bytesMax < this.#warmBytesMax ? fill : Math.min(fill, this.#inheritedFill));
+    this.#warmBytesMax = bytesMax;
+    return fill / this.#inheritedFill;
+  }
+
+  get #hand(): Hand {
+    const { replica, leader, ports } = this.#parts;
+    const { state } = replica;
+    if (this.#current?.state === state) return this.#current.hand;
+    const { pages } = state;
+    const warmth = Warmth.of(pages);
+    const copyFound = (): void => warmth.copyFound();
+    pages.store.afterLookup = () => void this.#change(state, copyFound);
+    const whenSettled: HandParts['whenSettled'] = (work) => leader.whenDrained(() => this.#change(state, work));
+    this.#current = { state, hand: new Hand({ pages, tables: () => state.tables, deflate: deflateOf(ports), whenSettled }) };
+    return this.#current.hand;
+  }
+
+  get #room(): Room {
+    const { replica, account } = this.#parts;
+    const { cache, counts } = replica.state.pages;
+    // A copy keeps every layer that is merged meanwhile, so large merges wait for its end.
+    const isHeld = account.copiesBytes > account.spareBytes / 8;
+    return {
+      cacheBytes: cache.bytesMax,
+      volumeBytes: Math.max(1, account.liveBytes + account.spareBytes),
+      pageBytes: counts.own * PAGE_BYTES,
+      freeBytes: account.pageRoomBytes / 3,
+      isHeld,
+    };
+  }
+
+  #isCurrent(state: StateMachine): boolean {
+    const { replica } = this.#parts;
+    return !replica.isStopped && replica.state === state && state.featureLevel >= LAYERS_LEVEL;
+  }
+
+  #change<Value>(state: StateMachine, work: () => Value): Value | null {
+    try {
+      return this.#isCurrent(state) ? work() : null;
+    } catch (error) {
+      if (!isPageError(error)) throw error;
+      this.#parts.replica.onPagesFailed(error);
+      return null;
+    }
+  }
+
+  async #run(state: StateMachine, hand: Hand): Promise<void> {
+    const {
+      keeper,
+      ports: { clock },
+    } = this.#parts;
+    this.#isRunning = true;
+    try {
+      for (let usefulLap = hand.laps; this.#isCurrent(state);) {
+        const [{ totals }, startedMs] = [hand, clock.monotonicMs()];
+        const work = nextWork(totals, this.#room);
+        if (hand.laps > usefulLap + 2) {
+          this.#restsUntilMs = startedMs + REST_MS;
+          // A large merge may lack the room that replaced pages hold.
+          if (this.#parts.account.replacedBytes > this.#parts.account.pageRoomBytes / 4) keeper.save();
+        }
+        if (!work || startedMs < this.#restsUntilMs || !keeper.mayTidy()) return;
+        if (work === 'count') await hand.countMore();
+        const bytes = work === 'count' ? 0 : await hand.round(work);
+        if (bytes > 0 || hand.totals.deadBytes < totals.deadBytes) usefulLap = hand.laps;
+        await new Promise<void>((resolve) => clock.schedule(0, resolve));
+        this.#recent.bytes = 0.9 * this.#recent.bytes + bytes;
+        this.#recent.ms = 0.9 * this.#recent.ms + Math.max(1, clock.monotonicMs() - startedMs);
+      }
+    } catch (error) {
+      if (!isPageError(error)) throw error;
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+}

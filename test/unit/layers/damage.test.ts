@@ -1,0 +1,89 @@
+/** A damaged page of a table with layers causes errors, never old values, and giving it up loses only what can't be read. */
+import { createHash } from 'node:crypto';
+import { Driver, restore, snapshotOf, stateAt } from '../store/driver.ts';
+import { coolAll, LIMITS } from './model.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+import { reachableFrom } from '../../../src/pages/references.ts';
+import { readAtOnce } from '../../../src/pages/walk-reads.ts';
+import { Pages } from '../../../src/pages/pages.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
+import { walkContent } from '../../../src/store/content/walk.ts';
+import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
+import { findLoss } from '../../../src/store/content/find-loss.ts';
+import { isBare } from '../../../src/pages/layout.ts';
+import { assert } from '../../../src/base/assert.ts';
+import { applyLoss } from '../../../src/store/content/loss.ts';
+import { openCheckpoint } from '../../../src/store/checkpoint.ts';
+import { PageStore } from '../../../src/pages/page-store.ts';
+
+const KEYS = 2400;
+const nameOf = (key: number): string => `${key % 4 === 0 ? '{tag}' : ''}k${key}`;
+const readAll = (state: StateMachine): string[] =>
+  Array.from({ length: KEYS }, (_, key) => String(new Driver(state).read(`GET ${nameOf(key)}`)));
+
+/** Three layers and a top, each with new values and deletions. */
+async function layered(rangeBytesMax: number) {
+  const file = new MemoryPageFile();
+  const driver = new Driver(stateAt(5, new Pages(new PageStore(file, { bytesMax: 2 ** 24 }))));
+  for (const step of [1, 3, 7, 11]) {
+    await coolAll(driver.state, { ...LIMITS, rangeBytesMax, mergedBytesMax: 0 });
+    for (let key = 0; key < KEYS; key += step) {
+      const value = createHash('sha1').update(`${key} ${step}`).digest('hex');
+      driver.line(
+        step > 1 && key % 5 === 0 ? `DEL ${nameOf(key)}` : `SET ${nameOf(key)} ${value}${key % 9 === 0 ? ' EX 1000' : ''}`,
+      );
+    }
+  }
+  const checkpoint = driver.state.checkpoint();
+  await driver.state.pages.store.background.flush(Infinity, () => true);
+  const bytes = Buffer.concat([...checkpoint.chunks()]);
+  const openWithout = (damaged: number): StateMachine => {
+    const copy = new MemoryPageFile();
+    for (const [number, page] of file.pages) if (number !== damaged) copy.write(number, [page]);
+    return new StateMachine(openCheckpoint(CATALOG, new PageStore(copy, { bytesMax: 2 ** 24 }), bytes).keyspace);
+  };
+  const pages = [
+    ...reachableFrom(
+      driver.state.pages,
+      driver.state.tables.flatMap(({ trees }) => trees),
+    ),
+  ];
+  return {
+    intact: driver.state,
+    openWithout,
+    pages: pages.filter(({ stamp }, at) => at % 12 === 0 || (!isBare(stamp) && at % 2 === 0) || at < 3),
+  };
+}
+
+test.each([
+  ['many small ranges', 2 ** 14],
+  ['one range with a long head', 2 ** 20],
+])(
+  'with %s, a damaged page loses only its keys',
+  async (_, rangeBytesMax) => {
+    const { intact, openWithout, pages } = await layered(rangeBytesMax);
+    const [expected, snapshot] = [readAll(intact), snapshotOf(intact)];
+    expect(pages.length).toBeGreaterThan(5);
+    for (const { number } of pages) {
+      const [state, other] = [openWithout(number), restore(snapshot, 2 ** 20, memoryPages(2 ** 24))];
+      const before = readAll(state);
+      expect(before.filter((reply, key) => reply !== expected[key] && !reply.includes('damaged'))).toEqual([]);
+      const loss = readAtOnce(state.pages, findLoss(state.offlineKeyspace.databaseAt(0)));
+      assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+      for (const { offlineKeyspace } of [state, other]) applyLoss(offlineKeyspace, loss);
+      const after = readAll(state);
+      expect(
+        after.filter((reply, key) => reply !== expected[key] && !(reply === '(nil)' && before[key]?.includes('damaged'))),
+      ).toEqual([]);
+      const factsOf = ({ keys, dataBytes, pages: own, offlineKeyspace }: StateMachine) => [
+        keys,
+        dataBytes,
+        readAtOnce(own, walkContent(offlineKeyspace)),
+      ];
+      expect(factsOf(state)).toEqual(factsOf(other));
+      expect(state.keys).toBe(after.filter((reply) => reply !== '(nil)').length);
+    }
+  },
+  120_000,
+);
