@@ -183,14 +183,18 @@ export class CheckedLayer implements CheckedSource {
   }
 }
 
-/** The ranges whose layers are all listed in readable pages. */
+type ListedLayer = StoredLayer & { readonly rank: number };
+
+/** The ranges whose newest layer is listed in a readable page. If older ones are not, the range is also a gap. */
 export class CheckedRanges {
   /** The gaps of the directory before the current range. */
   readonly gaps: TableGap[] = [];
-  readonly #listed: Pulled<StoredLayer & { readonly rank: number }>;
+  readonly #listed: Pulled<ListedLayer>;
   readonly #table: Table;
   readonly #onGap: OnGap;
   readonly #unreported: Gap[] = [];
+  /** It was read, and belongs to the next range. */
+  #ahead: ListedLayer | null = null;
   #first: number;
 
   constructor(table: Table, order: number, onGap: OnGap) {
@@ -209,28 +213,33 @@ export class CheckedRanges {
 
   /** With the rank of its newest layer; null at the end. */
   *next(): Reading<(Range & { readonly rank: number }) | null> {
-    let layers: StoredLayer[] = [];
-    for (let layer = yield* this.#listed.next(); layer; layer = yield* this.#listed.next()) {
-      const { first, last, depth, rank } = layer;
-      const gap = this.#unreported.at(-1);
-      if (gap && intervalOf(gap).last >= last) continue;
-      layers = layers[0]?.last === last ? [...layers, layer] : [layer];
-      if (depth > 0) continue;
-      this.#report(first - 1);
-      this.#first = last + 1;
-      return { first, last, layers, rank: rank + 1 - layers.length };
+    let newest = this.#ahead ?? (yield* this.#listed.next());
+    this.#ahead = null;
+    while (newest && this.#mayLackNewerThan(newest)) newest = yield* this.#listed.next();
+    this.#report(this.#unreported.splice(0), newest ? newest.first - 1 : LAST_ORDER);
+    if (!newest) return null;
+    const [{ first, last, rank }, layers] = [newest, [newest]];
+    for (let left = newest.depth; left > 0 && this.#unreported.length === 0; left -= 1) {
+      const older = yield* this.#listed.next();
+      if (older && this.#unreported.length === 0) layers.push(older);
+      else this.#ahead = older;
     }
-    this.#report(LAST_ORDER);
-    return null;
+    this.#report(this.#unreported.slice(0, 1), last);
+    this.#first = last + 1;
+    return { first, last, layers, rank };
   }
 
-  #report(last: number): void {
+  #mayLackNewerThan({ last }: StoredLayer): boolean {
+    return this.#unreported.some((gap) => intervalOf(gap).last >= last);
+  }
+
+  #report(gaps: readonly Gap[], last: number): void {
     const { size, directory } = this.#table;
-    for (const { page, reason, count } of this.#unreported.splice(0)) {
+    for (const { page, reason, count } of gaps) {
       const gap = {
         page,
         reason,
-        first: this.#first,
+        first: Math.min(this.#first, LAST_ORDER),
         last,
         count: Math.ceil((size * count) / directory.tree.size),
         mayHold: () => true,

@@ -11,6 +11,8 @@ import { Collection } from './collection.ts';
 
 /** How much of a long value is read with its key. */
 const VALUE_BYTES_MAX = 64 * 1024;
+/** Likewise for the elements of a collection. */
+const NAMES_MAX = 4;
 
 /** The record of a key. For a change, also the place where its deadline is listed. */
 export function readKey(keyspace: Keyspace, { database, position, bytes }: Key, isWrite: boolean): void {
@@ -41,9 +43,13 @@ export function readLikely(keyspace: Keyspace, { action, definition, arguments: 
   const collection = readValue(keyspace, key, READS_STRING.has(definition.name));
   if (!collection || words.length < 3) return;
   const { type, trees } = collection;
-  const name = type === 'hash' ? words[2] : words.at(-1);
-  if (name && (type === 'hash' || type === 'set' || type === 'zset'))
-    trees[type === 'zset' ? 1 : 0]?.records.locate(hashOf(name), name);
+  const byName = type === 'zset' ? trees[1] : type === 'hash' || type === 'set' ? trees[0] : undefined;
+  const step = definition.name === 'zadd' || definition.name === 'hset' ? 2 : 1;
+  const names = words
+    .filter((_, at) => at >= 2 && (words.length - at) % step === (step === 2 && type === 'zset' ? 1 : 0))
+    .slice(0, NAMES_MAX);
+  for (const name of names) byName?.records.expect(hashOf(name), name);
+  for (const name of names) byName?.records.locate(hashOf(name), name);
 }
 
 const READS_STRING: ReadonlySet<string> = new Set(['get', 'mget', 'getdel', 'getex', 'getset', 'pfadd', 'pfcount', 'pfmerge']);

@@ -1,4 +1,5 @@
 /** A damaged page of a table with layers causes errors, never old values, and giving it up loses only what can't be read. */
+import { expect, test } from '@jest/globals';
 import { createHash } from 'node:crypto';
 import { Driver, restore, snapshotOf, stateAt } from '../store/driver.ts';
 import { coolAll, LIMITS } from './model.ts';

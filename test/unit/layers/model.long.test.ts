@@ -1,3 +1,4 @@
+import { expect, test } from '@jest/globals';
 import { runModel } from './model.ts';
 
 test.each([2, 3, 4, 5])(

@@ -1,3 +1,4 @@
+import { expect, test } from '@jest/globals';
 import { runModel } from './model.ts';
 
 test('a table with layers matches a plain map through cooling, undos, forks, crashes and failed reads', async () => {

@@ -2,6 +2,7 @@
  * Compares a keyspace whose keys cool with a plain map, and with a follower that has no layers. Entries, undos, forks, crashes and failed reads
  * happen in the middle of the hand's rounds.
  */
+import { expect } from '@jest/globals';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Driver, show, snapshotOf, stateAt } from '../store/driver.ts';
 import { Entry } from '../../../src/store/entry.ts';
