@@ -10,7 +10,7 @@ import { buildFilter } from './filter.ts';
 import type { Merge } from './merge.ts';
 
 /** How many blocks of a layer may wait for their compression. */
-const DEFLATING_MAX = 16;
+const DEFLATING_MAX = 32;
 
 export type NewLayer = Layer<Buffer> & { readonly head: Buffer };
 

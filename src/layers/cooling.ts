@@ -200,7 +200,7 @@ export class Cooling {
 
   #read<Value>(read: () => Value, isPassing: boolean): Promise<Value> {
     const { store, cache } = this.#table.pages;
-    return readPatiently(store, () => cache.uncounted(read), isPassing, false);
+    return readPatiently(store, () => cache.uncounted(read), isPassing, 'cooling');
   }
 
   /**
@@ -219,7 +219,10 @@ export class Cooling {
       table.onLayersChanged();
       table.directory.replace(range, this.#mergedCount, built, Math.max(0, (range.layers[0]?.deadBytes ?? 0) - freedBytes));
     }
+    // New records soon fill this room again, so it is no reason for the tidier to run.
+    const { releasedBytes } = table.pages.looseness;
     for (const record of this.#leaving) this.#removeIfUnchanged(record);
+    table.pages.looseness.releasedBytes = releasedBytes;
     for (const order of this.#keptOrders) table.warmth.forget(order);
   }
 

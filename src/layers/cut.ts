@@ -59,7 +59,7 @@ export function applyCut(
   const { size } = table.top;
   table.abandon();
   for (const interval of cut.intervals) cutTop(table, cut, interval, gaps);
-  cutLayers(table, cut, gaps);
+  cutLayers(table, cut, [...gaps], gaps);
   table.size -= size - table.top.size;
   Object.assign(table.warm, { end: 0, bytes: 0 });
   const buckets = new Set<number>();
@@ -94,7 +94,8 @@ function cutTop({ top, pages }: Table, cut: Cut, interval: Interval, gaps: (BadP
   removeRanks(top, lost);
 }
 
-function cutLayers(table: Table, cut: Cut, gaps: (BadPage & Interval)[]): void {
+/** @param unknown the gaps of the top. Its lost records may have replaced any record of the layers there */
+function cutLayers(table: Table, cut: Cut, unknown: readonly Interval[], gaps: (BadPage & Interval)[]): void {
   const { pages, directory } = table;
   const onGap: OnGap = (gap) => gaps.push(gap);
   const [ranges, affected, unlisted] = [new CheckedRanges(table, 0, onGap), new Array<Range>(), new Array<Ranks>()];
@@ -105,15 +106,17 @@ function cutLayers(table: Table, cut: Cut, gaps: (BadPage & Interval)[]): void {
     if (range.rank > rank) unlisted.push({ rank, count: range.rank - rank });
     rank = range.rank + range.layers.length;
     for (const layer of range.layers) directory.account(layer, 1);
-    if (cut.intervals.some((interval) => overlap(interval, found))) affected.push(range);
+    if ([...cut.intervals, ...unknown].some((interval) => overlap(interval, found))) affected.push(range);
   }
   removeRanks(directory.tree, [...unlisted, { rank, count: Infinity }]);
+  const isLost = (order: number): boolean =>
+    isLostIn(cut, order) || unknown.some(({ first, last }) => first <= order && order <= last);
   for (const range of affected) {
     const places: Place[] = [];
     const sources = readAtOnce(pages, openLayers(pages, range.layers, 0, onGap));
     readAtOnce(
       pages,
-      walkMerged(sources, range.last, (place) => isLostIn(cut, place.order) || places.push(place.copy()) > 0),
+      walkMerged(sources, range.last, (place) => isLost(place.order) || places.push(place.copy()) > 0),
     );
     directory.replace(range, range.layers.length, buildAtOnce(places, range), 0);
   }

@@ -33,6 +33,8 @@ export class Hand {
   readonly #parts: HandParts;
   #table = 0;
   #order = 0;
+  /** The layers of one round are written while the next one is built. */
+  #writing = Promise.resolve();
   #skippedOrders = SKIPPED_ORDERS_MIN;
 
   constructor(parts: HandParts) {
@@ -80,13 +82,14 @@ export class Hand {
         if (!(error instanceof PageDamagedError)) throw error;
       }),
     );
+    await this.#writing;
     await whenSettled(() =>
       pages.cache.uncounted(() => {
         for (const step of planned) unlessDamaged(undefined, () => step.install());
         pages.garbage.free(VISITED_RECORDS_MAX, false);
       }),
     );
-    await pages.store.background.writePassing();
+    this.#writing = pages.store.background.writePassing();
     return planned.reduce((sum, { warmBytes }) => sum + warmBytes, 0);
   }
 
@@ -126,6 +129,6 @@ export class Hand {
 
   async #read(read: () => unknown): Promise<void> {
     const { store, cache } = this.#parts.pages;
-    await readPatiently(store, () => cache.uncounted(read), false, false);
+    await readPatiently(store, () => cache.uncounted(read), false, 'cooling');
   }
 }

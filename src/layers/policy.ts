@@ -4,16 +4,16 @@ import type { LayerTotals } from './directory.ts';
 import type { Hand } from './hand.ts';
 
 /** Data that takes less than this share of the cache gets no layers. */
-const CACHED_SHARE = 0.95;
+const CACHED_SHARE = 0.9;
 /** The top and the heads of the layers share this much of the cache. The rest is for blocks, other trees, and pages that wait for a checkpoint. */
-const WARM_SHARE = 0.65;
+const WARM_SHARE = 0.55;
 const TOP_SHARE_MIN = 1 / 8;
 /** The top isn't compressed, so it gets at most this share of the volume, however large the cache is. */
 const VOLUME_SHARE = 1 / 12;
 /** That only applies once the pages take this share of the volume. */
 const CROWDED_VOLUME_SHARE = 1 / 3;
 /** Beyond this multiple of its limit, the top also loses records that are in use. */
-const OVERFULL_FACTOR = 1.15;
+const OVERFULL_FACTOR = 1.3;
 const RANGE_BYTES_MAX = 8 * 1024 * 1024;
 const RANGE_BYTES_MIN = 32 * 1024;
 /** The share of outdated records that the layers may have, with much free space and with little. */

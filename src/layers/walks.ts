@@ -2,7 +2,7 @@
 import { mix } from './filter.ts';
 import { DELETED, showInBlock } from './block.ts';
 import { LayerSource, Merge, TreeSource, windowBytesOf } from './merge.ts';
-import { tableKeyOf } from './table.ts';
+import { BUCKET_ORDERS, BUCKETS, tableKeyOf } from './table.ts';
 import { scanningCursors, unsharedPlaces } from '../pages/cursor.ts';
 import { scanningWalks } from '../pages/long-scan.ts';
 import { blockCountOf, LAST_ORDER, readBlock } from './layer.ts';
@@ -12,7 +12,7 @@ import type { Interval } from './layer.ts';
 import { touchBlob } from '../pages/blob.ts';
 import type { Source } from './merge.ts';
 import type { Table } from './table.ts';
-import { PageDamagedError } from '../pages/page-file.ts';
+import { PageDamagedError, unlessDamaged } from '../pages/page-file.ts';
 import { present } from '../base/assert.ts';
 
 export type Places = Generator<Place, void, undefined>;
@@ -20,11 +20,38 @@ export type Places = Generator<Place, void, undefined>;
 /** After damage, a walk continues this many orders later. The distance doubles until it finds a readable record. */
 export const SKIPPED_ORDERS_MIN = 2 ** 12;
 
+/** After this many marks in a row, a walk skips the buckets whose keys are all deleted. */
+const MARKS_BETWEEN_JUMPS = 256;
+
 /** The records of the keys in an interval, in order. @throws PageDamagedError */
 export function* placesIn(table: Table, first = 0, last = LAST_ORDER): Places {
-  const top = new TreeSource(table.top, first);
-  for (const merge of mergesIn(table, { first, last }, [top], (range) => range.layers))
-    for (let place = merge.next(); place; place = merge.next()) if (place.tag !== DELETED) yield place;
+  for (let from = first; from <= last && table.size > 0;) {
+    const top = new TreeSource(table.top, from);
+    const merges = mergesIn(table, { first: from, last }, [top], (range) => range.layers);
+    let marks = 0;
+    from = Infinity;
+    for (const merge of merges) {
+      for (let place = merge.next(); place && from === Infinity; place = merge.next()) {
+        marks = place.tag === DELETED ? marks + 1 : 0;
+        if (marks === 0) yield place;
+        else if (marks % MARKS_BETWEEN_JUMPS === 0) from = jumpFrom(table, place.order) ?? Infinity;
+      }
+      if (from < Infinity) break;
+    }
+  }
+}
+
+/** The start of the next bucket with keys; null if the bucket of this order has some. */
+function jumpFrom(table: Table, order: number): number | null {
+  const bucket = Math.floor(order / BUCKET_ORDERS);
+  if (unlessDamaged(1, () => table.countIn(bucket, bucket)) > 0) return null;
+  let [low, high] = [bucket + 1, BUCKETS];
+  while (low < high) {
+    const [from, middle] = [low, (low + high) >>> 1];
+    if (unlessDamaged(1, () => table.countIn(from, middle)) > 0) high = middle;
+    else low = middle + 1;
+  }
+  return low * BUCKET_ORDERS;
 }
 
 /** One for each range. */
@@ -75,14 +102,15 @@ export function* skippingDamage(first: number, placesFromOrder: (order: number) 
   }
 }
 
-/** The keys that an earlier version has and a later one lacks, in any order. Some may be repeated, or missing in both. */
-export function* removedKeys(earlier: Table, later: Table, interval: Interval): Generator<Buffer, void, undefined> {
+/** The keys that an earlier version has and a later one lacks, in any order. Some may be repeated, or missing in both.
+ * It yields null for each other record that it visits, so that its caller can pause. */
+export function* removedKeys(earlier: Table, later: Table, interval: Interval): Generator<Buffer | null, void, undefined> {
   if (earlier.size === 0) return;
   for (const place of unsharedIn(earlier, later, interval)) {
     const key = place.tag === DELETED ? null : place.key(earlier.pages);
-    if (key && !later.locate(place.order, key)) yield key;
+    yield key && !later.locate(place.order, key) ? key : null;
   }
-  for (const place of unsharedIn(later, earlier, interval)) if (place.tag === DELETED) yield place.key(later.pages);
+  for (const place of unsharedIn(later, earlier, interval)) yield place.tag === DELETED ? place.key(later.pages) : null;
 }
 
 /** The records of a later version that are new or changed, and some others, in any order. */

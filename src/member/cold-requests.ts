@@ -26,6 +26,10 @@ export class ColdRequests<Request> {
     return this.#lines.size === 0;
   }
 
+  has(connection: unknown): boolean {
+    return this.#lines.has(connection);
+  }
+
   /** For a request that has just missed pages. */
   add(connection: unknown, request: Request, attempts: Attempts): void {
     const commandsLeft = Math.min(EXPECTED_COMMANDS_MAX, this.#replica.state.pages.cache.expectedCountMax);

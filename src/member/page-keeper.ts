@@ -125,7 +125,7 @@ export class PageKeeper {
     };
     this.#isCounting = true;
     while (isDue()) {
-      await readPatiently(store, count, true, false);
+      await readPatiently(store, count, true, 'upkeep');
       await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
     this.#isCounting = false;

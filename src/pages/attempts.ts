@@ -9,6 +9,7 @@ import { mapConcurrently } from '../base/semaphore.ts';
 import { isPageError } from './page-file.ts';
 import { PAGE_BYTES } from './layout.ts';
 import type { WantedPage } from './cache.ts';
+import type { Purpose } from './background.ts';
 
 const ATTEMPTS_MAX = 256;
 /** The pages of the first attempt must stay until the last one. */
@@ -120,13 +121,13 @@ export class Attempts {
     this.#lookups.push(lookup);
   }
 
-  /** Loads what the last attempt has missed. It never rejects. @param isAwaited a command or an entry waits for it */
-  async load(isPassing = false, isAwaited = true): Promise<void> {
+  /** Loads what the last attempt has missed. It never rejects. */
+  async load(isPassing = false, purpose: Purpose = 'command'): Promise<void> {
     const [missing, lookups] = [this.#missing, this.#lookups];
     [this.#missing, this.#lookups] = [[], []];
     this.#roundsLeft -= 1;
     if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup));
-    if (missing.length > 0) await this.#store.background.load(this.#charge(missing), isPassing, isAwaited);
+    if (missing.length > 0) await this.#store.background.load(this.#charge(missing), isPassing, purpose);
   }
 
   async #complete(lookup: Lookup): Promise<void> {
@@ -137,7 +138,7 @@ export class Attempts {
         this.#roundsLeft = 0;
         return;
       }
-      await this.#store.background.load(this.#charge(missing), missing[0]?.keptShare !== undefined, true);
+      await this.#store.background.load(this.#charge(missing), missing[0]?.keptShare !== undefined, 'command');
     }
   }
 
@@ -163,13 +164,13 @@ export async function readPatiently<Value>(
   store: PageStore,
   read: () => Value,
   isPassing = false,
-  isAwaited = true,
+  purpose: Purpose = 'command',
 ): Promise<Value> {
   const attempts = new Attempts(store);
   while (!attempts.areSpent) {
     const result = attempts.run(read);
     if (result) return result.value;
-    await attempts.load(isPassing, isAwaited);
+    await attempts.load(isPassing, purpose);
   }
   return read();
 }

@@ -20,6 +20,9 @@ const RECENT_STEPS = 256;
 /** A command that needs more reads than this at once must not delay the others. */
 const SHORT_LOAD_RUNS_MAX = 4;
 
+/** Who needs the pages. `command` includes the entries of a follower. */
+export type Purpose = 'command' | 'cooling' | 'upkeep';
+
 export class Background {
   readonly #cache: Cache;
   readonly #queue = new DiskQueue();
@@ -40,9 +43,9 @@ export class Background {
    * Brings pages into the cache; neighbours in the file take one call. It never rejects, and promises nothing: a page may have been
    * evicted again, or be damaged, which only a blocking read reports.
    *
-   * @param isAwaited a command or an entry waits for them
    */
-  async load(pages: readonly Reference[], isPassing = false, isAwaited = false): Promise<void> {
+  async load(pages: readonly Reference[], isPassing = false, purpose: Purpose = 'upkeep'): Promise<void> {
+    const isAwaited = purpose === 'command';
     const { awaited, events } = this.#cache;
     const waits: Promise<void>[] = [];
     const unread: Reference[] = [];
@@ -52,7 +55,7 @@ export class Background {
       else if (this.#lacks(page)) unread.push(page);
     }
     const runs = runsOf(unread);
-    const urgency = !isAwaited ? 'upkeep' : runs.length > SHORT_LOAD_RUNS_MAX ? 'long-command' : 'command';
+    const urgency = isAwaited && runs.length > SHORT_LOAD_RUNS_MAX ? 'long-command' : purpose;
     for (const run of runs) waits.push(this.#read(run, isPassing, urgency));
     if (isAwaited) awaited.readAhead += unread.length;
     if (isAwaited) events.missing(true);

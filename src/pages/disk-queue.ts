@@ -4,16 +4,28 @@
  */
 import { present } from '../base/assert.ts';
 
-/** Most urgent first: a few pages for a command, many pages for one command, writes, and copies and checks. */
-const URGENCIES = ['command', 'long-command', 'write', 'upkeep'] as const;
+/** Most urgent first: merges, without which the cache overflows, a few pages for a command, many pages for one command, writes, and copies and checks. */
+const URGENCIES = ['cooling', 'command', 'long-command', 'write', 'upkeep'] as const;
 export type Urgency = (typeof URGENCIES)[number];
 
 /** Writers keep to this themselves. Their calls never wait here, because the pages could change meanwhile. */
-export const WRITES_AT_ONCE = 2;
+export const WRITES_AT_ONCE = 4;
 /** A call starts while fewer than this many calls of any kind are in flight. */
-const IN_FLIGHT_MAX: Readonly<Record<Urgency, number>> = { command: 12, 'long-command': 8, write: Infinity, upkeep: 4 };
+const IN_FLIGHT_MAX: Readonly<Record<Urgency, number>> = {
+  cooling: 16,
+  command: 12,
+  'long-command': 8,
+  write: Infinity,
+  upkeep: 4,
+};
 /** Each kind may always have this many in flight, so that none starves. */
-const OWN_CALLS_MIN: Readonly<Record<Urgency, number>> = { command: 4, 'long-command': 2, write: WRITES_AT_ONCE, upkeep: 1 };
+const OWN_CALLS_MIN: Readonly<Record<Urgency, number>> = {
+  cooling: 4,
+  command: 4,
+  'long-command': 2,
+  write: WRITES_AT_ONCE,
+  upkeep: 1,
+};
 
 export class DiskQueue {
   readonly #kinds = URGENCIES.map((urgency) => ({ urgency, inFlight: 0, waiting: new Set<() => void>() }));

@@ -54,7 +54,12 @@ export async function* longScan<Piece>(
     yield next.value;
     const walk = scanningWalks.get(pages);
     if (walk)
-      await readPatiently(pages.store, () => passing(pages, () => unlessDamaged(undefined, () => walk.touchNext())), true, false);
+      await readPatiently(
+        pages.store,
+        () => passing(pages, () => unlessDamaged(undefined, () => walk.touchNext())),
+        true,
+        'upkeep',
+      );
     const cursor = scanningCursors.get(pages);
     if (!cursor || !readsAhead) continue;
     const { tree, rank } = cursor;

@@ -324,9 +324,13 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   rollBack(savepoint: Savepoint): void {
     const { journal } = this.#scripts;
     const undo = present(this.#undo, 'only the leader goes back');
-    this.#scripts.journal = null;
+    const { cache } = this.pages;
+    const { wanted } = cache;
+    // An undo must not be abandoned halfway, so its reads block even within an attempt.
+    this.#scripts.journal = cache.wanted = null;
     this.settle();
     undo.revert(this, savepoint.undo);
+    cache.wanted = wanted;
     this.pages.rollBack(undo.journal, savepoint.journal);
     this.#savepoints += 1;
     this.#scripts.journal = journal;

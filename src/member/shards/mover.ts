@@ -21,6 +21,7 @@ import type { LocalNode } from './local-node.ts';
 import { isPageError } from '../../pages/page-file.ts';
 import { Pages } from '../../pages/pages.ts';
 import { longScan } from '../../pages/long-scan.ts';
+import type { Clock } from '../../base/clock.ts';
 
 /** The slots are sealed once a round has copied no more than this, so that the last one is short. */
 const SEAL_BYTES_MAX = 2 * CHUNK_BYTES;
@@ -81,7 +82,7 @@ export class Mover {
     const dispatcher = new Dispatcher(this.#node, this.#node.connectLocally());
     const move = { target: outgoing.target, slots: slotsText(outgoing.slots) };
     const { clock } = this.#node;
-    const attempt = new Attempt(this.#shards, this.#replica, dispatcher, outgoing);
+    const attempt = new Attempt(this.#shards, this.#replica, dispatcher, outgoing, clock);
     const release = this.#node.memory.holders.addReader(() => (attempt.lacksSpace = true));
     try {
       const claims = await attempt.run(() => (this.#reason = null));
@@ -114,11 +115,13 @@ class Attempt {
   readonly #outgoing: Outgoing;
   readonly #term: number;
   readonly #token: string;
+  readonly #clock: Clock;
   /** The keys as the target has them. */
   #sent: Keyspace;
   #chunks = 0;
 
-  constructor(shards: ShardPart, replica: Replica, dispatcher: Dispatcher, outgoing: Outgoing) {
+  constructor(shards: ShardPart, replica: Replica, dispatcher: Dispatcher, outgoing: Outgoing, clock: Clock) {
+    this.#clock = clock;
     this.#sent = new Keyspace(replica.state.catalog, new Pages(replica.state.pages.store));
     this.#shards = shards;
     this.#replica = replica;
@@ -178,6 +181,10 @@ class Attempt {
     const open: Promise<Outcome>[] = [];
     let bytes = 0;
     for await (const chunk of longScan(now.pages, changeChunks(before, now, this.#outgoing.slots), before.size === 0)) {
+      if (chunk.length === 0) {
+        await new Promise<void>((resolve) => this.#clock.schedule(0, resolve));
+        continue;
+      }
       open.push(this.#send({ type: 'chunk', token: this.#token, chunks: this.#chunks }, chunk));
       this.#chunks += 1;
       bytes += chunk.length;

@@ -16,8 +16,9 @@ import type { VolumeAccount } from './account.ts';
 import { isPageError } from '../../pages/page-file.ts';
 
 /** From this multiple of the top's limit on, writes are slowed, and at the second one they reach their lowest rate. */
-const SLOWED_FILL = 1.2;
-const SLOWEST_FILL = 1.6;
+const SLOWED_FILL = 1.1;
+const SLOWEST_FILL = 1.35;
+const COPYING_FILL_MAX = 1.7;
 const WRITE_BYTES_PER_SECOND_MIN = 256 * 1024;
 /** After whole laps that have gained nothing, for example because of damage. */
 const REST_MS = 2000;
@@ -42,9 +43,6 @@ export class Cooler {
   #restsUntilMs = 0;
   /** Of the recent rounds; older ones count less. */
   readonly #recent = { bytes: 0, ms: 1 };
-  /** The lowest fill since the top's limit has last fallen below its size. Writers aren't to blame for that much. */
-  #inheritedFill = 1;
-  #warmBytesMax = Infinity;
 
   constructor(parts: CoolerParts) {
     this.#parts = parts;
@@ -61,24 +59,18 @@ export class Cooler {
     this.writeBytesPerSecondMax = Infinity;
     if (state.featureLevel < LAYERS_LEVEL) return;
     const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
-    const fill = this.#fillOf(totals.warmBytes, warmBytesMaxOf(totals, room));
-    if (this.#warmBytesMax === Infinity) return;
+    const warmBytesMax = warmBytesMaxOf(totals, room);
+    const fill = totals.warmBytes / warmBytesMax;
+    if (warmBytesMax === Infinity) return;
     warmth.nextMoment(Math.min(USE_SLOTS_MAX, Math.ceil(room.cacheBytes / CACHE_BYTES_PER_USE)));
-    warmth.mayCopy = fill < SLOWEST_FILL && !account.isFull && account.pageRoomBytes > account.reserveBytes;
+    warmth.mayCopy = fill < COPYING_FILL_MAX && !account.isFull && account.pageRoomBytes > account.reserveBytes;
     state.pages.store.afterLookup();
     if (!this.#isRunning && nowMs >= this.#restsUntilMs && nextWork(totals, room)) void this.#run(state, this.#hand);
     if (!this.#isRunning || fill <= SLOWED_FILL || this.#recent.bytes === 0) return;
-    const share = Math.max(1 / 8, (SLOWEST_FILL - fill) / (SLOWEST_FILL - SLOWED_FILL));
+    const share = Math.max(1 / 5, (SLOWEST_FILL - fill) / (SLOWEST_FILL - SLOWED_FILL));
     this.writeBytesPerSecondMax = Math.round(
       Math.max(WRITE_BYTES_PER_SECOND_MIN, (1000 * share * this.#recent.bytes) / this.#recent.ms),
     );
-  }
-
-  #fillOf(warmBytes: number, bytesMax: number): number {
-    const fill = warmBytes / bytesMax;
-    this.#inheritedFill = Math.max(1, SLOWED_FILL * bytesMax < this.#warmBytesMax ? fill : Math.min(fill, this.#inheritedFill));
-    this.#warmBytesMax = bytesMax;
-    return fill / this.#inheritedFill;
   }
 
   get #hand(): Hand {

@@ -86,6 +86,8 @@ export class CommandHandler implements ReplicaComponent {
   /** See `ShardService.executeNow`. */
   executeNow(operation: Arrival, done: OutcomeCallback, ticket?: Ticket): Executed | null {
     if (!this.#mayOvertake || !this.#leader.isReady) return null;
+    // An earlier write of this connection may have been undone, and wait for its pages now.
+    if (!this.#cold.isEmpty && this.#cold.has(connectionOf({ operation, done, ticket }))) return null;
     const { isFast } =
       operation.type === 'run' ? operation.run : (operation.type === 'command' ? operation : operation.command).definition;
     // The command may be slow, and then the other members have to learn at once that this one is busy (rule S18).

@@ -23,6 +23,7 @@ import { possiblyChanged, removedKeys } from '../../layers/walks.ts';
 
 /** Applying a chunk of this size takes a few milliseconds. A single value may be longer. */
 export const CHUNK_BYTES = 128 * 1024;
+const UNCHANGED_BETWEEN_PAUSES = 512;
 
 /** All releases reject `levelCheck` with these words, so they are part of the protocol. */
 export const FOREIGN_KEY = 'a key is not part of the move';
@@ -38,11 +39,14 @@ const SCRIPT = 4;
 const EVENTS = 5;
 const EVICTION = 6;
 
-/** @param before what the target has already; an empty keyspace at first. Neither may change. */
+/** @param before what the target has already; an empty keyspace at first. Neither may change. An empty chunk is only a chance to pause. */
 export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<Buffer, void, undefined> {
   let chunk: Buffer[] = [];
   let bytes = 0;
+  let unchanged = 0;
   for (const change of changes(before, now, slots)) {
+    if (!change && (unchanged += 1) % UNCHANGED_BETWEEN_PAUSES === 0) yield Buffer.alloc(0);
+    if (!change) continue;
     chunk.push(change.view());
     bytes += change.length;
     if (bytes < CHUNK_BYTES) continue;
@@ -52,7 +56,8 @@ export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly S
   if (bytes > 0) yield Buffer.concat(chunk);
 }
 
-function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<ByteWriter, void, undefined> {
+/** Null stands for a key that has not changed. */
+function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<ByteWriter | null, void, undefined> {
   if (before.featureLevel === 1 && now.featureLevel > 1 && slots.length > 0) yield levelCheck(slots);
   if (before.notifiedEvents !== now.notifiedEvents) yield new ByteWriter().uint8(EVENTS).text(now.notifiedEvents.text);
   if (before.eviction !== now.eviction && now.eviction.isOverridden)
@@ -64,9 +69,10 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
     const [old, current] = [before.databaseAt(database), now.databaseAt(database)];
     for (const { first, last } of slots) {
       const interval = { first: positionOfSlot(first), last: positionOfSlot(last + 1) - 1 };
-      for (const key of removedKeys(old.records, current.records, interval)) yield changeOf(REMOVED, database, key);
+      for (const key of removedKeys(old.records, current.records, interval)) yield key && changeOf(REMOVED, database, key);
       for (const place of possiblyChanged(old.records, current.records, interval))
         if (recordAt(place).revision > before.revision) yield* keyChanges(database, new Entry(place, now.pages));
+        else yield null;
     }
   }
 }

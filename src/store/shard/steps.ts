@@ -173,6 +173,7 @@ function decision(shard: ShardState, { slots }: Pick<Move, 'slots'>): Reply {
 export function keysIn(keyspace: Keyspace, slots: readonly SlotRange[], countMax: number): readonly Key[] {
   const keys: Key[] = [];
   for (const database of keyspace.databases) {
+    if (database.keysIn(slots) === 0) continue;
     for (const place of database.recordsFrom(0, slots))
       if (keys.push(new Key(place.key(keyspace.pages), database.number, place.order)) === countMax) return keys;
   }

@@ -186,7 +186,7 @@ class Model {
     const [content, all] = [contentOf(earlier.keyspace), { first: 0, last: LAST_ORDER }];
     expect(content).toEqual(earlier.content);
     const tables = [earlier.keyspace.databaseAt(0).records, keyspace.databaseAt(0).records] as const;
-    for (const key of removedKeys(...tables, all)) content.delete(key.toString());
+    for (const key of removedKeys(...tables, all)) if (key) content.delete(key.toString());
     for (const place of possiblyChanged(...tables, all)) {
       const entry = new Entry(place, keyspace.pages);
       content.set(entry.key.toString(), valueBytes(entry.string).toString());
