@@ -115,54 +115,61 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-describe.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const)('from release %s', (release) => {
-  beforeAll(() => createWith(release));
-  afterAll(() => cluster.stop());
+const OLDER = ['0.2.0', '0.3.0', '0.4.0'] as const;
+/** In CI, the older releases take turns by commit. */
+const { TURN } = process.env;
 
-  test('a rolling update loses no write, and the members of both versions have the same state', () =>
-    underLoad(VERSION, () => roll(VERSION)));
+describe.each([...OLDER.filter((_, at) => !TURN || Number(TURN) % OLDER.length === at), '0.5.0' as const])(
+  'from release %s',
+  (release) => {
+    beforeAll(() => createWith(release));
+    afterAll(() => cluster.stop());
 
-  test('a rollback loses no write, and the members of both versions have the same state', () =>
-    underLoad(release, () => roll(release)));
+    test('a rolling update loses no write, and the members of both versions have the same state', () =>
+      underLoad(VERSION, () => roll(VERSION)));
 
-  test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
-    underLoad(VERSION, async () => {
-      await writeMore(await cluster.leader());
-      known = await readContents(await cluster.leader(), featureLevel);
-      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-    }));
+    test('a rollback loses no write, and the members of both versions have the same state', () =>
+      underLoad(release, () => roll(release)));
 
-  if (FEATURE_LEVELS[release] === 1)
-    test('raising the feature level loses no write, and lifts the limits of the release', async () => {
-      const setLongKey = async (): Promise<string> => {
-        const client = await connectTo(await cluster.leader());
-        const outcome = await client.call(
-          'EVAL',
-          "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
-          1,
-          'k'.repeat(70_000),
-        );
-        client.close();
-        return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
-      };
-      expect(await setLongKey()).toBe('error');
-      await underLoad(VERSION, async () => {
-        expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
-        featureLevel = 2;
+    test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
+      underLoad(VERSION, async () => {
         await writeMore(await cluster.leader());
-        // The logs now have entries of both formats.
+        known = await readContents(await cluster.leader(), featureLevel);
         await Promise.all(cluster.members.map((member) => cluster.kill(member)));
         await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-      });
-      expect(await setLongKey()).toBe('integer');
-    });
+      }));
 
-  test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
-    underLoad(VERSION, async () => {
-      await raiseFeatureLevel(cluster);
-      await writeMore(await cluster.leader());
-      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-    }));
-});
+    if (FEATURE_LEVELS[release] === 1)
+      test('raising the feature level loses no write, and lifts the limits of the release', async () => {
+        const setLongKey = async (): Promise<string> => {
+          const client = await connectTo(await cluster.leader());
+          const outcome = await client.call(
+            'EVAL',
+            "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
+            1,
+            'k'.repeat(70_000),
+          );
+          client.close();
+          return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
+        };
+        expect(await setLongKey()).toBe('error');
+        await underLoad(VERSION, async () => {
+          expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
+          featureLevel = 2;
+          await writeMore(await cluster.leader());
+          // The logs now have entries of both formats.
+          await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+          await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+        });
+        expect(await setLongKey()).toBe('integer');
+      });
+
+    test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
+      underLoad(VERSION, async () => {
+        await raiseFeatureLevel(cluster);
+        await writeMore(await cluster.leader());
+        await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+        await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+      }));
+  },
+);

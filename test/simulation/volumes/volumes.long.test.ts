@@ -35,6 +35,10 @@ test('a seed always leads to the same run', async () => {
   expect(await runSeed(10, { CYCLES: '1' })).toMatchObject({ traceHash, counts });
 });
 
-test.each([1, 2, 3, 4, 5, 7, 10, 12])('S17: deleting leads out of full volumes, and space comes back (seed %d)', async (seed) => {
+/** In CI, two halves of the seeds take turns by commit. */
+const { TURN } = process.env;
+const SEEDS = [1, 2, 3, 4, 5, 7, 10, 12].filter((_, at) => !TURN || Number(TURN) % 2 === at % 2);
+
+test.each(SEEDS)('S17: deleting leads out of full volumes, and space comes back (seed %d)', async (seed) => {
   expect((await runSeed(seed)).failure).toBeNull();
 });

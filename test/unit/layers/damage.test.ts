@@ -88,3 +88,17 @@ test.each([
   },
   120_000,
 );
+
+test('a member with other damage fails to give up the keys, and gets no old values back', async () => {
+  const { intact, openWithout } = await layered(2 ** 20);
+  const [top, directory] = (intact.tables[0]?.trees ?? []).map((tree) =>
+    [...reachableFrom(intact.pages, [tree])].filter(({ stamp }) => isBare(stamp)),
+  );
+  const leader = openWithout(directory?.[0]?.number ?? 0);
+  const loss = readAtOnce(leader.pages, findLoss(leader.offlineKeyspace.databaseAt(0)));
+  assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+  applyLoss(leader.offlineKeyspace, loss);
+  const [expected, follower] = [readAll(leader), openWithout(top?.[0]?.number ?? 0)];
+  expect(() => applyLoss(follower.offlineKeyspace, { ...loss, dataBytes: leader.dataBytes })).toThrow('damaged');
+  expect(readAll(follower).filter((reply, key) => reply !== expected[key] && reply !== '(nil)')).toEqual([]);
+});

@@ -8,6 +8,8 @@ import type { GroupMember } from '../../support/node-group.ts';
 import { Operation } from '../../../src/etcd/store/machine.ts';
 import { encode } from '../../../src/etcd/messages/protobuf.ts';
 import { SpaceService } from '../../../src/member/spaces/space-service.ts';
+import { commandOf } from '../../support/commands.ts';
+import { noiseOf } from '../../support/noise.ts';
 
 const [KEYS, VALUE] = [1200, 'v'.repeat(1800)];
 const some = (count: number, command: (key: number) => string): string[] =>
@@ -30,20 +32,20 @@ async function withColdData(size: number, load: (key: number) => string) {
 }
 
 test.each([
-  ['GET', (key: number) => `SET k${key} ${VALUE}`, (key: number) => `GET k${key}`],
-  ['GETRANGE of a long value', (key: number) => `SET k${key} ${VALUE.repeat(3)}`, (key: number) => `GETRANGE k${key} 0 1799`],
-  ['HGET of a large hash', (key: number) => `HSET h f${key} ${VALUE}`, (key: number) => `HGET h f${key}`],
+  ['GET', (key: number) => `SET k${key} ${noiseOf(key, 1800)}`, (key: number) => `GET k${key}`],
+  ['GETRANGE of a long value', (key: number) => `SET k${key} ${noiseOf(key, 5400)}`, (key: number) => `GETRANGE k${key} 0 1799`],
+  ['HGET of a large hash', (key: number) => `HSET h f${key} ${noiseOf(key, 1800)}`, (key: number) => `HGET h f${key}`],
 ])('a pipeline of %s never blocks the thread', async (_, load, read) => {
   const { leader, run, countsOf } = await withColdData(1, load);
   await run(some(3, read));
   const before = countsOf(leader);
-  expect(await run(some(200, read))).toEqual(new Array(200).fill(VALUE));
+  expect(await run(some(200, read))).toEqual(some(200, (key) => noiseOf(key, 1800)));
   expect(countsOf(leader).readAhead - before.readAhead).toBeGreaterThan(50);
   expect(countsOf(leader).misses - before.misses).toBeLessThan(5);
 });
 
 test('a follower loads the pages of entries before it applies them', async () => {
-  const { group, run, countsOf } = await withColdData(3, (key) => `SET k${key} ${VALUE}`);
+  const { group, run, countsOf } = await withColdData(3, (key) => `SET k${key} ${noiseOf(key, 1800)}`);
   const follower = present(group.followers()[0], 'of three');
   const before = countsOf(follower);
   for (const command of some(100, (key) => `SET k${key} ${VALUE.toUpperCase()}`)) await run([command]);
@@ -53,7 +55,7 @@ test('a follower loads the pages of entries before it applies them', async () =>
 });
 
 test('the leader loads the pages of forwarded writes before it runs them, and keeps their order', async () => {
-  const { group, leader, countsOf } = await withColdData(3, (key) => `SET k${key} ${VALUE}`);
+  const { group, leader, countsOf } = await withColdData(3, (key) => `SET k${key} ${noiseOf(key, 1800)}`);
   const client = new MemberClient(group, present(group.followers()[0], 'of three'));
   await group.run(leader, 'MGET', 'k1', 'k2', 'k3');
   const [before, replies] = [countsOf(leader), new Array<string>()];
@@ -65,15 +67,16 @@ test('the leader loads the pages of forwarded writes before it runs them, and ke
 });
 
 test('a connection whose keys are cached is served while another one waits for the disk', async () => {
-  const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${VALUE}`);
-  await run([...some(20, (key) => `GET k${key}`), 'SET hot 1']);
+  const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${noiseOf(key, 1800)}`);
+  evictAll(group, leader);
+  await run(['SET hot 1']);
   const { file } = group.servingOf(leader).replica.state.pages.cache;
   const readLater = file.readLater.bind(file);
   file.readLater = (...read) => new Promise((resolve) => group.time.schedule(2000, () => resolve(readLater(...read))));
   const waiting = await new MemberClient(group, leader).send(...some(40, (key) => `STRLEN k${key + 1}`).slice(20));
   expect(await run(['GET hot'])).toEqual(['1']);
   expect(waiting.take()).toEqual([]);
-  await group.time.advance(20_000);
+  await group.time.advance(40_000);
   expect(waiting.take()).toEqual(new Array(20).fill(':1800'));
 });
 
@@ -84,7 +87,7 @@ function evictAll(group: NodeGroup, member: GroupMember): void {
   for (const bytes of [0, bytesMax]) cache.resize(bytes);
 }
 
-const strings = (key: number): string => `SET k${key} ${VALUE}`;
+const strings = (key: number): string => `SET k${key} ${noiseOf(key, 1800)}`;
 const list = (): string => `RPUSH l ${VALUE}`;
 
 test.each([
@@ -92,7 +95,7 @@ test.each([
   ['LRANGE', list, 'LRANGE l 500 529', 30],
   ['LRANGE of long values', () => `RPUSH l ${VALUE.repeat(3)}`, 'LRANGE l 500 509', 10],
   ['LSET', list, 'LSET l 700 x', 1],
-  ['HMGET', (key: number) => `HSET h f${key} ${VALUE}`, 'HMGET h f1 f2 f3 f4 f5 f6', 6],
+  ['HMGET', (key: number) => `HSET h f${key} ${noiseOf(key, 1800)}`, 'HMGET h f1 f2 f3 f4 f5 f6', 6],
   ['a script that reads undeclared keys', strings, "EVAL_RO for\ti=1,9\tdo\tredis.call('GET','k'..i)end 0", 1],
   ['a script that writes them', strings, "EVAL for\ti=1,9\tdo\tredis.call('SETRANGE','k'..i,0,'x')end 0", 1],
 ])('%s waits for the disk without holding up another connection', async (_, load, command, lines) => {
@@ -120,7 +123,7 @@ test('a script takes effect once, however often it is attempted, even if its key
 });
 
 test('cold keys that expire together are removed without blocking reads of their pages', async () => {
-  const { group, leader, countsOf } = await withColdData(1, (key) => `SET k${key} ${VALUE} EX 30`);
+  const { group, leader, countsOf } = await withColdData(1, (key) => `SET k${key} ${noiseOf(key, 1800)} EX 30`);
   const { state } = group.servingOf(leader).replica;
   const before = countsOf(leader);
   await group.time.advance(35_000);
@@ -178,7 +181,7 @@ test('reads and writes of a space load their pages in the background, on every m
 });
 
 test('INFO shows recent misses, and waits that have not blocked the thread', async () => {
-  const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${VALUE}`);
+  const { group, leader, run } = await withColdData(1, (key) => `SET k${key} ${noiseOf(key, 1800)}`);
   const info = async (name: string): Promise<number> =>
     Number(new RegExp(`${name}:([\\d.]+)`).exec((await run(['INFO quorate'])).join())?.[1]);
   await group.time.advance(63_000);
@@ -186,9 +189,39 @@ test('INFO shows recent misses, and waits that have not blocked the thread', asy
   const { file } = group.servingOf(leader).replica.state.pages.cache;
   const readLater = file.readLater.bind(file);
   file.readLater = (...call) => new Promise<void>((resolve) => group.time.schedule(600, resolve)).then(() => readLater(...call));
+  evictAll(group, leader);
   await run(some(5, (key) => `GET k${key}`));
   await group.time.advance(1100);
   expect(await info('page_cache_hit_ratio')).toBeLessThan(0.9);
   expect(await info('page_wait_ratio')).toBeGreaterThanOrEqual(0.009);
   expect(await info('volume_used_bytes')).toBeGreaterThan(KEYS * VALUE.length);
+});
+
+test('a cold write through a follower holds up no other connection of that follower', async () => {
+  const { group, leader, run } = await withColdData(3, strings);
+  evictAll(group, leader);
+  await run(['SET hot 1']);
+  const [follower, { file }] = [present(group.followers()[0], 'of three'), group.servingOf(leader).replica.state.pages.cache];
+  const readLater = file.readLater.bind(file);
+  file.readLater = (...read) => new Promise((resolve) => group.time.schedule(500, () => resolve(readLater(...read))));
+  const waiting = await new MemberClient(group, follower).send('APPEND k5 x', 'INCR hot');
+  const other = await new MemberClient(group, follower).send('INCR hot');
+  await group.time.advance(200);
+  expect([other.take(), waiting.take()]).toEqual([[':2'], []]);
+  await group.time.advance(8000);
+  expect(waiting.take()).toEqual([':1801', ':3']);
+});
+
+test('a blocking command whose client leaves while it waits for the disk takes no later element', async () => {
+  const { group, leader, run } = await withColdData(1, strings);
+  evictAll(group, leader);
+  const { file } = group.servingOf(leader).replica.state.pages.cache;
+  const readLater = file.readLater.bind(file);
+  file.readLater = (...read) => new Promise((resolve) => group.time.schedule(500, () => resolve(readLater(...read))));
+  const worker = group.connect(leader);
+  worker.write(commandOf('BLPOP', 'jobs', '0'), () => undefined);
+  await group.time.advance(50);
+  worker.close();
+  await group.time.advance(5000);
+  expect([await run(['RPUSH jobs a']), await run(['LLEN jobs'])]).toEqual([[':1'], [':1']]);
 });

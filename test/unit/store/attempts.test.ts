@@ -1,0 +1,55 @@
+import { expect, test } from '@jest/globals';
+import { Driver, stateAt } from './driver.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
+import { Attempts } from '../../../src/pages/attempts.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
+import { openCheckpoint } from '../../../src/store/checkpoint.ts';
+import { PageStore } from '../../../src/pages/page-store.ts';
+
+/** Each key has a page of its own, and none is cached. */
+function withColdKeys(): Driver {
+  const driver = new Driver(stateAt(5, memoryPages(2 ** 22)));
+  for (let key = 0; key < 200; key += 1) driver.line(`SET k${key} ${'v'.repeat(2500)}`);
+  for (const bytes of [0, 2 ** 22]) driver.state.pages.cache.resize(bytes);
+  driver.state.workInBackground();
+  return driver;
+}
+
+async function patiently<Value>({ state: { readAhead } }: Driver, request: () => Value) {
+  for (let [result, runs] = [readAhead.patiently(undefined, request), 1]; ; runs += 1) {
+    if (!(result instanceof Attempts)) return { result, runs };
+    await result.load();
+    result = readAhead.patiently(result, request);
+  }
+}
+
+test('a script finds all its cold keys in one attempt, and runs once when they are cached', async () => {
+  const driver = withColdKeys();
+  const { counts } = driver.state.pages.cache;
+  const { misses } = counts;
+  const script = `EVAL "local n = 0 for i = 1, 100 do n = n + redis.call('APPEND', 'k' .. i, 'x') end return n" 0`;
+  expect(await patiently(driver, () => driver.line(script))).toEqual({ result: ':250100', runs: 2 });
+  expect(await patiently(driver, () => driver.line(script))).toEqual({ result: ':250200', runs: 1 });
+  expect(counts.misses).toBe(misses);
+});
+
+test('a transaction that reaches a limit is undone once, even if its undo needs a cold page', async () => {
+  const driver = withColdKeys();
+  driver.dataBytesMax = 2 ** 24;
+  const { result } = await patiently(driver, () => driver.exec({}, 'DEL k7', 'SWAPDB 0 1', 'SETRANGE k7 50000000 x'));
+  expect([result, driver.read('DBSIZE')]).toEqual([expect.stringContaining('EXECABORT'), ':200']);
+});
+
+test('after a start, the pages that were cached at the checkpoint are cached again, and no others', async () => {
+  const driver = withColdKeys();
+  const read = `EXISTS ${Array.from({ length: 50 }, (_, key) => `k${key}`).join(' ')}`;
+  driver.read(read);
+  const [checkpoint, { background, cache }] = [driver.state.checkpoint(), driver.state.pages.store];
+  await background.flush(Infinity, () => true);
+  const store = new PageStore(cache.file, { bytesMax: 2 ** 22 });
+  const { keyspace, warmUp } = openCheckpoint(CATALOG, store, Buffer.concat([...checkpoint.chunks()]));
+  await warmUp();
+  expect(new Driver(new StateMachine(keyspace)).read(read)).toBe(':50');
+  expect([store.cache.counts.misses, store.cache.frames.used]).toEqual([0, cache.frames.used]);
+});
