@@ -54,8 +54,10 @@ const checkResult = z.object({
   /** Whether the archive of `ownClusterId` has had several shards. */
   hasShards: z.boolean().optional(),
   keys: count,
-  /** These three are those of the largest shard. */
+  /** These four are those of the largest shard. */
   dataBytes: count,
+  /** What the data takes on disk. Absent below feature level 5. */
+  storedBytes: count,
   objects: count,
   contentBytes: count,
 });

@@ -217,6 +217,8 @@ const nodeStatus = z.object({
   confirmed: z.boolean(),
   keys: count,
   dataBytes: count,
+  /** What the data takes on disk. Absent below feature level 5. */
+  storedBytes: count.optional(),
   dataBytesMax: count,
   /** Set while this member is far behind. */
   catchUp: catchUp.optional(),

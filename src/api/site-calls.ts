@@ -40,6 +40,8 @@ export const siteState = z.object({
   timeMs: count,
   isEmpty: z.boolean(),
   dataBytes: count,
+  /** What the data takes on disk. Absent below feature level 5. */
+  storedBytes: count.optional(),
   featureLevel: count,
   /** Why release 0.3.0, or a standby that reads an archive, can't follow it; null if they can. */
   obstacle: printableText.nullable(),
@@ -97,6 +99,8 @@ const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string
 export const siteAnswer = z.object({
   state: siteState,
   dataBytesMax: count,
+  /** More data fits if its `storedBytes` are below this. Absent up to release 0.5.0. */
+  storedBytesMax: count.optional(),
   /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown, and up to release 0.4.0. */
   diskSpareBytes: z.number().optional(),
   featureLevelMax: count,

@@ -13,12 +13,29 @@ export const DATA_MEMORY_FRACTION = 0.4;
 
 /** Below this feature level, every snapshot holds all data, and a member may go back to a release that keeps it in memory. */
 export const VOLUME_LEVEL = 4;
-/** From that level on, keys and values get this share of the volume by default. */
+/** From that level on, the default limit for data is at least this share of the volume. */
 export const DATA_VOLUME_FRACTION = 0.4;
 /** The same share of what a member sees, because a file system keeps up to 7% of its volume. */
 export const DATA_SHARE_OF_FILE_SYSTEM = 0.43;
 /** Pages are about two thirds full. */
 export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
+
+/**
+ * From feature level 5 on, data is compressed, and its pages may take these shares of the file system. Writes are refused between `full` and
+ * `tolerated`. A restore or a standby accepts more, because its pages differ from those of the original.
+ */
+export const STORED_SHARE = { full: 0.7, tolerated: 0.75, incoming: 0.85 } as const;
+
+/** The size of some data. `storedBytes` is what it takes on disk, and is only known from feature level 5 on. */
+export interface DataSize {
+  readonly dataBytes: number;
+  readonly storedBytes?: number | undefined;
+}
+
+/** The size of the volume on which this data would reach the default limit. */
+export function volumeFilledBy({ dataBytes, storedBytes = Infinity }: DataSize): number {
+  return Math.min(dataBytes, (storedBytes / STORED_SHARE.full) * DATA_SHARE_OF_FILE_SYSTEM) / DATA_VOLUME_FRACTION;
+}
 
 /** In memory, the most for keys and values is a share of the memory limit, less a fixed part: 40% of 512Mi, 56% of 1Gi, 64% of 2Gi, and 70% from 8Gi on. */
 export const DATA_SHARE = { most: 0.7, slope: 0.72, fixedBytes: 164 * MIB } as const;
@@ -90,6 +107,8 @@ export const STORAGE_SIZE_MIN = '1Gi';
 export interface SizedMember {
   readonly dataBytesMax: number;
   readonly isLimitedByVolume?: boolean | undefined;
+  readonly storedBytes?: number | undefined;
+  readonly diskTotalBytes?: number | null;
   readonly diskReserveBytes?: number | undefined;
 }
 

@@ -65,7 +65,7 @@ const storageSizeRules: readonly ValidationRule[] = [
 const storageSchema = z.object({
   size: field(
     bytes().default(DEFAULT_STORAGE_SIZE),
-    "Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time, provided that the data fits. By default, keys and values may use 40% of it. Without spec.limits.dataBytesMax, it must be at least 1.2 times the memory limit plus 256Mi.",
+    "Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time, provided that the data fits. By default, the data may fill about 70% of it after compression. Without spec.limits.dataBytesMax, it must be at least 1.2 times the memory limit plus 256Mi.",
     { rules: storageSizeRules },
   ),
   storageClassName: field(
@@ -317,7 +317,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. The default and the maximum are 40% of the volume, whatever the memory. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead, and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

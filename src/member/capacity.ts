@@ -1,6 +1,6 @@
 /**
  * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. Unless that is set, the limit follows the volume
- * from feature level 4 on.
+ * from feature level 4 on, and also the compression from level 5 on.
  */
 import {
   DATA_MEMORY_FRACTION,
@@ -10,6 +10,7 @@ import {
   mostDataBytesOf,
   sharesOf,
   PAGE_BYTES_PER_DATA_BYTE,
+  STORED_SHARE,
   VOLUME_LEVEL,
   volumeBytesMin,
 } from '../api/sizing.ts';
@@ -18,6 +19,10 @@ import type { StateMachine } from '../store/state-machine.ts';
 import type { MemoryShares } from '../base/memory/budget.ts';
 import { MEMORY_BYTES_DEFAULT } from './limits.ts';
 import type { NodeConfig } from './node-config.ts';
+import { PAGE_BYTES } from '../pages/layout.ts';
+import { LAYERS_LEVEL } from '../store/checkpoint.ts';
+import { CompressedLimit, dataBytesAt, storedBytesOf } from './compressed-limit.ts';
+import type { Usage } from './compressed-limit.ts';
 
 /** A limit that follows the free space changes in this many steps. They are rounded up, so the disk is full first. */
 const STEPS = 128;
@@ -27,7 +32,10 @@ type Stored = Pick<StateMachine, 'featureLevel' | 'dataBytes' | 'eviction'>;
 export class Capacity {
   readonly #config: NodeConfig;
   readonly #volumeBytes: number;
+  #totalBytes = 0;
   #onVolumeBytes = 0;
+  #compressed: { readonly state: StateMachine; readonly limit: CompressedLimit } | null = null;
+  #currentState: () => StateMachine | undefined = () => undefined;
 
   /** @param volumeBytes at the start */
   constructor(config: NodeConfig, volumeBytes = 0) {
@@ -57,15 +65,32 @@ export class Capacity {
 
   /** @param spareBytes what further pages may take. Objects and other programs may have taken the rest */
   measured(totalBytes: number, spareBytes: number, dataBytes: number, mayFall = true): void {
+    this.#totalBytes = totalBytes;
     const mostBytes = DATA_SHARE_OF_FILE_SYSTEM * totalBytes;
     const share = (dataBytes + Math.max(0, spareBytes) / PAGE_BYTES_PER_DATA_BYTE) / Math.max(1, mostBytes);
     const bytes = Math.floor(mostBytes * Math.min(1, Math.ceil(share * STEPS) / STEPS));
     this.#onVolumeBytes = mayFall ? bytes : Math.max(bytes, this.#onVolumeBytes);
   }
 
+  /** Like `measured`, and also follows the compression of this state. */
+  measuredWith(state: StateMachine, totalBytes: number, spareBytes: number): void {
+    // Garbage has already left `dataBytes`, but still has its pages.
+    const mayFall = state.pages.garbage.count === 0;
+    this.measured(totalBytes, spareBytes, state.dataBytes, mayFall);
+    if (state.featureLevel < LAYERS_LEVEL) return;
+    if (this.#compressed?.state !== state) this.#compressed = { state, limit: new CompressedLimit(state.dataBytes) };
+    this.#compressed.limit.measured(this.#usageOf(state, spareBytes), state.eviction.isEnabled, mayFall);
+  }
+
+  /** A state that was just opened or received needs a limit before the next measurement. Otherwise a cache would evict most of it. */
+  watch(currentState: () => StateMachine | undefined): void {
+    this.#currentState = currentState;
+  }
+
   /** The highest `maxmemory`, which is also the limit without eviction. */
   ceilingAt(featureLevel: number): number {
-    return Math.max(this.baseBytes, this.#usesVolumeAt(featureLevel) ? this.#onVolumeBytes : 0);
+    if (!this.#usesVolumeAt(featureLevel)) return this.baseBytes;
+    return Math.max(this.baseBytes, this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes);
   }
 
   /** The limit that is in force. */
@@ -80,8 +105,12 @@ export class Capacity {
 
   /** For the data of a restore or of another site, which brings its own feature level. A cache would evict what exceeds it. */
   get incomingBytesMax(): number {
-    const { eviction } = this.#config;
-    return (eviction?.policy ?? 'noeviction') === 'noeviction' ? this.ceilingAt(FEATURE_LEVEL_MAX) : this.baseBytes;
+    return this.#isCache ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
+  }
+
+  /** Compressed data may exceed `incomingBytesMax` if it takes at most this much on disk. 0 if the limit doesn't follow the volume. */
+  get incomingStoredBytesMax(): number {
+    return this.#isCache || !this.#usesVolumeAt(LAYERS_LEVEL) ? 0 : Math.floor(STORED_SHARE.incoming * this.#totalBytes);
   }
 
   /** The free space that objects leave: for the log and the changed pages, and for the data that a chosen limit promises. */
@@ -90,6 +119,23 @@ export class Capacity {
     if (!state || state.featureLevel < VOLUME_LEVEL) return volumeBytesMin(this.baseBytes);
     const changingBytes = Math.min(state.dataBytes, this.baseBytes, limits.cacheBytesMax);
     return volumeBytesMin(Math.max(changingBytes, (limits.dataBytesMax ?? 0) - state.dataBytes));
+  }
+
+  get #isCache(): boolean {
+    return (this.#config.eviction?.policy ?? 'noeviction') !== 'noeviction';
+  }
+
+  get #compressedBytes(): number {
+    const state = this.#currentState();
+    if (!state || state === this.#compressed?.state) return this.#compressed?.limit.bytes ?? 0;
+    if (state.featureLevel < LAYERS_LEVEL) return 0;
+    return Math.max(state.dataBytes, dataBytesAt(STORED_SHARE.full, this.#usageOf(state, this.#totalBytes)));
+  }
+
+  #usageOf(state: StateMachine, spareBytes: number): Usage {
+    const storedBytes = storedBytesOf(state);
+    const outdatedBytes = state.pages.counts.own * PAGE_BYTES - storedBytes;
+    return { totalBytes: this.#totalBytes, spareBytes: spareBytes + outdatedBytes, dataBytes: state.dataBytes, storedBytes };
   }
 
   #usesVolumeAt(featureLevel: number): boolean {

@@ -7,6 +7,7 @@ import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { RunningMember } from './running-member.ts';
 import { HEALING_REASON } from './readiness.ts';
 import type { StorageNode } from './storage-node.ts';
+import { dataSizeOf } from './compressed-limit.ts';
 
 export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus {
   const { serving, dataFolder, config } = node;
@@ -33,7 +34,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     guarantees: config.reads === 'Lease' ? underLease(guarantees) : guarantees,
     confirmed,
     keys: serving?.replica.state.keys ?? 0,
-    dataBytes: serving?.replica.state.dataBytes ?? 0,
+    ...(serving ? dataSizeOf(serving.replica.state) : { dataBytes: 0 }),
     dataBytesMax: serving?.commands.dataBytesMax ?? node.capacity.incomingBytesMax,
     ...(serving && node.capacity.followsVolume(serving.replica.state) && { isLimitedByVolume: true }),
     ...(serving?.replica.state.eviction.isEnabled && { evictableBytes: serving.replica.state.evictableBytes }),

@@ -725,10 +725,7 @@ export class RunningMember implements PeerHandler {
     const keepsFiles = replica.state.featureLevel < CHECKPOINT_LEVEL;
     if (keepsFiles && volume.isFull && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await volume.measure();
     if (this.#stopped) return;
-    const { dataBytes, pages } = replica.state;
-    // Garbage has already left `dataBytes`, but still has its pages.
-    if (volume.totalBytes !== null)
-      this.#parts.capacity.measured(volume.totalBytes, volume.growthBytes, dataBytes, pages.garbage.count === 0);
+    if (volume.totalBytes !== null) this.#parts.capacity.measuredWith(replica.state, volume.totalBytes, volume.growthBytes);
     this.#taker.check(volume.isFull);
     const couldOthersWrite = this.#peerVolumes.fullMember === null && !this.#peerVolumes.isBinding;
     if (this.volumeKeeper.stopReason !== null || (volume.isFull && couldOthersWrite && !this.#taker.mayFreeSpace))

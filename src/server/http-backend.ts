@@ -299,10 +299,10 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async site(request: SiteRequest | FollowRequest): Promise<AdminOutcome> {
-    const dataBytesMax = this.#parts.node.capacity.incomingBytesMax;
+    const { incomingBytesMax: dataBytesMax, incomingStoredBytesMax: storedBytesMax } = this.#parts.node.capacity;
     if (request.type === 'read' && request.complete) this.#completeness = request.complete;
     return this.#ask(
-      (serving) => answerSiteCall(serving, request, dataBytesMax),
+      (serving) => answerSiteCall(serving, request, { dataBytesMax, storedBytesMax }),
       (answer) => answer,
     );
   }
@@ -350,14 +350,8 @@ export class NodeHttpBackend implements HttpBackend {
 
   async restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome> {
     const { node } = this.#parts;
-    const dataBytesMax = node.capacity.incomingBytesMax;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    if (request.dataBytes > dataBytesMax) {
-      return notRestorable(
-        `the data has ${request.dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}; create the cluster with a larger volume or more memory`,
-      );
-    }
-    const added = (await this.#openUpload()).add(request.offset, bytes);
+    const added = await (await this.#openUpload()).receive(request, bytes, node.capacity.incomingBytesMax);
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
   }
 
@@ -370,7 +364,11 @@ export class NodeHttpBackend implements HttpBackend {
 
   #openUpload(): Promise<RestoreUpload> {
     const { node } = this.#parts;
-    return (this.#upload ??= RestoreScratch.open(node.ports, node.memory.cacheShareBytes).then(
+    return (this.#upload ??= RestoreScratch.open(
+      node.ports,
+      node.memory.cacheShareBytes,
+      node.capacity.incomingStoredBytesMax > 0,
+    ).then(
       (scratch) => new RestoreUpload(scratch),
       (error: unknown) => {
         this.#upload = null;

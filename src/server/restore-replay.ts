@@ -49,6 +49,8 @@ export class RestoreReplay {
   }
 
   async answer(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[], dataBytesMax: number): Promise<Answer> {
+    await this.#scratch.measure();
+    if (this.#scratch.isCooling) return outOfOrder('no request before the previous one is answered');
     try {
       switch (request.type) {
         case 'begin':
@@ -57,7 +59,7 @@ export class RestoreReplay {
         case 'log':
           return await this.#add(request, body, dataBytesMax);
         case 'end':
-          return await this.#end(request);
+          return await this.#end(request, dataBytesMax);
         case 'head':
           return this.#nextOfHead();
         default:
@@ -100,12 +102,14 @@ export class RestoreReplay {
     if (!open || offset !== open.offset || (type === 'backup' && open.hasLog))
       return outOfOrder(open ? `the data at offset ${open.offset} (got ${offset})` : 'a new backup');
     open.isAdding = true;
-    const steps = open.add(type, body, dataBytesMax - this.#keptBytes);
+    const steps = open.add(type, body, (bytes) => this.#fits(bytes, dataBytesMax));
     for (let startMs = systemClock.monotonicMs(); !steps.next().done;) {
-      if (systemClock.monotonicMs() - startMs < SLICE_MS) continue;
-      await nextTurn();
+      await this.#scratch.cool(open.keyspace);
+      if (systemClock.monotonicMs() - startMs >= SLICE_MS) {
+        await nextTurn();
+        startMs = systemClock.monotonicMs();
+      }
       if (this.#open !== open) return outOfOrder('a new backup');
-      startMs = systemClock.monotonicMs();
     }
     open.isAdding = false;
     return this.#refusalOf(open.dataBytes, dataBytesMax) ?? succeed({});
@@ -115,9 +119,15 @@ export class RestoreReplay {
     return (this.#kept?.keyspace.dataBytes ?? 0) + this.#objectBytes;
   }
 
+  #fits(openBytes: number, dataBytesMax: number): boolean {
+    return openBytes + this.#keptBytes <= dataBytesMax || this.#scratch.hasRoomFor(this.#open?.keyspace ?? null);
+  }
+
   #refusalOf(openBytes: number, dataBytesMax: number): Answer | null {
-    const bytes = openBytes + this.#keptBytes;
-    if (bytes <= dataBytesMax) return null;
+    return this.#fits(openBytes, dataBytesMax) ? null : this.#tooLarge(openBytes + this.#keptBytes, dataBytesMax);
+  }
+
+  #tooLarge(bytes: number, dataBytesMax: number): Answer {
     this.take();
     return refuse({
       code: REPLAY_TOO_LARGE,
@@ -125,7 +135,7 @@ export class RestoreReplay {
     });
   }
 
-  async #end({ crc32: checksum, slots, keepsEtcd }: Request<'end'>): Promise<Answer> {
+  async #end({ crc32: checksum, slots, keepsEtcd }: Request<'end'>, dataBytesMax: number): Promise<Answer> {
     const open = this.#open;
     if (open?.crc32 !== checksum || open.isAdding) return outOfOrder('another checksum');
     const keyspace = open.finish();
@@ -136,8 +146,15 @@ export class RestoreReplay {
     (keepsEtcd ? kept.spaces : unwanted).takeFrom(keyspace.spaces, 'etcd');
     unwanted.clear();
     keys.takeKeysOf(keyspace);
-    await addKeys(kept, keys, slots);
-    if (this.#open !== open) return outOfOrder('a new backup');
+    kept.featureLevel = Math.max(kept.featureLevel, keyspace.featureLevel);
+    for (const steps = addKeys(kept, keys, slots); !steps.next().done;) {
+      await this.#scratch.cool(kept);
+      await nextTurn();
+      if (this.#open !== open) return outOfOrder('a new backup');
+      // Until the last key is copied, the disk holds them twice.
+      if (this.#scratch.isLimitedByDisk(kept) && !this.#scratch.hasRoomFor(kept))
+        return this.#tooLarge(kept.dataBytes + keys.dataBytes, dataBytesMax);
+    }
     this.#open = null;
     this.#kept = { keyspace: kept, crc32: checksum };
     if (keepsEtcd) this.#objectBytes = keyspace.spaces.bytes;
@@ -167,8 +184,8 @@ function* headChunks(keyspace: Keyspace): Generator<Buffer, void, undefined> {
   keyspace.settle();
 }
 
-/** Empties `keys`. */
-async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange[]): Promise<void> {
+/** Empties `keys`. Yields after each chunk that it copies. */
+function* addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange[]): Generator<void, void, undefined> {
   const wanted = keys.databases.reduce((sum, database) => sum + database.keysIn(slots), 0);
   if (kept.size === 0 && wanted === keys.size) {
     kept.takeKeysOf(keys);
@@ -177,7 +194,7 @@ async function addKeys(kept: Keyspace, keys: Keyspace, slots: readonly SlotRange
   const reader = KeyspaceReader.addingTo(kept);
   for (const chunk of keyspaceChunks(keys, true, slots)) {
     reader.push(chunk);
-    await nextTurn();
+    yield;
   }
   reader.finish();
   for (const database of keys.databases) database.clear();
@@ -204,6 +221,10 @@ class OpenReplay {
     this.#backupHash = stateHash;
   }
 
+  get keyspace(): Keyspace | null {
+    return this.#content instanceof KeyspaceReader ? this.#content.keyspace : this.#content.offlineKeyspace;
+  }
+
   get hasLog(): boolean {
     return this.#content instanceof StateMachine;
   }
@@ -216,17 +237,22 @@ class OpenReplay {
   }
 
   /**
-   * Any log, even an empty one, ends the backup. A short entry can add much data, so none is applied beyond `dataBytesMax`.
-   * Yields after each entry.
+   * Any log, even an empty one, ends the backup. A short entry can add much data, so none is applied once the data no longer fits.
+   * Yields after each entry, and after each piece of the backup.
    * @throws MalformedBytesError, FeatureLevelError
    */
-  *add(type: ReplayBytesRequest['type'], body: readonly Buffer[], dataBytesMax: number): Generator<void, void, undefined> {
+  *add(
+    type: ReplayBytesRequest['type'],
+    body: readonly Buffer[],
+    fits: (dataBytes: number) => boolean,
+  ): Generator<void, void, undefined> {
     const content = type === 'log' ? this.#state() : this.#content;
     for (const bytes of body.filter(({ length }) => length > 0)) {
       this.offset += bytes.length;
       this.crc32 = crc32(bytes, this.crc32);
       if (content instanceof KeyspaceReader) content.push(bytes);
-      else yield* this.#addLog(content, bytes, dataBytesMax);
+      else yield* this.#addLog(content, bytes, fits);
+      yield;
     }
   }
 
@@ -247,14 +273,14 @@ class OpenReplay {
     return this.#content;
   }
 
-  *#addLog(state: StateMachine, bytes: Buffer, dataBytesMax: number): Generator<void, void, undefined> {
+  *#addLog(state: StateMachine, bytes: Buffer, fits: (dataBytes: number) => boolean): Generator<void, void, undefined> {
     this.#waiting.push(bytes);
     this.#waitingBytes += bytes.length;
     if (this.#waitingBytes < this.#neededBytes) return;
     let unread = Buffer.concat(this.#waiting);
     for (;;) {
       this.#neededBytes = LENGTH_BYTES + (unread.length < LENGTH_BYTES ? 0 : unread.readUInt32LE(0));
-      if (unread.length < this.#neededBytes || state.dataBytes > dataBytesMax) break;
+      if (unread.length < this.#neededBytes || !fits(state.dataBytes)) break;
       const entry = new ByteReader(unread.subarray(LENGTH_BYTES, this.#neededBytes));
       const stateHash = entry.text();
       this.#index += 1;

@@ -11,28 +11,81 @@ import { Bitmap } from '../pages/bitmap.ts';
 import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
 import { reachableFrom } from '../pages/references.ts';
-import { rootsOf } from '../store/checkpoint.ts';
+import { LAYERS_LEVEL, rootsOf } from '../store/checkpoint.ts';
 import type { StateMachine } from '../store/state-machine.ts';
+import { STORED_SHARE } from '../api/sizing.ts';
+import { deflateOf } from '../member/ports.ts';
+import type { Keyspace } from '../store/keyspace.ts';
+import { LoadCooler } from '../store/load-cooler.ts';
 
 /** Probes are answered in between. */
 const PAGES_PER_TURN = 4096;
+/** The pages leave this much of the available space to the log of the new member. */
+const RESERVE_SHARE = 1 / 16;
+const RESERVE_BYTES_MAX = 1024 ** 3;
+
+interface ScratchOptions extends Pick<NodePorts, 'deflate'> {
+  readonly followsVolume?: boolean;
+}
 
 export class RestoreScratch {
   pages: Pages;
+  /** Whether compressed data may exceed the limit for data, as long as it fits on the disk. */
+  readonly followsVolume: boolean;
   readonly #disk: Disk;
   readonly #path: string;
   readonly #file: OpenPageFile;
+  readonly #cooler: LoadCooler;
+  #pageBytesMax = Infinity;
+  #cooling: Promise<void> | null = null;
   #closing: Promise<void> | null = null;
 
-  constructor(disk: Disk, path: string, file: OpenPageFile, cacheBytes: number) {
+  constructor(disk: Disk, path: string, file: OpenPageFile, cacheBytes: number, options: ScratchOptions = {}) {
+    this.followsVolume = options.followsVolume ?? false;
+    this.#cooler = new LoadCooler({ deflate: deflateOf(options), roomBytes: () => this.#roomBytes });
     [this.#disk, this.#path, this.#file] = [disk, path, file];
     this.pages = new Pages(new PageStore(file, { bytesMax: cacheBytes }));
   }
 
   /** The next start deletes the file, unless it has been moved. @throws DiskError */
-  static async open({ disk, random }: Pick<NodePorts, 'disk' | 'random'>, cacheBytes: number): Promise<RestoreScratch> {
+  static async open(
+    { disk, random, deflate }: Pick<NodePorts, 'disk' | 'random' | 'deflate'>,
+    cacheBytes: number,
+    followsVolume = false,
+  ): Promise<RestoreScratch> {
     const path = pathIn(CURRENT_FOLDER, `restore-${random.hex(8)}${TEMPORARY_SUFFIX}`);
-    return new RestoreScratch(disk, path, await disk.openPages(path), cacheBytes);
+    return new RestoreScratch(disk, path, await disk.openPages(path), cacheBytes, { deflate, followsVolume });
+  }
+
+  get #roomBytes(): number {
+    return this.#pageBytesMax - this.pages.store.usedBytes;
+  }
+
+  /** Call this for each request, because objects arrive on the same volume, and it may grow. @throws DiskError */
+  async measure(): Promise<void> {
+    const { freeBytes, totalBytes } = await this.#disk.space();
+    const bytes = freeBytes + this.pages.store.fileBytes;
+    this.#pageBytesMax = Math.min(STORED_SHARE.incoming * totalBytes, bytes - Math.min(RESERVE_BYTES_MAX, RESERVE_SHARE * bytes));
+  }
+
+  /** Whether only the disk limits this keyspace. Before its header has arrived, that is assumed. */
+  isLimitedByDisk(keyspace: Keyspace | null): boolean {
+    return this.followsVolume && (keyspace?.featureLevel ?? LAYERS_LEVEL) >= LAYERS_LEVEL;
+  }
+
+  /** Whether the keyspace may grow beyond the limit for data. */
+  hasRoomFor(keyspace: Keyspace | null): boolean {
+    return this.isLimitedByDisk(keyspace) && this.#roomBytes >= 0;
+  }
+
+  /** While this is true, no other request may use the pages. */
+  get isCooling(): boolean {
+    return this.#cooling !== null;
+  }
+
+  /** Compresses what exceeds the cache. @throws the errors of pages */
+  cool(keyspace: Keyspace | null): Promise<void> {
+    return (this.#cooling = this.#cooler.cool(keyspace).finally(() => (this.#cooling = null)));
   }
 
   /** Starts over. Whatever still uses the earlier pages gets a PagesClosedError. */
@@ -65,6 +118,7 @@ export class RestoreScratch {
   }
 
   async #close(): Promise<void> {
+    if (this.#cooling) await Promise.allSettled([this.#cooling]);
     this.pages.end();
     this.pages.cache.resize(0);
     await this.pages.store.close();

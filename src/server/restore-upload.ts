@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import type { EmptyShardRequest, RestoreRequest } from '../api/admin-calls.ts';
+import type { EmptyShardRequest, RestoreRequest, RestoreStateRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import { Keyspace } from '../store/keyspace.ts';
 import { ShardState } from '../store/shard/shard-state.ts';
@@ -25,8 +25,10 @@ import { RestoreReplay } from './restore-replay.ts';
 import { isPageError } from '../pages/page-file.ts';
 import type { Pages } from '../pages/pages.ts';
 import type { RestoreScratch } from './restore-scratch.ts';
+import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
+const BUSY = 'an earlier request is still running; another restore may be in progress';
 
 export class RestoreUpload {
   readonly replay: RestoreReplay;
@@ -46,6 +48,40 @@ export class RestoreUpload {
     return (this.#restorer ??= new KeyspaceReader(CATALOG, this.scratch.pages, true));
   }
 
+  /** Adds the bytes and compresses them, unless the data turns out to be too large. @throws DiskError */
+  async receive(
+    { offset, dataBytes }: Pick<RestoreStateRequest, 'offset' | 'dataBytes'>,
+    bytes: Buffer | string,
+    dataBytesMax: number,
+  ): Promise<Result<null, string>> {
+    const { scratch } = this;
+    await scratch.measure();
+    if (scratch.isCooling) return refuse(BUSY);
+    const added = this.add(offset, bytes);
+    if (!added.ok) return added;
+    const { keyspace } = this.#reader;
+    try {
+      await scratch.cool(keyspace);
+    } catch (error) {
+      return this.#fail(error);
+    }
+    if (dataBytes <= dataBytesMax || scratch.hasRoomFor(keyspace)) return added;
+    const problem = this.#misfitText(dataBytes, dataBytesMax);
+    this.#reset();
+    return refuse(`${problem}; create the cluster with a larger volume or more memory`);
+  }
+
+  /** The operator reads the numbers (plan/old-releases.ts). */
+  #misfitText(dataBytes: number, dataBytesMax: number): string {
+    const { keyspace } = this.#reader;
+    const start = `the data has ${dataBytes} bytes, but limits.dataBytesMax is`;
+    if (!keyspace || !this.scratch.isLimitedByDisk(keyspace)) return `${start} ${dataBytesMax}`;
+    // A collection only counts once it is complete.
+    const loadedBytes = Math.min(dataBytes - 1, Math.max(keyspace.dataBytes, this.#offset));
+    const storedBytes = Math.ceil((keyspace.pages.store.usedBytes * dataBytes) / loadedBytes);
+    return `${start} ${loadedBytes}; it takes about ${storedBytes} bytes on disk`;
+  }
+
   add(offset: number, bytes: Buffer | string): Result<null, string> {
     if (offset === 0) this.#reset();
     // An earlier attempt may have left pages. After a replay, the upload is short.
@@ -62,6 +98,7 @@ export class RestoreUpload {
   }
 
   finish(sums: Pick<RestoreRequest, 'sha256' | 'crc32' | 'replayed'>): Result<StateMachine, string> {
+    if (this.scratch.isCooling) return refuse(BUSY);
     const isIntact = sums.crc32 === this.#crc32 || sums.sha256 === this.#digest.digest('hex');
     const replayed = this.replay.take(sums.replayed);
     const state =
@@ -77,10 +114,14 @@ export class RestoreUpload {
     try {
       return succeed(act());
     } catch (error) {
-      this.#reset();
-      if (error instanceof MalformedBytesError || isPageError(error)) return refuse(error.message);
-      throw error;
+      return this.#fail(error);
     }
+  }
+
+  #fail(error: unknown): Result<never, string> {
+    this.#reset();
+    if (error instanceof MalformedBytesError || isPageError(error)) return refuse(error.message);
+    throw error;
   }
 
   #reset(): void {
@@ -95,6 +136,8 @@ function joined(uploaded: Keyspace, replayed: Keyspace | null): StateMachine {
   if (replayed) {
     if (uploaded.size > 0 || uploaded.spaces.view('etcd').bytes > 0)
       throw new MalformedBytesError('the data has keys besides the replayed ones');
+    // The keys may be in layers, which a checkpoint of a lower level can't hold.
+    if (replayed.featureLevel >= LAYERS_LEVEL) uploaded.featureLevel = Math.max(uploaded.featureLevel, replayed.featureLevel);
     uploaded.takeKeysOf(replayed);
     uploaded.spaces.takeFrom(replayed.spaces, 'etcd');
   }

@@ -18,7 +18,7 @@ type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
 export async function answerSiteCall(
   member: RunningMember,
   request: SiteRequest | FollowRequest,
-  dataBytesMax: number,
+  limits: Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax'>,
 ): Promise<Result<SiteAnswer, Refusal>> {
   const { replica, admin } = member;
   if (replica.status.role !== 'leader') return refuse('not-leader');
@@ -34,7 +34,7 @@ export async function answerSiteCall(
     state: { ...describeSite(replica.state, member.identity()), layout: layoutOf(replica.state) },
     acceptsBytes: true,
     voters: votersOf(member),
-    dataBytesMax,
+    ...limits,
     diskSpareBytes: member.volume.freeBytes === null ? undefined : Math.floor(member.volume.growthBytes),
     featureLevelMax: replica.commonFeatureLevel,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },

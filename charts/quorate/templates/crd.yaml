@@ -242,7 +242,7 @@ spec:
                     size:
                       description: >-
                         Size of each member's volume, such as 10Gi. If you lower it, the members are replaced one at a time,
-                        provided that the data fits. By default, keys and values may use 40% of it. Without
+                        provided that the data fits. By default, the data may fill about 70% of it after compression. Without
                         spec.limits.dataBytesMax, it must be at least 1.2 times the memory limit plus 256Mi.
                       type: string
                       default: 10Gi
@@ -1892,9 +1892,9 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
-                        OOM, unless spec.eviction makes room; deletes still work. The default and the maximum are 40% of the
-                        volume, whatever the memory. With spec.eviction, it is what fits into memory: 40% of 512Mi, and up to 70%
-                        of a higher limit.
+                        OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead,
+                        and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With
+                        spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:

@@ -16,6 +16,7 @@ import type { LoadBackup, StateBuilder } from './source.ts';
 import { checkFeatureLevel, checkState } from './state-checks.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
 import { ContentDigests } from './content-digests.ts';
+import { scratchCooler } from '../scratch-cooler.ts';
 
 /** The archiver must keep reading the log and answering probes meanwhile. */
 const BYTES_PER_TURN = 64 * 1024;
@@ -33,6 +34,7 @@ export class Replay extends Playback implements StateBuilder {
 
   /** Null unless this is a verification. */
   readonly #digests: ContentDigests | null;
+  readonly #cooler = scratchCooler();
 
   private constructor(archive: Archive, backup: Snapshot, state: StateMachine, digests: ContentDigests | null = null) {
     super(archive, backup);
@@ -50,9 +52,11 @@ export class Replay extends Playback implements StateBuilder {
       const chunks = await stateChunksOf(archive, backup);
       const restorer = new StateMachineRestorer(CATALOG, scratchPages());
       const [saved, restored] = [createHash('sha256'), createHash('sha256')];
+      const cooler = scratchCooler();
       for await (const chunk of chunks) {
         if (!isVerified) saved.update(chunk);
         restorer.push(chunk);
+        await cooler.cool(restorer.keyspace);
         await nextTurn();
       }
       const state = restorer.finish();
@@ -93,8 +97,10 @@ export class Replay extends Playback implements StateBuilder {
       this.logBytes += payload.length;
       if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;
       pausedAtBytes = this.logBytes;
+      await this.#cooler.cool(this.state.offlineKeyspace);
       await nextTurn();
     }
+    await this.#cooler.cool(this.state.offlineKeyspace);
   }
 
   #applyEntry(payload: Buffer): void {

@@ -20,6 +20,8 @@ import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 import { dataBytesOf } from './transfer.ts';
 import type { Part, ShardData } from './transfer.ts';
+import { storedBytesOf } from '../../member/compressed-limit.ts';
+import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
 
 export interface CheckerParts {
   readonly archive: Archive;
@@ -34,6 +36,8 @@ export interface CheckedShard extends Pick<ShardData, 'readChunk'> {
   readonly blobs: readonly (readonly Blob[])[];
   keys: number;
   dataBytes: number;
+  /** Infinite if a part is below feature level 5. */
+  storedBytes: number;
   readonly objects: number;
 }
 
@@ -102,6 +106,7 @@ export async function restoreStates(
     shards.push(shard);
   }
   const largest = (measure: (shard: CheckedShard) => number): number => Math.max(...shards.map(measure));
+  const storedBytes = largest((shard) => shard.storedBytes);
   const findings = {
     clusterId: cut.backup.clusterId,
     backupId: cut.backup.id,
@@ -109,6 +114,7 @@ export async function restoreStates(
     hasShards: request.ownClusterId && (await archive.readSummaries(request.ownClusterId)).length > 0,
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     dataBytes: largest(({ dataBytes }) => dataBytes),
+    ...(storedBytes < Infinity && { storedBytes }),
     objects: largest(({ objects }) => objects),
     contentBytes: largest(({ blobs }) => blobs.flat().reduce((sum, { size }) => sum + size, 0)),
   };
@@ -126,13 +132,18 @@ function withoutState({ first, readChunk, further }: ShardData): CheckedShard & 
     objects,
     keys: keysOfAllInterfaces(state) - state.keys,
     dataBytes: 0,
+    storedBytes: 0,
   };
   addPart(shard, first);
   return shard;
 }
 
 function addPart(shard: CheckedShard, part: Part): void {
-  shard.dataBytes += dataBytesOf(part);
+  const [{ state }, dataBytes] = [part, dataBytesOf(part)];
+  // The state is a fork, so it owns few of its pages.
+  const storedBytes = (storedBytesOf(state, state.pages.store.usedBytes) * dataBytes) / Math.max(1, state.dataBytes);
+  shard.dataBytes += dataBytes;
+  shard.storedBytes += state.featureLevel < LAYERS_LEVEL ? Infinity : Math.ceil(storedBytes);
   for (const database of part.state.offlineKeyspace.databases) shard.keys += database.keysIn(part.slots);
 }
 

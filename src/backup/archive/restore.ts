@@ -26,6 +26,7 @@ import type { LoadBackup, RestoreProgress } from './source.ts';
 import type { Manifest } from './timeline.ts';
 import type { Part, ShardData } from './transfer.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchCooler } from '../scratch-cooler.ts';
 
 /** Which shard of the new cluster gets the data, and how many there are. */
 export interface NewShard {
@@ -50,11 +51,15 @@ export async function restore(archive: Archive, target: RestoreTarget, progress?
   const whole = { index: first.index, throughMs: cut.timeMs, backup: cut.backup };
   if (cut.exact) return { ...whole, state: first.state };
   const reader = new KeyspaceReader(CATALOG, scratchPages(), true);
-  const add = ({ state, slots }: Part): void => {
-    for (const chunk of keyspaceChunks(state.offlineKeyspace, true, slots)) reader.push(chunk);
+  const cooler = scratchCooler();
+  const add = async ({ state, slots }: Part): Promise<void> => {
+    for (const chunk of keyspaceChunks(state.offlineKeyspace, true, slots)) {
+      reader.push(chunk);
+      await cooler.cool(reader.keyspace);
+    }
   };
-  add(first);
-  for (const read of further) add(await read());
+  await add(first);
+  for (const read of further) await add(await read());
   return { ...whole, state: new StateMachine(reader.finish()) };
 }
 

@@ -12,6 +12,8 @@ import { Pages } from '../../pages/pages.ts';
 import { StateMachineRestorer } from '../../store/state-machine.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
+import { deflateInPool } from '../../disk/node-deflate.ts';
+import { LoadCooler } from '../../store/load-cooler.ts';
 
 /** In between, the process answers its probes. */
 const CHUNKS_PER_TURN = 64;
@@ -46,9 +48,12 @@ export async function writeFirstState(
   const store = new PageStore(file, { bytesMax: scratchCacheBytes(), skippedStamps: random.uint32() });
   try {
     const copy = new StateMachineRestorer(state.catalog, new Pages(store));
+    const { freeBytes } = await disk.space();
+    const cooler = new LoadCooler({ deflate: deflateInPool, roomBytes: () => freeBytes - store.usedBytes });
     let chunks = 0;
     for (const chunk of state.chunks({ isReusing: true })) {
       copy.push(chunk);
+      await cooler.cool(copy.keyspace);
       if ((chunks += 1) % CHUNKS_PER_TURN === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
     await writeCheckpoint(files, header, copy.finish());

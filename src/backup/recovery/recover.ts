@@ -28,6 +28,7 @@ import { openCheckpoint } from '../../store/checkpoint.ts';
 import { present } from '../../base/assert.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { NewMemberParts } from './new-member.ts';
+import { dataSizeOf } from '../../member/compressed-limit.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;
@@ -162,8 +163,9 @@ export async function savedState({ disk, files, snapshot, isCheckpoint }: Folder
 }
 
 /** Pages may grow to twice the data once they change. */
-function neededBytesOf({ dataBytes, featureLevel }: StateMachine): number {
-  return (featureLevel < CHECKPOINT_LEVEL ? 1 : 2) * dataBytes + FREE_SPACE_RESERVE_BYTES;
+function neededBytesOf(state: StateMachine): number {
+  const { dataBytes, storedBytes = dataBytes } = dataSizeOf(state);
+  return (state.featureLevel < CHECKPOINT_LEVEL ? 1 : 2) * Math.min(dataBytes, storedBytes) + FREE_SPACE_RESERVE_BYTES;
 }
 
 async function checkFreeSpace(disk: Disk, state: StateMachine): Promise<string | null> {

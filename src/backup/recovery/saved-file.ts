@@ -21,6 +21,7 @@ import { savedStateOfFormat1 } from './format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 import { CATALOG } from '../../catalog.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchCooler } from '../scratch-cooler.ts';
 
 /** An intact saved snapshot, and its state. */
 export interface ReadSnapshot {
@@ -36,7 +37,11 @@ export async function readSaved(file: DiskFile): Promise<Result<ReadSnapshot, st
     const { origin, header, fileBytes, isFormat1, chunks } = await readSavedSnapshot(file);
     if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(chunks) });
     const restorer = new StateMachineRestorer(CATALOG, scratchPages());
-    for await (const chunk of chunks) restorer.push(chunk);
+    const cooler = scratchCooler();
+    for await (const chunk of chunks) {
+      restorer.push(chunk);
+      await cooler.cool(restorer.keyspace);
+    }
     return succeed({ origin, header, fileBytes, state: restorer.finish() });
   } catch (error) {
     if (error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError) return refuse(error.message);

@@ -91,12 +91,15 @@ export function mayReplace(states: ShardStates, shard: number, source: SiteState
 }
 
 /** Why this site can't hold the data of the source; null if it can. */
-export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, source: SiteState): string | null {
+export function misfitOf(
+  { state, dataBytesMax, storedBytesMax = 0, featureLevelMax }: SiteAnswer,
+  source: SiteState,
+): string | null {
   const obstacle = state.layout ? obstacleOf(source) : source.obstacle;
   if (obstacle !== null) return `cannot follow the other site, because ${obstacle}`;
   if (source.featureLevel > featureLevelMax)
     return `the other site has feature level ${source.featureLevel}, but this version supports only ${featureLevelMax}; raise spec.version`;
-  if (source.dataBytes > DATA_SLACK * dataBytesMax)
+  if (source.dataBytes > DATA_SLACK * dataBytesMax && (source.storedBytes ?? Infinity) >= storedBytesMax)
     return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   return null;
 }
@@ -107,8 +110,9 @@ export function misfitOf({ state, dataBytesMax, featureLevelMax }: SiteAnswer, s
  */
 export function diskShortageOf({ state, diskSpareBytes = Infinity }: SiteAnswer, source: SiteState): string | null {
   if (state.isEmpty || state.record?.isCopying) return null;
+  const plainBytes = (source.featureLevel < CHECKPOINT_LEVEL ? 2 : PAGE_BYTES_PER_DATA_BYTE) * source.dataBytes;
   const lackingBytes =
-    (source.featureLevel < CHECKPOINT_LEVEL ? 2 : PAGE_BYTES_PER_DATA_BYTE) * source.dataBytes - state.dataBytes - diskSpareBytes;
+    Math.min(plainBytes, source.storedBytes ?? Infinity) - (state.storedBytes ?? state.dataBytes) - diskSpareBytes;
   if (lackingBytes <= 0) return null;
   return `a full copy of the other site needs ${lackingBytes} more bytes of disk space, so this site keeps its old data; raise spec.storage.size`;
 }

@@ -10,6 +10,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { countStreamed } from '../../system/garbage.ts';
 import { describeSite, layoutOf } from './site-state.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchCooler } from '../scratch-cooler.ts';
 
 export interface SiteCopy {
   readonly state: StateMachine;
@@ -61,7 +62,11 @@ export async function copyFrom(file: AsyncIterable<Uint8Array>): Promise<SiteCop
     // Unlike the header, each chunk is used up before the next read.
     reused = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
     const restorer = new StateMachineRestorer(CATALOG, scratchPages());
-    for await (const chunk of chunks) restorer.push(chunk);
+    const cooler = scratchCooler();
+    for await (const chunk of chunks) {
+      restorer.push(chunk);
+      await cooler.cool(restorer.keyspace);
+    }
     const state = restorer.finish();
     return { state, described: { ...describeSite(state, origin), layout: layoutOf(state) } };
   } finally {

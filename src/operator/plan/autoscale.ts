@@ -5,7 +5,14 @@
 import { GROWTH_TIMES_MAX } from '../../api/autoscale.ts';
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
-import { DATA_VOLUME_FRACTION, dataBytesOfVolume, memoryBytesFor, mostDataBytesOf, objectFreeBytes } from '../../api/sizing.ts';
+import {
+  DATA_VOLUME_FRACTION,
+  dataBytesOfVolume,
+  memoryBytesFor,
+  mostDataBytesOf,
+  objectFreeBytes,
+  volumeFilledBy,
+} from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
   dataBytesMaxOf,
@@ -20,6 +27,7 @@ import { answerOf } from './observation.ts';
 import type { Observation } from './observation.ts';
 import { misfitIn } from './old-releases.ts';
 import { sizesFor } from './restore-size.ts';
+import type { DataSize } from '../../api/sizing.ts';
 
 const MIB = 1024 * 1024;
 /** Something grows once it is this full. */
@@ -115,9 +123,10 @@ function planRestore(
       ? volumes(2 * size, { restoreRetryTime })
       : null;
   }
-  if (misfit.dataBytes <= limit) return null;
+  const countedBytes = countedBytesOf(misfit);
+  if (countedBytes <= limit) return null;
   if (spec.limits.dataBytesMax === undefined) {
-    const { volumeBytes, memoryBytes } = sizesFor(spec, misfit.dataBytes);
+    const { volumeBytes, memoryBytes } = sizesFor(spec, misfit);
     if (size < Math.min(volumeBytes, sizeMax)) return volumes(volumeBytes / FILL_MAX);
     const fitsVolume = dataBytesOfVolume(size) / DATA_MEMORY_FRACTION;
     const memory = quantityOf(Math.min(memoryBytes, bytesOf(spec.autoscale?.memoryMax), fitsVolume));
@@ -125,13 +134,18 @@ function planRestore(
     const inMemory = spec.interfaces?.s3?.enabled === true ? given * DATA_MEMORY_FRACTION : mostDataBytesOf(given);
     const expected = memoryBytes === 0 ? size * DATA_VOLUME_FRACTION : Math.min(inMemory, dataBytesOfVolume(size));
     // The member doesn't have all of that yet.
-    if (misfit.dataBytes <= expected || limit < expected * (1 - SIZE_TOLERANCE)) return null;
+    if (countedBytes <= expected || limit < expected * (1 - SIZE_TOLERANCE)) return null;
   }
-  const shards = Math.min(spec.autoscale?.shardsMax ?? 1, Math.ceil((spec.shards * misfit.dataBytes) / (limit * FILL_MAX)));
+  const shards = Math.min(spec.autoscale?.shardsMax ?? 1, Math.ceil((spec.shards * countedBytes) / (limit * FILL_MAX)));
   // Once shard 0 has its data, the share of each shard is fixed.
   return shards > spec.shards && !isRecent && status?.clusterId === undefined
     ? growing({ shards, restoreRetryTime }, `it is restored into ${shards} shards`)
     : null;
+}
+
+/** The amount of uncompressed data that would fill the same share of a volume. */
+function countedBytesOf(size: DataSize): number {
+  return Math.round(volumeFilledBy(size) * DATA_VOLUME_FRACTION);
 }
 
 function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
@@ -206,7 +220,10 @@ function planData(
   const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : (chosen ?? inMemory);
   // A cache is meant to be full.
   const data = reports.map((members) =>
-    Math.max(0, ...members.map(({ dataBytes, evictableBytes = 0 }) => dataBytes - evictableBytes)),
+    Math.max(
+      0,
+      ...members.map((member) => (isOnVolume ? countedBytesOf(member) : member.dataBytes) - (member.evictableBytes ?? 0)),
+    ),
   );
   const [fullest, total] = [Math.max(...data), data.reduce((sum, bytes) => sum + bytes, 0)];
   if (fullest <= limit * FILL_MAX || (memoryMax ?? shardsMax ?? (isOnVolume ? storageSizeMax : undefined)) === undefined)

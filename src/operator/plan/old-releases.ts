@@ -2,6 +2,7 @@
 import { EMPTY_ARCHIVE, EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
+import type { DataSize } from '../../api/sizing.ts';
 
 export function problemCodeOf({ problem, problemCode }: ArchiverReport): string | undefined {
   return problemCode ?? (problem?.endsWith(EMPTY_ARCHIVE) === true ? EMPTY_ARCHIVE_CODE : undefined);
@@ -14,8 +15,14 @@ export function recordedCanaryOf({ canary, blockedBy }: StorageClusterStatus): S
 }
 
 /** What didn't fit into the member, according to the problem of a restore. With several old shards, more data may follow. */
-export function misfitIn(problem: string): { readonly dataBytes: number; readonly dataBytesMax: number } | 'objects' | null {
+export function misfitIn(problem: string): (DataSize & { readonly dataBytesMax: number }) | 'objects' | null {
   const [, bytes, limit] = /the data has (\d{1,16}) bytes, but limits\.dataBytesMax is (\d{1,16})/.exec(problem) ?? [];
-  if (bytes !== undefined) return { dataBytes: Number(bytes), dataBytesMax: Number(limit) };
+  const [, stored] = /it takes about (\d{1,16}) bytes on disk/.exec(problem) ?? [];
+  if (bytes !== undefined)
+    return {
+      dataBytes: Number(bytes),
+      dataBytesMax: Number(limit),
+      ...(stored !== undefined && { storedBytes: Number(stored) }),
+    };
   return problem.includes('the volume has no room for the objects') ? 'objects' : null;
 }

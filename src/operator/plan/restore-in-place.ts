@@ -26,7 +26,7 @@ import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import { copyAllowanceMs } from './copy-time.ts';
-import { DATA_VOLUME_FRACTION, VOLUME_LEVEL } from '../../api/sizing.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM, DATA_VOLUME_FRACTION, STORED_SHARE, VOLUME_LEVEL } from '../../api/sizing.ts';
 import type { SizedMember } from '../../api/sizing.ts';
 
 /** How long writes may be rejected for the final backup of small data. */
@@ -196,18 +196,28 @@ export function restorableBytesOf({ spec, status }: StorageCluster, members: rea
   const evicts = (spec.eviction?.policy ?? 'noeviction') !== 'noeviction';
   const reported = dataBytesMaxOf(spec, evicts ? members.map(({ dataBytesMax }) => ({ dataBytesMax })) : members);
   if (evicts || spec.limits.dataBytesMax !== undefined || (status?.featureLevel ?? 0) < VOLUME_LEVEL) return reported;
-  return Math.max(reported, Math.floor(DATA_VOLUME_FRACTION * (quantityToInteger(spec.storage.size) ?? 0)));
+  // Their limit may reflect how well their data compresses, which says nothing about the archive.
+  const plain = members.map(({ storedBytes, diskTotalBytes }) =>
+    storedBytes === undefined ? Infinity : DATA_SHARE_OF_FILE_SYSTEM * (diskTotalBytes ?? 0),
+  );
+  return Math.floor(Math.max(Math.min(reported, ...plain), DATA_VOLUME_FRACTION * (quantityToInteger(spec.storage.size) ?? 0)));
+}
+
+/** Compressed data may exceed that, as long as it takes less than this on disk. */
+function storableBytesOf({ spec }: StorageCluster): number {
+  const followsVolume = (spec.eviction?.policy ?? 'noeviction') === 'noeviction' && spec.limits.dataBytesMax === undefined;
+  return followsVolume ? STORED_SHARE.tolerated * (quantityToInteger(spec.storage.size) ?? 0) : 0;
 }
 
 /** The new members would reject such data, but only after the old ones are gone. */
 function misfitOf(
   cluster: StorageCluster,
-  { dataBytes = 0, objects = 0, contentBytes = 0 }: CheckResult,
+  { dataBytes = 0, storedBytes = Infinity, objects = 0, contentBytes = 0 }: CheckResult,
   { dataLimits }: Evidence,
 ): string | null {
   const { spec } = cluster;
   const dataBytesMax = restorableBytesOf(cluster, dataLimits);
-  if (dataBytes > dataBytesMax)
+  if (dataBytes > dataBytesMax && storedBytes + contentBytes >= storableBytesOf(cluster))
     return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';
   const fits = contentBytes <= (quantityToInteger(spec.storage.size) ?? Infinity);

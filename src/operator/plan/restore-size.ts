@@ -1,8 +1,9 @@
 /** What a cluster needs for an archive that its empty members have refused as too large. */
-import { DATA_MEMORY_FRACTION, DATA_VOLUME_FRACTION, memoryBytesFor, volumeBytesMin } from '../../api/sizing.ts';
+import { DATA_MEMORY_FRACTION, memoryBytesFor, volumeBytesMin, volumeFilledBy } from '../../api/sizing.ts';
 import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
 import { misfitIn } from './old-releases.ts';
 import { roundedUp } from './volume-size.ts';
+import type { DataSize } from '../../api/sizing.ts';
 
 /** For what a file system keeps of its volume, and for the next writes. */
 const MARGIN = 1.1;
@@ -10,11 +11,11 @@ const MARGIN = 1.1;
 /** For this much data in one shard. Only the limit of a cache follows its memory. */
 export function sizesFor(
   spec: StorageClusterSpec,
-  dataBytes: number,
+  size: DataSize,
 ): { readonly volumeBytes: number; readonly memoryBytes: number } {
-  const bytes = dataBytes * MARGIN;
+  const bytes = size.dataBytes * MARGIN;
   if ((spec.eviction?.policy ?? 'noeviction') === 'noeviction')
-    return { volumeBytes: bytes / DATA_VOLUME_FRACTION, memoryBytes: 0 };
+    return { volumeBytes: MARGIN * volumeFilledBy(size), memoryBytes: 0 };
   const memoryBytes = spec.interfaces?.s3?.enabled === true ? bytes / DATA_MEMORY_FRACTION : memoryBytesFor(bytes);
   return { volumeBytes: MARGIN * volumeBytesMin(bytes), memoryBytes };
 }
@@ -24,7 +25,7 @@ export function withNeededSize(spec: StorageClusterSpec, problem: string): strin
   const misfit = misfitIn(problem);
   if (misfit === null) return problem;
   if (misfit === 'objects') return `${problem}; raise spec.storage.size (${spec.storage.size})`;
-  const { volumeBytes, memoryBytes } = sizesFor(spec, misfit.dataBytes);
+  const { volumeBytes, memoryBytes } = sizesFor(spec, misfit);
   const memory = memoryBytes === 0 ? '' : ` and the memory limit to ${roundedUp(memoryBytes)}`;
   const raised =
     spec.limits.dataBytesMax === undefined

@@ -1,6 +1,6 @@
 /** The size of new volumes. They are only smaller than the present ones if `storage.size` was lowered, and if they can hold the data. */
 import { compareQuantities, quantityToInteger } from '../../api/quantity.ts';
-import { DATA_VOLUME_FRACTION, VOLUME_BYTES_FIXED } from '../../api/sizing.ts';
+import { VOLUME_BYTES_FIXED, volumeFilledBy } from '../../api/sizing.ts';
 import { answerOf } from './observation.ts';
 import type { MemberObservation, Observation } from './observation.ts';
 
@@ -48,7 +48,7 @@ export function lackOfRoom({ shard, members }: Observation): string | null {
   const reports = members.flatMap((member) => answerOf(member) ?? []);
   const dataBytes = Math.max(0, ...reports.map((report) => report.dataBytes));
   const objectBytes = Math.max(0, ...reports.map(({ objects }) => objects?.chunkBytes ?? 0));
-  const neededBytes = dataBytes / DATA_VOLUME_FRACTION + objectBytes + VOLUME_BYTES_FIXED;
+  const neededBytes = Math.max(0, ...reports.map(volumeFilledBy)) + objectBytes + VOLUME_BYTES_FIXED;
   if (neededBytes <= (quantityToInteger(size) ?? Infinity)) return null;
   const objects = objectBytes === 0 ? '' : ` and ${roundedUp(objectBytes)} of objects`;
   return `${roundedUp(dataBytes)} of keys and values${objects} need volumes of ${roundedUp(neededBytes)}, but storage.size is ${size}.`;

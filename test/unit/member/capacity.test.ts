@@ -6,6 +6,7 @@ import { defaultLimits } from '../../../src/member/limits.ts';
 import { EvictionSettings } from '../../../src/store/eviction/settings.ts';
 import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
+import { CompressedLimit } from '../../../src/member/compressed-limit.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const VALUE = 'v'.repeat(32 * 1024);
@@ -87,4 +88,37 @@ test('used_memory reaches maxmemory when writes begin to fail', async () => {
   };
   expect(await fillAfter(2.5)).toBeCloseTo(0.5, 1);
   expect(await fillAfter(4)).toBeCloseTo(1, 1);
+});
+
+/** Measures a file system of 100 GiB, and returns the limit. All sizes are in GiB. */
+function limitFor(evicts: boolean): (data: number, stored: number, spare?: number) => number {
+  const limit = new CompressedLimit(0);
+  return (data, stored, spare = 98 - stored) => {
+    limit.measured(
+      { totalBytes: 100 * GIB, spareBytes: spare * GIB, dataBytes: data * GIB, storedBytes: stored * GIB },
+      evicts,
+      true,
+    );
+    return limit.bytes / GIB;
+  };
+}
+
+test('the limit follows the compression and the free space, but not reads or deletes', () => {
+  const measure = limitFor(false);
+  expect(measure(0, 0)).toBeCloseTo(43, 0);
+  expect(measure(140, 35)).toBeCloseTo(280, -1);
+  const full = measure(280, 70);
+  expect([measure(280, 73), measure(200, 73)]).toEqual([full, full]);
+  expect(measure(150, 75)).toBe(150);
+  expect(measure(40, 20, 10)).toBe(150);
+  expect(measure(40, 20, 5)).toBeCloseTo(50, 0);
+});
+
+test('with eviction, the limit falls slowly when the data stops compressing', () => {
+  const measure = limitFor(true);
+  measure(280, 70);
+  let data = measure(280, 80);
+  expect(data).toBeGreaterThan(279);
+  for (let second = 0; second < 200; second += 1) data = measure(data, 80);
+  expect(data).toBeCloseTo(262.5, 0);
 });

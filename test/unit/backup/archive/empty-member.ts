@@ -41,9 +41,9 @@ export class EmptyMember {
 
   readonly client = {
     restoreChunk: async ({ blob }) => void this.blobs.push(blob),
-    restoreState: async ({ offset }, bytes) => {
+    restoreState: async (request, bytes) => {
       this.uploadedBytes += bytes.length;
-      accepted(this.upload.add(offset, bytes));
+      accepted(await this.upload.receive(request, bytes, Infinity));
     },
     replayBytes: async (request, bytes) => {
       await this.#replay(request, Buffer.from(bytes));

@@ -115,3 +115,24 @@ test.each<[string, number | undefined, Partial<SiteState>, RegExp]>([
   const own = { state, diskSpareBytes, dataBytesMax: 1000, featureLevelMax: 2, confirmed: { index: 1, timeMs: 1 } };
   expect(decided(state, { dataBytes: 900 }, { own })).toMatch(expected);
 });
+
+test.each([
+  [800, 850, 800, /^copy/],
+  [900, 850, 900, /^Failing.*the limit here/],
+  [800, 0, 800, /^Failing.*the limit here/],
+  [800, 850, 700, /^Failing.*50 more bytes/],
+])(
+  'data above the limit takes %d bytes on disk; the standby allows %d, and has %d free',
+  (storedBytes, storedBytesMax, diskSpareBytes, expected) => {
+    const state = { ...STANDBY, storedBytes: 50 };
+    const own = {
+      state,
+      diskSpareBytes,
+      dataBytesMax: 430,
+      storedBytesMax,
+      featureLevelMax: 5,
+      confirmed: { index: 1, timeMs: 1 },
+    };
+    expect(decided(state, { dataBytes: 5000, storedBytes, featureLevel: 5 }, { own })).toMatch(expected);
+  },
+);

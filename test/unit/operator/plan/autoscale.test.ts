@@ -45,6 +45,21 @@ test.each([
   expect(specs.slice(0, 4).map(({ storage }) => storage.size)).toEqual(sizes);
 });
 
+test.each([
+  [4, []],
+  [6.5, ['17Gi']],
+])('30 GiB of data that take %d GiB on a volume of 10Gi make it grow to %j', (stored, sizes) => {
+  const report = { dataBytes: 30 * GIB, storedBytes: stored * GIB, isLimitedByVolume: true, diskTotalBytes: null };
+  const observe = (): Observation => healthy(1, {}, () => ({ node: answered(nodeStatus(0, report)) }));
+  const specs = growthOf({ autoscale: { storageSizeMax: '1000Gi' } }, HOUR_MS, observe);
+  expect(specs.map(({ storage }) => `${Math.ceil(bytesOf(storage.size) / GIB)}Gi`)).toEqual(sizes);
+});
+
+test('a compressed archive needs a volume for what it takes on disk', () => {
+  const problem = `${refusal(100 * GIB, 40 * GIB)}; it takes about ${20 * GIB} bytes on disk`;
+  expect(withNeededSize(defaultSpec({}), problem)).toContain('spec.storage.size to at least 34Gi');
+});
+
 describe('an archive that does not fit', () => {
   const limitOf = ({ eviction, podTemplate, storage }: StorageClusterSpec): number =>
     eviction ? mostDataBytesOf(bytesOf(podTemplate.spec.resources.limits.memory)) : Math.floor(0.41 * bytesOf(storage.size));

@@ -87,6 +87,8 @@ test('a restore in place may have as much data as a new member accepts, whatever
     return Math.round(restorableBytesOf({ ...cluster, status: { ...cluster.status, featureLevel } }, members) / MIB);
   };
   expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB }), restorableMib({}, 3)]).toEqual([4096, 4096, 205]);
+  const compressing = { dataBytesMax: 40 * GIB, isLimitedByVolume: true, storedBytes: GIB, diskTotalBytes: 10 * GIB };
+  expect(restorableMib({}, 5, compressing)).toBe(4403);
   expect(restorableMib({ limits: { dataBytesMax: '1Gi' } }, 4)).toBe(1024);
   expect(restorableMib({ eviction: { policy: 'allkeys-lru' } }, 4, { dataBytesMax: 4 * GIB, isLimitedByVolume: true })).toBe(205);
 });

@@ -1,0 +1,7 @@
+import { deflateInPool } from '../disk/node-deflate.ts';
+import { LoadCooler } from '../store/load-cooler.ts';
+
+/** Compresses a state in scratch pages while it is loaded, so that it takes about as much disk space as in a member. */
+export function scratchCooler(): LoadCooler {
+  return new LoadCooler({ deflate: deflateInPool, roomBytes: () => Infinity });
+}
