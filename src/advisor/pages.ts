@@ -75,11 +75,13 @@ export function hotPages(layout: Layout, hotShare: number): number {
   return sum(classesOf(layout, hotShare).map(({ pages, isHot }) => (isHot ? pages : 0)));
 }
 
-/** Che's approximation of an LRU cache: a page stays for a fixed number of requests after its last use, so many that the cache is full. */
 export function missesPerRequest(layout: Layout, hotShare: number, cacheBytes: number): number {
   const cachePages = cacheBytes / PAGE_BYTES;
-  if (layout.pages <= cachePages) return 0;
-  const classes = classesOf(layout, hotShare);
+  return layout.pages <= cachePages ? 0 : missesAmong(classesOf(layout, hotShare), cachePages);
+}
+
+/** Che's approximation of an LRU cache: a page stays for a fixed number of requests after its last use, so many that the cache is full. */
+export function missesAmong(classes: readonly Pick<PageClass, 'pages' | 'rate'>[], cachePages: number): number {
   let [least, most] = [1e-3, 1e18];
   while (most > least * 1.0001) {
     const stay = Math.sqrt(least * most);

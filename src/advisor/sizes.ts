@@ -1,8 +1,10 @@
 /** Recommends the memory and the volume of a member. */
-import { cacheBytesOf, DATA_MEMORY_FRACTION, DATA_VOLUME_FRACTION, volumeBytesMin } from '../api/sizing.ts';
+import { cacheBytesOf, DATA_MEMORY_FRACTION, volumeBytesMin, volumeFilledBy } from '../api/sizing.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Workload } from './forecast.ts';
 import { hotPages, KEY_BYTES, layoutOf, missesPerRequest } from './pages.ts';
+import { LAYERED_VALUE_BYTES_MAX, layeredFootprint } from './layers.ts';
+import type { Footprint } from './layers.ts';
 
 const GIB = 1024 ** 3;
 const MEMORY_BYTES_MAX = 64 * GIB;
@@ -14,6 +16,11 @@ const COPY_SHARE_OF_DISK = 0.5;
 const FILL_WANTED = 0.75;
 /** A new member, if the CPU is the limit (docs/how-it-works/performance.md#copies-of-large-data). */
 const COPIED_BYTES_PER_MS = 62_000;
+/** A copy reads layers in pieces of about this size. */
+const LAYER_READ_BYTES = 64 * 1024;
+/** As in layers/policy.ts: once the pages take the first share of the volume, hot keys only get the second one. */
+const CROWDED_SHARE = 1 / 3;
+const TOP_SHARE = 1 / 12;
 
 export interface DataSet {
   /** The length of all keys and values. */
@@ -40,29 +47,43 @@ export interface Sizes {
   readonly copyMs: number;
 }
 
-export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workload, members: number): Sizes {
+export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workload, members: number, mayBeCache = true): Sizes {
   const layout = layoutOf(Math.ceil(bytes / (KEY_BYTES + workload.valueBytes)), workload.valueBytes);
   const { dataBytes, pages } = layout;
   // Members share the reads. Each applies every write, whose page it reads, and later writes.
   const usesPerSecond = workload.readsPerSecond / members + 2 * workload.writesPerSecond;
-  const missesWith = (memoryBytes: number): number => missesPerRequest(layout, hotShare, cacheBytesOf(memoryBytes));
-  const isEnough = (memoryBytes: number): boolean => usesPerSecond * missesWith(memoryBytes) <= MISS_SHARE_OF_DISK * diskIops;
+  const isLayered = workload.valueBytes <= LAYERED_VALUE_BYTES_MAX;
+  const footprintWith = (cacheBytes: number): Footprint =>
+    isLayered
+      ? layeredFootprint(layout, workload.valueBytes, hotShare, cacheBytes)
+      : {
+          pageBytes: pages * PAGE_BYTES,
+          hotPageBytes: hotPages(layout, hotShare) * PAGE_BYTES,
+          missesPerRequest: missesPerRequest(layout, hotShare, cacheBytes),
+        };
+  const iopsWith = (memoryBytes: number): number => usesPerSecond * footprintWith(cacheBytesOf(memoryBytes)).missesPerRequest;
+  const isEnough = (memoryBytes: number): boolean => iopsWith(memoryBytes) <= MISS_SHARE_OF_DISK * diskIops;
   const memoryBytes = MEMORY_SIZES.find(isEnough) ?? MEMORY_BYTES_MAX;
+  const footprint = footprintWith(cacheBytesOf(memoryBytes));
   const volumeBytes = Math.max(
-    dataBytes / FILL_WANTED / DATA_VOLUME_FRACTION,
-    volumeBytesMin(Math.max(dataBytes, DATA_MEMORY_FRACTION * memoryBytes)),
+    // A cache gets an explicit limit, which doesn't count on layers.
+    volumeFilledBy({ dataBytes, storedBytes: mayBeCache ? undefined : footprint.pageBytes }) / FILL_WANTED,
+    volumeBytesMin(Math.max(mayBeCache ? dataBytes : 0, DATA_MEMORY_FRACTION * memoryBytes)),
+    isLayered
+      ? Math.min((pages * PAGE_BYTES) / CROWDED_SHARE, Math.min(footprint.hotPageBytes, cacheBytesOf(memoryBytes)) / TOP_SHARE)
+      : 0,
   );
   // Leaves are scattered over the file, and the pages of a value follow each other.
   const coldShare = Math.max(0, 1 - cacheBytesOf(memoryBytes) / PAGE_BYTES / pages);
-  const copyReads = coldShare * (layout.leaves + layout.keys * Math.min(2, layout.valuePages));
+  const copyReads = coldShare * (isLayered ? footprint.pageBytes / LAYER_READ_BYTES : layout.leaves + 2 * layout.keys);
   return {
     memoryBytes,
     volumeBytes: Math.ceil(volumeBytes / GIB) * GIB,
     dataBytes,
-    pageBytes: Math.ceil(pages) * PAGE_BYTES,
-    hotPageBytes: Math.ceil(hotPages(layout, hotShare)) * PAGE_BYTES,
-    missesPerRequest: missesWith(memoryBytes),
-    iops: Math.ceil(usesPerSecond * missesWith(memoryBytes)),
+    pageBytes: Math.ceil(footprint.pageBytes),
+    hotPageBytes: Math.ceil(footprint.hotPageBytes),
+    missesPerRequest: footprint.missesPerRequest,
+    iops: Math.ceil(iopsWith(memoryBytes)),
     isDiskTooSlow: !isEnough(memoryBytes),
     copyMs: Math.ceil(Math.max(bytes / COPIED_BYTES_PER_MS, (1000 * copyReads) / (COPY_SHARE_OF_DISK * diskIops))),
   };

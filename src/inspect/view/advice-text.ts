@@ -60,8 +60,8 @@ function sizeLines(sizes: Sizes, paint: Paint): readonly string[] {
   const { memoryBytes, volumeBytes, dataBytes, pageBytes, hotPageBytes, missesPerRequest, iops, copyMs } = sizes;
   return [
     paint('strong', `Give each member ${bytesText(memoryBytes)} of memory and a volume of ${bytesText(volumeBytes)}.`),
-    `The data counts as ${bytesText(dataBytes)}. It takes ${bytesText(pageBytes)} of pages, of which ${bytesText(hotPageBytes)} hold hot keys.`,
-    `A request reads ${missesPerRequest.toFixed(2)} pages from the disk, which takes ${countText(iops)} IOPS and adds to the latencies above.`,
+    `The data counts as ${bytesText(dataBytes)}. It takes ${bytesText(pageBytes)} on disk, or less if it compresses. Hot keys take ${bytesText(hotPageBytes)} of the cache.`,
+    `A request needs ${missesPerRequest.toFixed(2)} reads from the disk, which takes ${countText(iops)} IOPS and adds to the latencies above.`,
     `A member that loses its volume copies the data in about ${shortTime(copyMs)}. A restart needs no copy.`,
     ...(sizes.isDiskTooSlow
       ? [paint('warning', 'Misses take more than a quarter of --disk-iops: use faster disks, or add shards.')]

@@ -6,6 +6,9 @@ import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
 import { PageStore } from '../../../src/pages/page-store.ts';
 import { Pages } from '../../../src/pages/pages.ts';
 import { Driver, stateAt } from '../store/driver.ts';
+import { layeredFootprint } from '../../../src/advisor/layers.ts';
+import { LoadCooler } from '../../../src/store/load-cooler.ts';
+import { StateMachineRestorer } from '../../../src/store/state-machine.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const READS = 4000;
@@ -40,12 +43,34 @@ test.each([
   expect(errorOf(missesPerRequest(layout, hotShare, MIB), missesOf(READS) / READS)).toBeLessThan(0.15);
 });
 
-test('a faster disk or fewer hot keys need less memory, and the same volume', () => {
+test.each([
+  [256, 20_000],
+  [5000, 1200],
+])('layers take the predicted space: values of %d bytes, %d keys', async (valueBytes, keys) => {
+  const driver = new Driver(stateAt(5, new Pages(new PageStore(new MemoryPageFile(), { bytesMax: 32 * MIB }))));
+  const pairOf = (key: number): string[] => [`user:${key}`.padEnd(KEY_BYTES, '-'), 'v'.repeat(valueBytes)];
+  for (let first = 0; first < keys; first += 100)
+    driver.run('MSET', ...Array.from({ length: 100 }, (_, at) => pairOf(first + at)).flat());
+  const store = new PageStore(new MemoryPageFile(), { bytesMax: MIB });
+  const restorer = new StateMachineRestorer(driver.state.catalog, new Pages(store));
+  // Blocks that don't shrink are stored as they are.
+  const cooler = new LoadCooler({ deflate: async (bytes) => bytes, roomBytes: () => Infinity });
+  for (const chunk of driver.state.chunks()) {
+    restorer.push(chunk);
+    await cooler.cool(restorer.keyspace);
+  }
+  const { pageBytes } = layeredFootprint(layoutOf(keys, valueBytes), valueBytes, 0.1, MIB);
+  expect(Math.abs(pageBytes / store.usedBytes - 1)).toBeLessThan(0.15);
+});
+
+test('a faster disk or fewer hot keys need less memory', () => {
   const workload = { readsPerSecond: 9000, writesPerSecond: 500, valueBytes: 256 };
   const sizesOf = (hotShare: number, diskIops: number, bytes = 20 * GIB) => sizesFor({ bytes, hotShare, diskIops }, workload, 3);
   const usual = sizesOf(0.1, 3000);
   expect(usual.iops).toBeLessThanOrEqual(750);
-  expect(sizesOf(0.01, 3000).memoryBytes).toBeLessThan(usual.memoryBytes / 3);
-  expect(sizesOf(0.1, 100_000)).toMatchObject({ memoryBytes: 512 * MIB, volumeBytes: usual.volumeBytes });
+  expect(sizesOf(0.01, 3000).memoryBytes).toBeLessThanOrEqual(usual.memoryBytes / 3);
+  expect(sizesOf(0.1, 100_000).memoryBytes).toBe(512 * MIB);
+  const durable = sizesFor({ bytes: 20 * GIB, hotShare: 0.01, diskIops: 3000 }, workload, 3, false);
+  expect(durable.volumeBytes).toBeLessThan(usual.volumeBytes / 2);
   expect([usual.isDiskTooSlow, sizesOf(1, 3000, 500 * GIB).isDiskTooSlow]).toEqual([false, true]);
 });
