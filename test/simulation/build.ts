@@ -26,6 +26,8 @@ export { WatchService } from '../../src/etcd/server/watch-method.ts';
 export { PROTOCOLS } from '../../src/consensus/protocols.ts';
 export { keyspaceChunks } from '../../src/store/snapshot/writer.ts';
 export { openCheckpoint } from '../../src/store/checkpoint.ts';
+export { readOwned } from '../../src/pages/ownership.ts';
+export { walkContent } from '../../src/store/content/walk.ts';
 export { PageStore } from '../../src/pages/page-store.ts';
 export { isPageError } from '../../src/pages/page-file.ts';
 export { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../../src/base/build.ts';

@@ -3,10 +3,10 @@
  */
 import type { Configuration, CoreStatus } from '../../src/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import { readOwned } from '../../src/pages/ownership.ts';
-import { describeGap, walkContent } from '../../src/store/content/walk.ts';
+import { describeGap } from '../../src/store/content/walk.ts';
 import type { StateMachine } from '../../src/store/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
+import type { Build } from './builds.ts';
 
 /** A member of the committed configuration in the final state. */
 export interface FinalMember {
@@ -59,12 +59,13 @@ function checkMember({ name, halt, status, ...member }: FinalMember, leader: Fin
 }
 
 /** Returns the digest of the content. @throws if a page is bad, or doesn't have exactly one owner */
-export function checkPages(name: string, { offlineKeyspace: keyspace }: StateMachine): string | null {
+export function checkPages(build: Build, name: string, { offlineKeyspace: keyspace }: StateMachine): string | null {
   keyspace.settle();
   const gaps: string[] = [];
-  const { value, unreached, problems } = readOwned(
+  // Each build has its own classes, so only its own code can walk its data.
+  const { value, unreached, problems } = build.readOwned(
     keyspace.pages,
-    walkContent(keyspace, { gap: (gap) => gaps.push(`${describeGap(gap)}: ${gap.reason}`) }),
+    build.walkContent(keyspace, { gap: (gap) => gaps.push(`${describeGap(gap)}: ${gap.reason}`) }),
   );
   hold(gaps.length + problems.length === 0, `S33: final state: ${name} has bad pages: ${[...gaps, ...problems].join('; ')}`);
   hold(unreached === 0, `S31: final state: ${name} has leaked ${unreached} pages`);

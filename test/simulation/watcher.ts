@@ -343,7 +343,7 @@ export class Watcher {
         status: serving?.replica.status ?? null,
         appliedIndex: serving?.replica.appliedIndex ?? 0,
         stateHash: serving?.replica.state.stateHash ?? '',
-        digest: serving ? checkPages(name, serving.replica.state) : null,
+        digest: serving && machine?.process ? checkPages(machine.process.build, name, serving.replica.state) : null,
         openCalls: machine?.node?.admission.calls ?? 0,
       };
     });

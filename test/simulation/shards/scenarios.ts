@@ -217,7 +217,7 @@ function checkShard(cluster: ShardedCluster, shard: number): void {
       status,
       appliedIndex,
       stateHash: state.stateHash + digestOf(build.keyspaceChunks(content, true)),
-      digest: checkPages(name, state),
+      digest: checkPages(build, name, state),
       openCalls: node?.admission.calls ?? 0,
     };
   });
