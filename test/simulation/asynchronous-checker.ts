@@ -18,6 +18,7 @@ import type { Value } from '../../src/store/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 import { CATALOG } from '../../src/catalog.ts';
+import { isColdKey } from './cold-keys.ts';
 import { isCacheKey } from './cache.ts';
 import { memoryPages } from '../support/memory-pages.ts';
 
@@ -156,7 +157,9 @@ export class AsynchronousChecker {
   /** The values that SET has stored. A new deadline keeps the value, and INCR adds one. */
   #valuesOf(entry: Entry): readonly string[] {
     return this.#effectsOf(entry).flatMap(({ key, before, value }) =>
-      value === null || value === before || value === String(Number(before) + 1) || isCacheKey(key) ? [] : [value],
+      value === null || value === before || value === String(Number(before) + 1) || isCacheKey(key) || isColdKey(key)
+        ? []
+        : [value],
     );
   }
 

@@ -26,10 +26,19 @@ import { wholeFrame } from '../support/encoded-message.ts';
 /** `power-lost-tearing`: every other sector of unsynced writes survives. */
 export type Death = 'killed' | 'power-lost' | 'power-lost-tearing';
 
+export interface Hardware {
+  /** Each process starts with one of these sizes, so that members move different keys into layers, at different times. */
+  readonly cacheBytes: readonly number[];
+  /** As on a network disk, reads, writes and syncs share this limit. */
+  readonly diskOperationsPerSecond: number;
+}
+
 /** What a machine needs from the simulation. */
 export interface MachineWorld {
   readonly network: Network;
   readonly limits: NodeConfig['limits'];
+  /** By default, the cache has the size in `limits`, and reads take no time. */
+  readonly hardware?: Hardware | undefined;
   readonly eviction?: NodeConfig['eviction'];
   readonly protocol: NodeConfig['protocol'];
   /** Whether an asynchronous protocol acknowledges only what a majority has. */
@@ -134,7 +143,10 @@ export class NodeProcess implements Endpoint {
         if (delayMs === 0) return Promise.resolve();
         return new Promise((resolve) => scheduler.after(delayMs, () => this.deliver(resolve)));
       },
-      beforeOperation: (operation) => world.beforeDiskOperation(machine, operation),
+      beforeOperation: (operation) => {
+        machine.queueOnDisk(operation);
+        world.beforeDiskOperation(machine, operation);
+      },
       fault: (operation) => world.diskFault(machine, operation),
       misdirect: (operation, offset, length) => world.misdirect(machine, operation, offset, length),
     };
@@ -162,6 +174,7 @@ export class Machine {
   isUnreadable = false;
   readonly backOff = new RestartBackOff();
   #startedAtMs = 0;
+  #diskBusyUntilMs = 0;
   /** How long the previous process ran. */
   ranMs = 0;
   /** The member id that the folder last had. */
@@ -200,10 +213,19 @@ export class Machine {
     return disk && this.durable.refresh(disk);
   }
 
+  /** Virtual time can't pass within a blocking operation, so that only delays the operations after it. */
+  queueOnDisk({ kind }: Operation): void {
+    const { hardware, network } = this.world;
+    if (!hardware || kind === 'space') return;
+    this.#diskBusyUntilMs = Math.max(this.#diskBusyUntilMs, network.scheduler.nowMs) + 1000 / hardware.diskOperationsPerSecond;
+  }
+
   diskDelayMs({ kind }: Operation, random: Random): number {
-    if (kind === 'read' || kind === 'space') return 0;
+    if (kind === 'space') return 0;
+    const queuedMs = Math.max(0, this.#diskBusyUntilMs - this.world.network.scheduler.nowMs);
+    if (kind === 'read') return queuedMs;
     const [least, most] = kind === 'datasync' || kind === 'syncFolder' ? this.pace.syncMs : this.pace.writeMs;
-    return least + random.fraction() * (most - least);
+    return queuedMs + least + random.fraction() * (most - least);
   }
 
   start(): void {
@@ -331,7 +353,7 @@ export class Machine {
 
 function nodeConfig(
   { name, shard }: Machine,
-  { limits, eviction, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
+  { limits, hardware, eviction, protocol, losesNothing, leaseShare = 0 }: MachineWorld,
   random: Random,
 ): NodeConfig {
   return {
@@ -353,6 +375,6 @@ function nodeConfig(
     reads: leaseShare > 0 && random.fraction() < leaseShare ? 'Lease' : 'Quorum',
     stopDelayMs: 0,
     eviction,
-    limits,
+    limits: hardware ? { ...limits, cacheBytesMax: hardware.cacheBytes[random.below(hardware.cacheBytes.length)]! } : limits,
   };
 }

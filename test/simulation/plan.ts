@@ -11,6 +11,7 @@ import { SeededRandom } from '../../src/base/random.ts';
 import type { ClientsOptions } from './clients.ts';
 import { FAULT_NAMES, faultClassOf } from './fault-table.ts';
 import type { FaultName } from './fault-table.ts';
+import type { Hardware } from './machine.ts';
 import { shuffled, stratumOf } from './strata.ts';
 import type { Stratum } from './strata.ts';
 
@@ -63,6 +64,8 @@ export interface Plan {
   readonly hasEtcd?: boolean;
   /** The members evict keys and run out of memory (cache.ts). */
   readonly isCache?: boolean;
+  /** A client keeps more keys than most of these caches hold (cold-keys.ts). */
+  readonly cold?: Hardware;
   /** True if faults start only after the cluster was created. Otherwise, they can affect its creation. */
   readonly bootstrapsFirst: boolean;
   readonly faultsMs: number;
@@ -138,6 +141,15 @@ function drawSwitches(seed: number, faultsMs: number): Pick<Plan, 'switches'> {
   return { switches: switches.sort((one, other) => one.atMs - other.atMs) };
 }
 
+/** The last size holds all data, so that member may have no layers at all. */
+const COLD_CACHE_BYTES = [64, 64, 80, 96, 128, 2048].map((kib) => kib * 1024);
+
+/** Layers need the latest feature level. Three in four of the seeds that start at it have cold keys. */
+function coldOf(seed: number): Pick<Plan, 'cold'> {
+  if (seed % 2 !== 0 || seed % 8 === 2) return {};
+  return { cold: { cacheBytes: COLD_CACHE_BYTES, diskOperationsPerSecond: seed % 8 === 0 ? 500 : 3000 } };
+}
+
 export function drawPlan(seed: number): Plan {
   const random = new SeededRandom(seed ^ 0x5eed);
   const stratum = stratumOf(seed);
@@ -153,6 +165,7 @@ export function drawPlan(seed: number): Plan {
     ...drawSwitches(seed, faultsMs),
     levelOneShare: seed % 4 === 1 ? 0.2 + 0.6 * new SeededRandom(seed ^ 0x1e7e1).fraction() : 0,
     isLatest: seed % 2 === 0,
+    ...coldOf(seed),
     copies: { keptLogBytesMax: 16 * 1024 * ((seed % 17) % 3) ** 4, snapshotBytesPerSecond: 1024 * (seed % 19 < 8 ? 4 : 256) },
     entryBytesMax: present(ENTRY_BYTES[(seed % 13) % ENTRY_BYTES.length], 'every seed has a size'),
     members,

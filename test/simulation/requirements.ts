@@ -35,6 +35,8 @@ export const MUST_BE_SEEN: readonly string[] = [
   'verb: raise feature level to 4',
   'verb: raise feature level to 5',
   'checkpoints checked',
+  'cold keys: reads checked',
+  'cold keys: members seen with most keys in layers',
   'entries: with changes',
   'entries: in parts',
   'drafts undone',

@@ -33,6 +33,7 @@ import type { Plan } from './plan.ts';
 import { Scheduler } from './scheduler.ts';
 import { Watcher } from './watcher.ts';
 import { Counters } from './counters.ts';
+import { ColdKeys } from './cold-keys.ts';
 import { Cache, CACHE_DATA_BYTES_MAX, CACHE_EVICTION } from './cache.ts';
 
 /** Small limits, so that segments fill up, snapshots are taken and logs are compacted all the time. */
@@ -63,6 +64,8 @@ const LIMITS: NodeConfig['limits'] = {
 
 /** A cache has much more data, so the plan's lowest rate would make its snapshots take minutes. */
 const CACHE_COPY_SECONDS = 4;
+/** Cold keys make a snapshot about this much larger. */
+const COLD_COPY_FACTOR = 8;
 /** How long it takes to create a cluster without faults. */
 const BOOTSTRAP_MS = 3000;
 const BOOTSTRAP_RETRY_MS = 300;
@@ -102,6 +105,7 @@ export class World implements MachineWorld {
   readonly plan: Plan;
   readonly builds: Builds;
   readonly limits: NodeConfig['limits'];
+  readonly hardware: MachineWorld['hardware'];
   readonly eviction: NodeConfig['eviction'];
   readonly protocol: ProtocolName;
   readonly losesNothing: boolean;
@@ -131,7 +135,9 @@ export class World implements MachineWorld {
       dataBytesMax: CACHE_DATA_BYTES_MAX,
       snapshotBytesPerSecond: CACHE_DATA_BYTES_MAX / CACHE_COPY_SECONDS,
     };
-    this.limits = { ...LIMITS, ...plan.copies, ...ofCache, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
+    const ofCold = plan.cold && { snapshotBytesPerSecond: COLD_COPY_FACTOR * (plan.copies ?? LIMITS).snapshotBytesPerSecond };
+    this.hardware = plan.cold;
+    this.limits = { ...LIMITS, ...plan.copies, ...ofCold, ...ofCache, entryBytesMax: plan.entryBytesMax ?? LIMITS.entryBytesMax };
     this.eviction = plan.isCache === true ? CACHE_EVICTION : undefined;
     this.protocol = plan.protocol ?? 'Raft';
     this.losesNothing = plan.losesNothing ?? false;
@@ -189,6 +195,8 @@ export class World implements MachineWorld {
     if (plan.hasEtcd === true && !this.watcher.asynchronous) this.#startEtcd();
     const cache = plan.isCache === true ? new Cache(this, this.random.split()) : null;
     cache?.run().catch((error: unknown) => this.failed(null, error));
+    const coldKeys = plan.cold && new ColdKeys(this, this.random.split(), Boolean(this.watcher.asynchronous));
+    coldKeys?.run().catch((error: unknown) => this.failed(null, error));
     this.operator.run().catch((error: unknown) => this.failed(null, error));
     this.faults.begin();
     await this.#pass(plan.faultsMs);
@@ -201,6 +209,7 @@ export class World implements MachineWorld {
     await this.#untilDesiredState();
     await this.#untilEnoughOperations();
     for (const client of this.#clients) client.stop();
+    coldKeys?.stop();
     this.#queues?.stop();
     this.#etcd?.clients.stop();
     await this.#pass(plan.clients.timeoutMs + 5000);

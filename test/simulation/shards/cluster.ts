@@ -31,6 +31,7 @@ const SENT_MS = 0.1;
 
 export class ShardedCluster extends ScriptedCluster {
   readonly limits = LIMITS;
+  readonly hardware = { cacheBytes: [96 * KIB, 128 * KIB, 160 * KIB], diskOperationsPerSecond: 3000 };
   readonly ownership = new OwnershipChecker();
   /** Called for each step that a leader proposes. */
   readonly stepListeners: ((step: ShardStep, moment: Moment) => void)[] = [];

@@ -64,6 +64,10 @@ export class Load {
     await this.#cluster.scheduler.sleep(50);
     this.#stocked = await this.#ask(this.#stock.reads);
     hold(this.errors.length === 0, `failed to write the stock: ${this.errors[0]?.text}`);
+    await this.#cluster.until(
+      'the stock is in layers',
+      () => this.#cluster.leaderOf(0)?.node?.serving?.replica.state.tables[0]?.hasLayers === true,
+    );
   }
 
   start(): void {
@@ -108,10 +112,15 @@ export class Load {
   /** Changes the large list faster than it can be copied, until the slots are sealed. */
   flood(): void {
     const isOpen = (): boolean => this.#cluster.ownership.stateOf(0)?.outgoing?.phase !== 'sealed';
+    // With a small cache and a slow disk, the rounds before the throttle can outlast the rush.
+    let isCopying = false;
+    this.#cluster.stepListeners.push(({ type }) => {
+      if (type === 'start' || type === 'phase') isCopying = type === 'start';
+    });
     for (const port of PORTS)
       this.#work(port, async (connection) => {
         do await Promise.all(connection.send([['RPUSH', this.#stock.largeList, 'more']]));
-        while (this.#thinkMs === THINK_MS.rush && isOpen() && connection.isOpen);
+        while ((isCopying || this.#thinkMs === THINK_MS.rush) && isOpen() && connection.isOpen);
       });
   }
 

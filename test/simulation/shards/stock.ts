@@ -6,6 +6,9 @@ const LIST_ELEMENTS = 140;
 const ELEMENT_BYTES = 2000;
 /** Too many for a packed collection. */
 const MEMBERS = 150;
+/** Enough that some move into layers, even with the largest cache. */
+const STRINGS = 60;
+const STRING_BYTES = 1100;
 /** In the year 2100. */
 const DEADLINE_MS = '4102444800000';
 
@@ -19,7 +22,7 @@ export interface Stock {
 export function stockOf(tag: string): Stock {
   const numbers = (length: number): string[] => Array.from({ length }, (_, number) => String(number));
   const names = numbers(MEMBERS).map((number) => `member-${number}`);
-  const strings = numbers(20).map((number) => `stock:${number}`);
+  const strings = numbers(STRINGS).map((number) => `stock:${number}`);
   const [list, hash, set, ranks, stream] = [`list${tag}`, `hash${tag}`, `set${tag}`, `ranks${tag}`, `stream${tag}`];
   return {
     largeList: list,
@@ -32,7 +35,7 @@ export function stockOf(tag: string): Stock {
       ...numbers(3).map((number) => ['XADD', stream, `1-${number}`, 'field', number]),
       ['XGROUP', 'CREATE', stream, 'workers', '0'],
       ['XREADGROUP', 'GROUP', 'workers', 'first', 'COUNT', '2', 'STREAMS', stream, '>'],
-      ...strings.map((key) => ['SET', key, key, 'PXAT', DEADLINE_MS]),
+      ...strings.map((key) => ['SET', key, key.padEnd(STRING_BYTES, '.'), 'PXAT', DEADLINE_MS]),
       ['SELECT', '3'],
       ['SET', list, 'in another database'],
       ['SELECT', '0'],
