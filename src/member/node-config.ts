@@ -22,8 +22,20 @@ export type NodeConfig = Omit<NodeSettings, 'clientPasswordFile' | 'memoryLimitB
 
 const FILE = 'docs/reference/configuration.md shows a complete file';
 
+/** Text that is copied from a web page often has these. They look like spaces, but YAML takes them for part of a word. */
+const NO_BREAK_SPACE = /^[^#]*[\u00A0\u2007\u202F]/;
+
 /** Parses `text` (YAML). The reason has one line for each invalid or missing setting. */
 export function parseNodeConfig(text: string): Result<NodeConfig, string> {
+  const parsed = parseYaml(text);
+  const line = text.split('\n').findIndex((each) => NO_BREAK_SPACE.test(each)) + 1;
+  if (parsed.ok || line === 0) return parsed;
+  return refuse(
+    `line ${line} has a no-break space, which YAML doesn't treat as a space; replace it with a normal one\n${parsed.reason}`,
+  );
+}
+
+function parseYaml(text: string): Result<NodeConfig, string> {
   let document: unknown;
   try {
     document = load(text);

@@ -241,3 +241,15 @@ describe('the environment of a pod', () => {
     });
   });
 });
+
+test.each(['dataFolder:\u00A0', 'dataFolder\u00A0: ', '\u202FdataFolder: '])(
+  'the error names the no-break space in %j',
+  (key) => {
+    expect(linesOf(parseNodeConfig(whole.replace('dataFolder: ', key)))[0]).toMatch(/^line 3 has a no-break space/);
+  },
+);
+
+test('a value or a comment may have a no-break space', () => {
+  expect(linesOf(parseNodeConfig(whole.replace('/lib/', '/my\u00A0data/')))).toEqual([]);
+  expect(linesOf(parseNodeConfig(`${whole}clientPort: x #\u00A0comment`)).join()).not.toContain('no-break');
+});
