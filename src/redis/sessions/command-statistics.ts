@@ -27,7 +27,8 @@ export interface CommandTotals {
 
 /** Scripts can make up error codes. Further ones, and those that don't look like a code, count as ERR. Other commands' codes are always kept. */
 const ERROR_CODES_MAX = 128;
-const ERROR_CODE = /^[\w.-]{1,32}(?= |$)/;
+/** Bytes that aren't UTF-8 appear as U+FFFD, as they do in the reply. Spaces and control characters could break the lines of INFO. */
+const ERROR_CODE = /^(?:[\w.-]|[^\p{ASCII}\p{C}\s]){1,32}(?= |$)/u;
 
 export class CommandStatistics {
   #commands = new Map<string, CommandCounts>();

@@ -255,6 +255,13 @@ describe('statistics', () => {
     expect([statistics.errors.get('WRONGTYPE'), statistics.errors.get('LOADING')]).toEqual([1, 1]);
   });
 
+  test('an error code that is not ASCII, or not even UTF-8, is counted as the client receives it', () => {
+    const statistics = new CommandStatistics();
+    for (const code of ['ÜBERFÜLLT', Buffer.from([0x41, 0xff]).toString(), 'A\u2028B'])
+      statistics.ran('eval', errorReply(`${code} oops`), 0);
+    expect([...statistics.errors.keys()]).toEqual(['ÜBERFÜLLT', 'A\uFFFD', 'ERR']);
+  });
+
   test('the name of an unknown command is neither counted nor shown', () => {
     const client = new Conversation().say('SUBSCRIBE news', 'NOTHING', 'GET a', 'UNSUBSCRIBE');
     client.heard();
