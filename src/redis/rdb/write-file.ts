@@ -1,9 +1,7 @@
 /** Writes a keyspace as an RDB file, piece by piece. parser.ts reads such files. */
 import { BUILD_VERSION } from '../../base/build.ts';
-import type { Database } from '../../store/database.ts';
 import { Entry, typeOfTag } from '../../store/entry.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
-import type { Place } from '../../pages/place.ts';
 import { JSON_TYPE } from '../../store/values/json.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbOutput } from './output.ts';
@@ -56,41 +54,71 @@ export function writeKey(out: RdbOutput, key: Buffer, deadlineMs: number | null,
  * @param keyspace a clone that nothing changes. Of a shard, only the slots that it owns are written.
  */
 export function* rdbFile(keyspace: Keyspace, content: RdbContent): Generator<Buffer, void, undefined> {
+  let version = versionFor(librariesOf(keyspace, content));
+  let keys = 0;
+  for (const database of content.hasKeys ? keyspace.databases : []) {
+    for (const place of database.recordsFrom(0, keyspace.shard?.owned)) {
+      if (typeOfTag(place.tag) !== 'string')
+        version = Math.max(version, formOf(new Entry(place, keyspace.pages).value, content.dialect).version);
+      if (++keys % KEYS_PER_PAUSE === 0) yield PAUSE;
+    }
+  }
+  yield* rdbFileOfVersion(keyspace, content, version);
+}
+
+/** Like `rdbFile`, but it reads the data only once. Returns the lowest version that can hold what it has written. */
+export function* rdbFileOfVersion(
+  keyspace: Keyspace,
+  content: RdbContent,
+  version: number,
+): Generator<Buffer, number, undefined> {
   const [out, checksum] = [new RdbOutput(), new Crc64()];
-  for (const _pause of writeFile(out, keyspace, content)) {
+  const writing = writeFile(out, keyspace, content, version);
+  for (;;) {
+    const step = writing.next();
     const pieces = out.take();
     for (const piece of pieces.length > 0 ? pieces : [PAUSE]) {
       checksum.update(piece);
       yield piece;
     }
+    if (!step.done) continue;
+    yield checksum.digest();
+    return step.value;
   }
-  yield checksum.digest();
 }
 
-function* writeFile(out: RdbOutput, keyspace: Keyspace, { dialect, hasKeys, hasFunctions, omitsJson }: RdbContent): Writing {
-  const libraries = hasFunctions ? keyspace.scripts.libraries.map(({ source }) => source) : [];
-  const databases = hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : [];
-  const recordsOf = (database: Database): Iterable<Place> => database.recordsFrom(0, keyspace.shard?.owned);
-  let version: number = libraries.length > 0 ? RDB_VERSION.redis7 : RDB_VERSION.redis5;
+function librariesOf({ scripts }: Keyspace, { hasFunctions }: RdbContent): readonly Buffer[] {
+  return hasFunctions ? scripts.libraries.map(({ source }) => source) : [];
+}
+
+function versionFor(libraries: readonly Buffer[]): number {
+  return libraries.length > 0 ? RDB_VERSION.redis7 : RDB_VERSION.redis5;
+}
+
+function* writeFile(
+  out: RdbOutput,
+  keyspace: Keyspace,
+  content: RdbContent,
+  claimedVersion: number,
+): Generator<void, number, undefined> {
+  const { dialect, hasKeys, omitsJson } = content;
+  const libraries = librariesOf(keyspace, content);
+  let version = versionFor(libraries);
   let keys = 0;
-  for (const database of databases) {
-    for (const place of recordsOf(database)) {
-      if (typeOfTag(place.tag) !== 'string')
-        version = Math.max(version, formOf(new Entry(place, keyspace.pages).value, dialect).version);
-      if (++keys % KEYS_PER_PAUSE === 0) yield;
-    }
-  }
-  writeStart(out, version, keyspace.nowMs, libraries);
-  for (const database of databases) {
+  writeStart(out, claimedVersion, keyspace.nowMs, libraries);
+  for (const database of hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : []) {
     writeDatabase(out, database.number);
-    for (const place of recordsOf(database)) {
+    for (const place of database.recordsFrom(0, keyspace.shard?.owned)) {
       const entry = new Entry(place, keyspace.pages);
-      if (!keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE))
-        yield* writeKey(out, entry.key, entry.deadlineMs, formOf(visibleAt(keyspace.nowMs, entry.value), dialect));
+      if (!keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE)) {
+        const form = formOf(visibleAt(keyspace.nowMs, entry.value), dialect);
+        version = Math.max(version, form.version);
+        yield* writeKey(out, entry.key, entry.deadlineMs, form);
+      }
       keyspace.settle();
       if (++keys % KEYS_PER_PAUSE === 0 || out.isFull) yield;
     }
   }
   out.byte(END_OF_FILE);
-  yield;
+  return version;
 }
