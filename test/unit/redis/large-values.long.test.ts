@@ -7,6 +7,7 @@ import { runInNewContext } from 'node:vm';
 import { beforeAll, expect, test } from '@jest/globals';
 import { itemsOf, releaseReply } from '../../../src/base/reply.ts';
 import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
+import { Attempts } from '../../../src/pages/attempts.ts';
 import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 import { PageStore } from '../../../src/pages/page-store.ts';
 import { Pages } from '../../../src/pages/pages.ts';
@@ -31,6 +32,8 @@ import type { Reply } from '../../../src/base/reply.ts';
 const MIB = 1024 * 1024;
 const WORKING_BYTES = 2 * MIB;
 const CACHE_BYTES = 2 * MIB;
+/** The pages of a full reply fit into the half of it that one command may load. */
+const ROOMY_CACHE_BYTES = 8 * MIB;
 const ELEMENTS = Array.from({ length: 1000 }, (_, at) => String(at).padEnd(16_000, '-'));
 /** The cache starts empty, so it counts too. */
 const HELD_BYTES_MAX = CACHE_BYTES + 2 * WORKING_BYTES;
@@ -171,14 +174,51 @@ function measure(
   }
 }
 
+const needOf = (call: string): Need | undefined => NEEDS.find(({ calls }) => calls.some((each) => each.test(call)));
+
 test.each(CALLS)(
   '%s reads and holds only what it needs',
   (call) => {
-    const { readMibMax = FEW_PAGES_MIB, error = null } = NEEDS.find(({ calls }) => calls.some((each) => each.test(call))) ?? {};
+    const { readMibMax = FEW_PAGES_MIB, error = null } = needOf(call) ?? {};
     const measured = measure(call, readMibMax === WHOLE_VALUE_MIB);
     expect(measured.error?.replace(/ script: .*/, '') ?? null).toBe(error && show(error));
     expect(measured.readBytes / MIB).toBeLessThan(readMibMax);
     expect(measured.peakBytes).toBeLessThan(HELD_BYTES_MAX);
+  },
+  60_000,
+);
+
+/** Runs a call on a cold fork as a member does, and returns the number of pages that it has read with the thread blocked. */
+async function blockingReadsOf(call: string): Promise<number> {
+  const command = prepared(commandsOf(call).flat());
+  const { timeMs, index, dataBytesMax } = loaded;
+  const fork = loaded.state.fork();
+  const state = new StateMachine(fork);
+  state.superviseBy({ ...UNSUPERVISED, commandBytes: () => WORKING_BYTES }, dataBytesMax);
+  const isWrite = command.action.type === 'write';
+  if (isWrite) state.drafts.begin({ term: 1, index: index + 1, timeMs, dataBytesMax, hasTick: false });
+  for (const bytes of [0, ROOMY_CACHE_BYTES]) store.cache.resize(bytes);
+  const { misses } = store.cache.counts;
+  const run = (attempts?: Attempts): Reply | Attempts | null =>
+    state.readAhead.patiently(attempts, () => {
+      if (!isWrite) return state.read(command, timeMs, STREAMED);
+      return state.readAhead.hasKeys(command) ? state.drafts.run(command) : null;
+    });
+  try {
+    let reply = run();
+    for (; reply instanceof Attempts; reply = run(reply)) await reply.load();
+    if (reply) releaseReply(reply);
+    if (isWrite) for (const payload of state.drafts.seal(Infinity).payloads) state.apply(index + 1, payload);
+    return store.cache.counts.misses - misses;
+  } finally {
+    fork.end();
+  }
+}
+
+test.each(CALLS.filter((call) => (needOf(call)?.readMibMax ?? FEW_PAGES_MIB) <= FULL_REPLY_MIB))(
+  '%s reads no page with the thread blocked',
+  async (call) => {
+    expect(await blockingReadsOf(call)).toBe(0);
   },
   60_000,
 );
