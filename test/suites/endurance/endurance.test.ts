@@ -3,8 +3,10 @@
  * ENDURANCE_ROUNDS scales the number of rounds. For a quick try, set it to 1 to run each disruption once.
  */
 import { writeFileSync } from 'node:fs';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
+import { HOLD_MS } from '../../../src/member/limits.ts';
 import { command, createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { summarize, verifyWorkload } from '../../support/history/verification.ts';
@@ -21,6 +23,8 @@ jest.setTimeout(3 * 60 * 60_000);
 const NAMESPACE = 'endurance';
 
 const WRITES_MIN = 300;
+/** A planned restart must interrupt writes for less time than a command may wait for a leader. */
+const ROLL_GAP_MS_MAX = HOLD_MS;
 const counts = scaled({ rolls: 10, leaderKills: 10, nodeKills: 5, scaleCycles: 5 });
 
 const ledger = new TestCluster(NAMESPACE, 'ledger');
@@ -56,6 +60,9 @@ async function untilTermAbove(before: number): Promise<void> {
 async function round(scenario: string, number: number, disrupt: (load: Workload) => Promise<void>): Promise<void> {
   const termBefore = await term();
   const name = `${scenario}-${number}`;
+  // If the clients were stalled too, a gap points to the machine rather than to the cluster.
+  const stalls = monitorEventLoopDelay();
+  stalls.enable();
   const load = Workload.start({ name, addresses, password, seed: number });
   await load.acknowledge(100);
   let report: WorkloadReport;
@@ -63,9 +70,10 @@ async function round(scenario: string, number: number, disrupt: (load: Workload)
     await disrupt(load);
     await load.acknowledge(WRITES_MIN, 300_000);
   } finally {
+    stalls.disable();
     report = await load.stop();
   }
-  console.log(summarize(report));
+  console.log(`${summarize(report)}; longest stall of the clients ${Math.round(stalls.max / 1e6)} ms`);
   reports.push(report);
   expect(await verifyWorkload(report, { addresses, password })).toEqual([]);
   const { acknowledged, refused, unknown, longestWriteGapMs, operations } = report;
@@ -113,6 +121,9 @@ describe('under load, no acknowledged write is lost, and every history is linear
         await ledger.ready(3);
       });
     }
+    expect(
+      rounds.filter(({ scenario, longestWriteGapMs }) => scenario === 'roll' && longestWriteGapMs > ROLL_GAP_MS_MAX),
+    ).toEqual([]);
   });
 
   test(`scaling 3 → 5 → 3, ${counts.scaleCycles} times`, async () => {
