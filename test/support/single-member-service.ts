@@ -141,7 +141,7 @@ export class SingleMemberService implements CommandService {
     return null;
   }
 
-  commandFacts() {
+  capabilities() {
     return this.facts();
   }
 

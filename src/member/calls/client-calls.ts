@@ -25,7 +25,7 @@ import type { Admission } from '../writes/admission.ts';
 import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
 import type {
   Arrival,
-  CommandFacts,
+  Capabilities,
   Executed,
   OrderedRun,
   ShardService,
@@ -47,7 +47,7 @@ export type ClientRequest = Write | ReadAfterWrite | OrderedRun | SpaceOperation
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  'waitForReplicas' | 'isReady' | 'facts' | 'commandFacts' | 'halt' | 'subscriptions' | 'callChannels'
+  'waitForReplicas' | 'isReady' | 'facts' | 'capabilities' | 'halt' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
@@ -205,8 +205,8 @@ export class ClientCalls implements ShardService {
     return this.#target.facts();
   }
 
-  commandFacts(): CommandFacts | null {
-    return this.#target.commandFacts();
+  capabilities(): Capabilities | null {
+    return this.#target.capabilities();
   }
 
   halt(): Halt | null {

@@ -193,9 +193,10 @@ export interface ShardService {
   /** Null while the member has no open data (no cluster yet, halted, starting). */
   facts(): NodeFacts | null;
   /** Much cheaper than `facts`, because every command needs it. Also null until the feature level is known. */
-  commandFacts(): CommandFacts | null;
+  capabilities(): Capabilities | null;
   /** Why this member is halted; null if it is not. */
   halt(): Halt | null;
 }
 
-export type CommandFacts = Pick<NodeFacts, 'featureLevel' | 'onlyReads' | 'databaseCount' | 'configuredDatabases'>;
+/** What the cluster's feature level allows. It has no default: a command that needs it waits until it exists (rule S16). */
+export type Capabilities = Pick<NodeFacts, 'featureLevel' | 'onlyReads' | 'databaseCount' | 'configuredDatabases'>;

@@ -13,7 +13,7 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { Arrival, CommandFacts, Executed, NodeFacts, OutcomeCallback, ShardService, Ticket } from './command-service.ts';
+import type { Arrival, Capabilities, Executed, NodeFacts, OutcomeCallback, ShardService, Ticket } from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
@@ -106,7 +106,7 @@ export class NodeService implements RequestTarget, LocalNode {
     return this.#node.halt;
   }
 
-  commandFacts(): CommandFacts | null {
+  capabilities(): Capabilities | null {
     const { serving } = this.#node;
     return serving?.knowsFeatureLevel ? serving.replica.state : null;
   }

@@ -7,7 +7,7 @@ import type { ChannelResult, ClientsCall } from '../../member/channels/channel-c
 import { nameRefusal } from '../sessions/client-state.ts';
 import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
 import { NOT_AN_INTEGER, ADMIN_FLAGS, CONNECTION_FLAGS, SYNTAX_ERROR, container, parseInteger } from './local-command.ts';
-import type { Handler, LocalCommand } from './local-command.ts';
+import type { Handler, Handlers } from './local-command.ts';
 import { INVALIDATIONS_CALL } from '../tracking/redirects.ts';
 import { askForTracking, redirectOf, TRACKING_SUBCOMMANDS, trackingFlagsOf } from '../tracking/tracking-commands.ts';
 import { answerPause, askForPause, PAUSE_SUBCOMMANDS } from './pause-command.ts';
@@ -229,7 +229,7 @@ function forOwnClients(handler: MemberHandler): Handler {
 }
 
 /** Adds what the other members have listed, killed or unblocked. */
-const askOtherMembers: NonNullable<LocalCommand['ask']> = (context, words) => {
+const askOtherMembers: NonNullable<Handlers['ask']> = (context, words) => {
   const { client, environment } = context;
   const { registry, service } = environment;
   const name = subcommandOf(words);

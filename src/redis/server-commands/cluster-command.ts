@@ -6,7 +6,7 @@ import type { Reply } from '../../base/reply.ts';
 import { countSlots, slotsText, SLOTS } from '../../base/slots.ts';
 import type { Topology, TopologyMember, TopologyShard } from '../../member/shards/topology.ts';
 import { container, ALWAYS, localCommand } from './local-command.ts';
-import type { Handler, LocalCommand } from './local-command.ts';
+import type { Handler, Handlers, LocalCommand } from './local-command.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import { clusterScan, countKeysInSlot, keysInSlot } from './cluster-keys.ts';
 import { addressOf, seenFrom } from '../../base/address-book.ts';
@@ -166,7 +166,7 @@ function seenBy({ localAddress }: ClientState, { self, shards }: Topology): Topo
   };
 }
 
-const askShards: NonNullable<LocalCommand['ask']> = (context, words) => {
+const askShards: NonNullable<Handlers['ask']> = (context, words) => {
   const { cluster } = context.environment.service;
   const name = words[1]?.toString('latin1', 0, 16).toLowerCase() ?? '';
   const [view, readKeys] = [views.get(name), keyReads.get(name)];
@@ -188,11 +188,15 @@ function allowFollowerReads(isAllowed: boolean): Handler {
 
 export const clusterCommand: LocalCommand = {
   ...subcommands,
-  ask: askShards,
-  run: (context, words) => {
-    // It runs in any case, so that the statistics count the subcommand.
-    const reply = subcommands.run(context, words);
-    return context.environment.service.cluster ? reply : NO_CLUSTER;
+  prepare: (capabilities, words) => {
+    const handlers = subcommands.prepare(capabilities, words);
+    if (!handlers) return null;
+    const run: Handler = (context) => {
+      // It runs in any case, so that the statistics count the subcommand.
+      const reply = handlers.run(context, words);
+      return context.environment.service.cluster ? reply : NO_CLUSTER;
+    };
+    return { run, ask: askShards };
   },
 };
 
@@ -201,7 +205,7 @@ const asking: Handler = ({ environment }) => (environment.service.cluster ? OK :
 
 const scanOnClusterPort: Handler = ({ environment }) => (environment.service.cluster ? IN_TRANSACTION : NO_CLUSTER);
 
-const askScan: NonNullable<LocalCommand['ask']> = (context, words) =>
+const askScan: NonNullable<Handlers['ask']> = (context, words) =>
   context.environment.service.cluster && ((_own, done) => void clusterScan(context, words).then(done));
 
 // prettier-ignore

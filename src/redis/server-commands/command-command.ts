@@ -120,5 +120,8 @@ export function commandCommand(catalogue: () => CommandCatalogue): LocalCommand 
       summary: 'Lists the names of the commands',
       arity: -2, flags: HELP_FLAGS, categories: ['connection'], run: (_context, words) => list(catalogue(), words) },
   ]);
-  return { ...command, run: (context, words) => (words.length === 1 ? describeAll() : command.run(context, words)) };
+  return {
+    ...command,
+    prepare: (capabilities, words) => (words.length === 1 ? { run: describeAll } : command.prepare(capabilities, words)),
+  };
 }

@@ -9,7 +9,7 @@ import { OK, bulkReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Outcome, Write } from '../../member/calls/command-service.ts';
 import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
-import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import type { Handler, Handlers, Prepare, SessionEnvironment } from './local-command.ts';
 import { isMemorySetting, memoryChange } from './memory-settings.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { COMMAND_LOGS, SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
@@ -39,7 +39,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['maxmemory-samples', '5'],
     ['notify-keyspace-events', facts?.notifiedEvents ?? ''],
     ['port', String(facts?.tcpPort ?? 0)],
-    ['proto-max-bulk-len', String(service.commandFacts()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
+    ['proto-max-bulk-len', String(service.capabilities()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
     ['save', ''],
     // How many entries `XTRIM … ~` removes together.
     ['stream-node-max-bytes', String(NODE_BYTES_MAX)],
@@ -92,7 +92,7 @@ const set: Handler = ({ environment }, words): Reply => {
       if (value < min || value > max) return notSet(name, `argument must be between ${min} and ${max} inclusive`);
       logChanges.push(isLength ? () => log.resize(value) : () => (log.threshold = value));
     } else if (isMemorySetting(name)) {
-      const change = memoryChange(name, given[at + 1] ?? '', environment.service.facts());
+      const change = memoryChange(name, given[at + 1] ?? '', environment.service);
       if (!change.ok) return notSet(name, change.reason);
     } else if (!LAYOUT_SETTING.test(name) && current.get(name) !== given[at + 1])
       return notSet(name, "can't set immutable config");
@@ -110,7 +110,7 @@ function replicatedChanges({ service }: SessionEnvironment, given: readonly stri
   const memory = {};
   for (let at = 2; at + 1 < given.length; at += 2) {
     const [name, value] = [given[at]?.toLowerCase() ?? '', given[at + 1] ?? ''];
-    const change = isMemorySetting(name) ? memoryChange(name, value, service.facts()) : null;
+    const change = isMemorySetting(name) ? memoryChange(name, value, service) : null;
     if (change?.ok) Object.assign(memory, change.value);
     if (name === NOTIFIED_EVENTS) writes.push({ type: 'notify-events', flags: value });
   }
@@ -118,9 +118,9 @@ function replicatedChanges({ service }: SessionEnvironment, given: readonly stri
 }
 
 /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */
-const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment }, words) => {
+const changeConfig: NonNullable<Handlers['ask']> = ({ environment }, words) => {
   const given = words.map((word) => word.toString('latin1', 0, PATTERN_BYTES_MAX));
-  const writes = given[1]?.toLowerCase() === 'set' ? replicatedChanges(environment, given) : [];
+  const writes = replicatedChanges(environment, given);
   if (writes.length === 0) return null;
   return (own, done) => {
     const writeNext = (outcome: Outcome): void => {
@@ -135,6 +135,11 @@ const changeConfig: NonNullable<LocalCommand['ask']> = ({ environment }, words) 
   };
 };
 
+const prepareSet: Prepare = (capabilities, words) => {
+  const needsLevel = words.some((word) => isMemorySetting(word.toString('latin1', 0, PATTERN_BYTES_MAX).toLowerCase()));
+  return needsLevel && !capabilities ? null : { run: set, ask: changeConfig };
+};
+
 const resetStatistics: Handler = ({ environment }) => {
   environment.registry.resetStatistics();
   return OK;
@@ -143,7 +148,7 @@ const resetStatistics: Handler = ({ environment }) => {
 // prettier-ignore
 export const configCommand = container('server', {
   name: 'config', since: '2.0.0', summary: 'Subcommands for settings',
-  arity: -2, helpSince: '5.0.0', waits: true, ask: changeConfig,
+  arity: -2, helpSince: '5.0.0', waits: true,
 }, [
   { name: 'get', syntax: '(parameter)...', since: '2.0.0', summary: 'Reads the settings that match a pattern',
     arity: -3, flags: ADMIN_FLAGS, run: get },
@@ -153,5 +158,5 @@ export const configCommand = container('server', {
     arity: 2, flags: ADMIN_FLAGS, run: () => NO_CONFIG_FILE },
   { name: 'set', syntax: '(parameter value)...', since: '2.0.0',
     summary: 'Changes maxmemory, maxmemory-policy and notify-keyspace-events for all members, and slowlog-* for this one',
-    arity: -4, flags: ADMIN_FLAGS, run: set },
+    arity: -4, flags: ADMIN_FLAGS, prepare: prepareSet },
 ]);

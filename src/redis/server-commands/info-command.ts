@@ -25,7 +25,7 @@ type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => rea
 function serverFields({ registry, service }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const uptimeSeconds = facts?.uptimeSeconds ?? Math.floor(registry.uptimeMs / 1000);
   return [
-    ['redis_version', redisVersionAt(service.commandFacts()?.featureLevel)],
+    ['redis_version', redisVersionAt(service.capabilities()?.featureLevel)],
     ['redis_mode', service.cluster ? 'cluster' : 'standalone'],
     ['quorate_version', facts?.version ?? ''],
     ['os', `${process.platform} ${process.arch}`],

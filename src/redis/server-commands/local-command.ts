@@ -3,7 +3,7 @@ import type { NodeLimits } from '../../api/node-settings.ts';
 import { fitsArity } from '../../store/command.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { CommandService } from '../../member/calls/command-service.ts';
+import type { Capabilities, CommandService } from '../../member/calls/command-service.ts';
 import type { ClientRegistry, ClientState } from '../sessions/client-state.ts';
 import type { Copies } from '../replication/copies.ts';
 import type { TakeOver } from '../replication/replica-link.ts';
@@ -46,6 +46,16 @@ export interface LocalCommand {
   readonly information: CommandDescription;
   /** The reply depends on the effects of earlier commands, so the command waits for them. */
   readonly waits: boolean;
+  readonly prepare: Prepare;
+}
+
+/**
+ * Chooses the handlers for a command that has arrived, without any effect. There are no capabilities while the member is loading.
+ * A command that needs them returns null, and the session calls this again once they are known (rule S16).
+ */
+export type Prepare = (capabilities: Capabilities | null, words: readonly Buffer[]) => Handlers | null;
+
+export interface Handlers {
   /** `words` starts with the name of the command. */
   readonly run: (context: LocalContext, words: readonly Buffer[]) => Reply;
   /** Null unless the command needs other members. The returned function gets the reply of `run`, and calls back with the complete one. */
@@ -54,7 +64,7 @@ export interface LocalCommand {
 
 export type AskOthers = (own: Reply, done: (reply: Reply) => void) => void;
 
-export type Handler = LocalCommand['run'];
+export type Handler = Handlers['run'];
 
 /** The exact texts of Redis 7, because clients compare them. */
 export function wrongArity(name: string): Reply {
@@ -79,10 +89,13 @@ export const HELP_FLAGS = ['loading', 'stale'];
 export const CONNECTION_FLAGS = ['noscript', 'loading', 'stale'];
 export const ADMIN_FLAGS = ['admin', 'noscript', 'loading', 'stale'];
 
-type LocalRow = CommandRow & Pick<LocalCommand, 'run'> & Partial<Pick<LocalCommand, 'waits' | 'ask'>>;
+/** A command that is the same at every feature level names its handlers directly. */
+type Behavior = Handlers | { readonly prepare: Prepare };
+type LocalRow = CommandRow & Partial<Pick<LocalCommand, 'waits'>>;
 
-export function localCommand(group: Group, { run, waits = false, ask, ...row }: LocalRow): LocalCommand {
-  return { type: 'local', information: describeCommand(group, row), waits, run, ...(ask && { ask }) };
+export function localCommand(group: Group, row: LocalRow & Behavior): LocalCommand {
+  const prepare = 'prepare' in row ? row.prepare : (): Handlers => row;
+  return { type: 'local', information: describeCommand(group, row), waits: row.waits ?? false, prepare };
 }
 
 /**
@@ -92,8 +105,8 @@ export function localCommand(group: Group, { run, waits = false, ask, ...row }: 
  */
 export function container(
   group: Group,
-  row: Omit<LocalRow, 'run'> & { readonly helpSince: string },
-  rows: readonly (CommandRow & Pick<LocalCommand, 'run'>)[],
+  row: LocalRow & Pick<Handlers, 'ask'> & { readonly helpSince: string },
+  rows: readonly (CommandRow & Behavior)[],
 ): LocalCommand {
   const { name } = row;
   const help = {
@@ -103,16 +116,22 @@ export function container(
   };
   const byName = new Map([...rows, help].map((each) => [each.name, each]));
   const subcommands = [...rows, help, ...(row.subcommands ?? [])].sort((left, right) => (left.name < right.name ? -1 : 1));
-  const run: Handler = (context, words) => {
+  const prepare: Prepare = (capabilities, words) => {
     const [, word] = words;
-    if (word === undefined) return wrongArity(name);
+    if (word === undefined) return { run: () => wrongArity(name) };
     const chosen = byName.get(word.toString('latin1', 0, UNKNOWN_NAME_LENGTH_MAX).toLowerCase());
-    if (!chosen) return singleServerError(words) ?? unknownSubcommand(name, word);
-    if (!fitsArity(chosen.arity, words.length)) return wrongArity(`${name}|${chosen.name}`);
-    context.client.lastCommand = `${name}|${chosen.name}`;
-    return chosen.run(context, words);
+    if (!chosen) return { run: () => singleServerError(words) ?? unknownSubcommand(name, word) };
+    if (!fitsArity(chosen.arity, words.length)) return { run: () => wrongArity(`${name}|${chosen.name}`) };
+    const handlers: Handlers | null = 'prepare' in chosen ? chosen.prepare(capabilities, words) : chosen;
+    if (!handlers) return null;
+    const run: Handler = (context) => {
+      context.client.lastCommand = `${name}|${chosen.name}`;
+      return handlers.run(context, words);
+    };
+    const ask = handlers.ask ?? row.ask;
+    return ask ? { run, ask } : { run };
   };
-  return localCommand(group, { ...row, subcommands, run });
+  return localCommand(group, { ...row, subcommands, prepare });
 }
 
 const INTEGER = /^(0|-?[1-9][0-9]{0,17})$/;

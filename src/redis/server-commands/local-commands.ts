@@ -3,7 +3,7 @@ import { commandTable } from '../command-table.ts';
 import { arrayReply, bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { aclCommand } from './acl-command.ts';
-import { authenticate, hello, select } from '../sessions/authentication.ts';
+import { authenticate, hello, prepareSelect } from '../sessions/authentication.ts';
 import { clientCommand } from './client-command.ts';
 import { clusterCommand, clusterClientCommands } from './cluster-command.ts';
 import { commandCommand } from './command-command.ts';
@@ -55,7 +55,7 @@ const connectionCommands = [
     summary: 'Chooses the protocol version, can log in, and describes the member',
     arity: -1, flags: BEFORE_AUTHENTICATION, run: hello },
   { name: 'select', syntax: 'index:int', since: '1.0.0', summary: 'Chooses the database of this connection',
-    arity: 2, flags: ALWAYS, run: select },
+    arity: 2, flags: ALWAYS, prepare: prepareSelect },
 ].map((row) => localCommand('connection', row));
 
 // prettier-ignore

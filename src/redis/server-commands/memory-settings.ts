@@ -3,7 +3,7 @@ import { EVICTION_POLICIES, evictionPolicyOf } from '../../base/eviction-policy.
 import { parseRedisSize } from '../../base/redis-size.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { NodeFacts } from '../../member/calls/command-service.ts';
+import type { CommandService, NodeFacts } from '../../member/calls/command-service.ts';
 import type { EvictionChange } from '../../store/eviction/settings.ts';
 
 export function isMemorySetting(name: string): boolean {
@@ -11,10 +11,11 @@ export function isMemorySetting(name: string): boolean {
 }
 
 /** At feature level 1, only the current values are accepted, and the change is empty. */
-export function memoryChange(name: string, value: string, facts: NodeFacts | null): Result<EvictionChange, string> {
-  if (!facts) return refuse('this member has not loaded its data yet');
+export function memoryChange(name: string, value: string, service: CommandService): Result<EvictionChange, string> {
+  const [facts, capabilities] = [service.facts(), service.capabilities()];
+  if (!facts || !capabilities) return refuse('this member has not loaded its data yet');
   const change = name === 'maxmemory' ? limitChange(value, facts) : policyChange(value);
-  if (!change.ok || facts.featureLevel > 1) return change;
+  if (!change.ok || capabilities.featureLevel > 1) return change;
   const { policy = 'noeviction', bytesMax = 0 } = change.value;
   return policy === 'noeviction' && bytesMax === 0 ? succeed({}) : refuse('it needs feature level 2; see the guide to upgrades');
 }

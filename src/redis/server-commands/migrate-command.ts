@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { asBuffer } from '../../base/bytes.ts';
 import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { Capabilities, CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { BUSY_NOTICE_MS } from '../../member/limits.ts';
 import { argumentAt, clampToSafe, integerAt, optionAt } from '../../store/arguments.ts';
@@ -159,8 +159,10 @@ function refusalOf(reply: ReceivedReply): Reply {
 class Source {
   readonly #context: LocalContext;
   readonly #service: CommandService;
+  readonly #featureLevel: number;
 
-  constructor(context: LocalContext) {
+  constructor(context: LocalContext, { featureLevel }: Capabilities) {
+    this.#featureLevel = featureLevel;
     this.#context = context;
     this.#service = context.environment.service;
   }
@@ -194,7 +196,7 @@ class Source {
 
   #transaction(watches: readonly WatchedKey[], names: readonly string[], key: Buffer): Promise<readonly Reply[]> {
     const commands = names.map((name): Command => {
-      const level = this.#service.commandFacts()?.featureLevel ?? Infinity;
+      const level = this.#featureLevel;
       if (level === 1) throw new MigrationError(errorReply('ERR MIGRATE needs feature level 2; raise the level first'));
       const prepared = prepareCommand([Buffer.from(name), key], level, this.#context.client.database);
       if (prepared.type !== 'command') throw new MigrationError(prepared.reply);
@@ -231,12 +233,12 @@ async function moveKeys({ keys, copies, replaces }: Migration, source: Source, t
   return result;
 }
 
-async function migrate(context: LocalContext, words: CommandArguments): Promise<Reply> {
+async function migrate(context: LocalContext, words: CommandArguments, capabilities: Capabilities): Promise<Reply> {
   const migration = parse(words);
   if ('type' in migration) return migration;
   const target = new Target(migration);
   try {
-    return await moveKeys(migration, new Source(context), target);
+    return await moveKeys(migration, new Source(context, capabilities), target);
   } catch (error) {
     if (error instanceof MigrationError) return error.reply;
     if (!(error instanceof ConnectionLostError)) throw error;
@@ -251,6 +253,8 @@ export const migrateCommand = localCommand('generic', {
   name: 'migrate', since: '2.6.0', summary: 'Moves or copies keys to another server',
   syntax: 'host port:int key destination-db:int timeout:int [COPY] [REPLACE] [AUTH:password | AUTH2:(username password)] [KEYS:key...]',
   arity: -6, flags: ['write'], categories: ['keyspace', 'dangerous'], keys: { find: isKey, fixed: [3, 3, 1] }, access: 'RW RW',
-  run: () => NOT_IN_TRANSACTION,
-  ask: (context, words) => (_own, done) => void migrate(context, words).then(done),
+  prepare: (capabilities) => capabilities && {
+    run: () => NOT_IN_TRANSACTION,
+    ask: (context, words) => (_own, done) => void migrate(context, words, capabilities).then(done),
+  },
 });

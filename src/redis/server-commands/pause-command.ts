@@ -6,7 +6,7 @@ import { HOLD_CHECK_MS, ORPHAN_WAIT_MS } from '../../member/limits.ts';
 import { optionAt } from '../../store/arguments.ts';
 import type { ClientRegistry } from '../sessions/client-state.ts';
 import { ADMIN_FLAGS, parseInteger, SYNTAX_ERROR } from './local-command.ts';
-import type { AskOthers, Handler, LocalContext } from './local-command.ts';
+import type { AskOthers, LocalContext, Prepare } from './local-command.ts';
 
 /** The second word of the call that counts the connections with open writes. */
 const WRITERS_CALL = 'writers';
@@ -56,15 +56,15 @@ export function askForPause({ environment: { registry, service } }: LocalContext
 }
 
 /** Only checks the command. Outside of a transaction, `askForPause` replaces the last reply. */
-const pause: Handler = ({ environment }, words) => {
+const preparePause: Prepare = (capabilities, words) => {
   const parsed = parsePause(words);
-  if ('type' in parsed) return parsed;
-  return environment.service.commandFacts()?.featureLevel === 1 ? NEEDS_LEVEL : IN_TRANSACTION;
+  if ('type' in parsed) return { run: () => parsed };
+  return capabilities && { run: () => (capabilities.featureLevel === 1 ? NEEDS_LEVEL : IN_TRANSACTION) };
 };
 
 // prettier-ignore
 export const PAUSE_SUBCOMMANDS = [
   { name: 'pause', syntax: 'timeout:int [WRITE | ALL]', since: '2.9.50', summary: 'Holds the commands of the clients of all members',
-    arity: -3, flags: ADMIN_FLAGS, run: pause },
+    arity: -3, flags: ADMIN_FLAGS, prepare: preparePause },
   { name: 'unpause', since: '6.2.0', summary: 'Ends a pause', arity: 2, flags: ADMIN_FLAGS, run: (): Reply => IN_TRANSACTION },
 ];

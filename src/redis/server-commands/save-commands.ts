@@ -8,7 +8,7 @@ import type { NodeFacts } from '../../member/calls/command-service.ts';
 import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import { optionAt } from '../../store/arguments.ts';
 import { ALWAYS, localCommand, SYNTAX_ERROR } from './local-command.ts';
-import type { Handler, LocalCommand, SessionEnvironment } from './local-command.ts';
+import type { Handler, Handlers, SessionEnvironment } from './local-command.ts';
 import { NOT_IN_TRANSACTION } from './sync-commands.ts';
 
 const SAVE_FAILED = errorReply("ERR failed to take a snapshot; the member's log has the reason, and no write is lost");
@@ -28,7 +28,7 @@ async function save({ copies }: SessionEnvironment): Promise<Reply> {
   return (await copies.catchUp()) ?? ((await copies.save()) ? OK : SAVE_FAILED);
 }
 
-const askSave: NonNullable<LocalCommand['ask']> =
+const askSave: NonNullable<Handlers['ask']> =
   ({ environment }) =>
   (_own, done) =>
     void save(environment).then(done);
@@ -36,7 +36,7 @@ const askSave: NonNullable<LocalCommand['ask']> =
 function inBackground(text: string): Handler {
   return ({ environment: { copies, service } }, words) => {
     if (words.length > 2 || (words.length === 2 && optionAt(words, 1) !== 'SCHEDULE')) return SYNTAX_ERROR;
-    if (!copies || !service.commandFacts()) return NOT_OPEN;
+    if (!copies || !service.capabilities()) return NOT_OPEN;
     if (copies.saves.running === 0) void copies.save();
     return { type: 'simple', text };
   };

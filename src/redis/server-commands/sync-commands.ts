@@ -6,7 +6,7 @@ import type { Dialect } from '../rdb/write-value.ts';
 import { NOT_READY } from '../replication/replicas.ts';
 import type { ClientState } from '../sessions/client-state.ts';
 import { ADMIN_FLAGS, localCommand, NOT_AN_INTEGER, parseInteger, SYNTAX_ERROR } from './local-command.ts';
-import type { Handler, LocalCommand, LocalContext } from './local-command.ts';
+import type { Handler, Handlers, LocalContext } from './local-command.ts';
 import { LATE_SIGNATURE } from '../replication/export-copy.ts';
 
 /** For commands that wait for other servers or for the disk. */
@@ -99,7 +99,7 @@ async function serveReplica({ client, environment }: LocalContext, words: readon
   });
 }
 
-const ask: NonNullable<LocalCommand['ask']> = (context, words) => (_own, done) => {
+const ask: NonNullable<Handlers['ask']> = (context, words) => (_own, done) => {
   void serveReplica(context, words).then((refusal) => refusal && done(refusal));
 };
 

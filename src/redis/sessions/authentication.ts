@@ -4,12 +4,12 @@
  */
 import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { DATABASE_OUT_OF_RANGE, NEEDS_FEATURE_LEVEL } from '../../store/errors.ts';
-import type { CommandFacts } from '../../member/calls/command-service.ts';
+import type { Capabilities } from '../../member/calls/command-service.ts';
 import { timingSafeEqual } from 'node:crypto';
 import { OK, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_PASSWORD } from '../server-commands/local-command.ts';
-import type { Handler, LocalContext } from '../server-commands/local-command.ts';
+import type { Handler, LocalContext, Prepare } from '../server-commands/local-command.ts';
 import { nameRefusal } from './client-state.ts';
 import { ALL_PERMISSIONS, parseRules } from '../../users/rules.ts';
 import { DEFAULT_USER, passwordHash } from '../../users/users-file.ts';
@@ -109,7 +109,7 @@ export const hello: Handler = (context, words) => {
     protocol,
     service.cluster ? 'cluster' : 'standalone',
     master ? 'replica' : 'master',
-    service.commandFacts()?.featureLevel,
+    service.capabilities()?.featureLevel,
   );
 };
 
@@ -137,20 +137,24 @@ export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: 
   };
 }
 
-/** Parses the argument of SELECT. Returns the database number, or the error to reply. */
-export function parseDatabase(word: Buffer | undefined, facts: CommandFacts | null): number | Reply {
+/** Parses the argument of SELECT. Returns the database number, the error to reply, or null if that depends on the unknown level. */
+export function parseDatabase(word: Buffer | undefined, capabilities: Capabilities | null): number | Reply | null {
   const text = word?.toString('latin1', 0, 32) ?? '';
   if (!/^(0|-?[1-9][0-9]{0,9})$/.test(text)) return NOT_AN_INTEGER;
   const number = Number(text);
   if (number < 0 || number >= DATABASES_MAX) return DATABASE_OUT_OF_RANGE;
-  if (number < (facts?.databaseCount ?? DATABASES_MIN)) return number;
-  if (!facts) return errorReply('LOADING the member is loading its data');
-  return number < facts.configuredDatabases ? NEEDS_FEATURE_LEVEL : DATABASE_OUT_OF_RANGE;
+  if (!capabilities) return number < DATABASES_MIN ? number : null;
+  if (number < capabilities.databaseCount) return number;
+  return number < capabilities.configuredDatabases ? NEEDS_FEATURE_LEVEL : DATABASE_OUT_OF_RANGE;
 }
 
-export const select: Handler = ({ client, environment }, words) => {
-  const database = parseDatabase(words[1], environment.service.commandFacts());
-  if (typeof database !== 'number') return database;
-  client.database = database;
-  return OK;
+/** The result is decided on arrival, because the commands that a transaction queues after SELECT depend on it. */
+export const prepareSelect: Prepare = (capabilities, words) => {
+  const database = parseDatabase(words[1], capabilities);
+  if (typeof database !== 'number') return database && { run: () => database };
+  const run: Handler = ({ client }) => {
+    client.database = database;
+    return OK;
+  };
+  return { run };
 };

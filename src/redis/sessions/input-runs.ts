@@ -46,7 +46,9 @@ export class InputRuns {
 /** The first command is in `words`. */
 function runAt(firstStart: number, firstEnd: number, context: LocalContext): Run | null {
   const { database, protocol, user } = context.client;
-  const featureLevel = context.environment.service.commandFacts()?.featureLevel ?? 1;
+  const capabilities = context.environment.service.capabilities();
+  if (!capabilities) return null;
+  const { featureLevel } = capabilities;
   // Release 0.2.0 has other limits and errors, which only the general path knows.
   if (featureLevel === 1) return null;
   const input = words.bytes;

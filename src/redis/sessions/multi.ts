@@ -9,7 +9,7 @@ import type { WatchedKey } from '../../store/operation.ts';
 import { assert } from '../../base/assert.ts';
 import { NULL_ARRAY, OK, arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { Capabilities, CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../../member/limits.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
@@ -102,12 +102,12 @@ export class SessionTransactions {
     this.#forgetWatches();
   }
 
-  multi(): void {
+  multi({ featureLevel }: Capabilities): void {
     if (this.#transaction) {
       this.#calls.answer(NESTED_MULTI);
       return;
     }
-    this.#transaction = new Transaction(this.#client.database, (this.#service.commandFacts()?.featureLevel ?? 1) === 1);
+    this.#transaction = new Transaction(this.#client.database, featureLevel === 1);
     this.#client.queuedCommands = 0;
     this.#calls.answer(OK);
   }
@@ -118,7 +118,7 @@ export class SessionTransactions {
 
   /** `run` is called at EXEC, after the data commands have taken effect. */
   queueLocal(run: () => Reply, words: readonly Buffer[]): void {
-    this.#queue((transaction) => transaction.queueLocal(run, words, this.#service.commandFacts()));
+    this.#queue((transaction) => transaction.queueLocal(run, words, this.#service.capabilities()));
   }
 
   /** For EXEC with arguments. */

@@ -89,6 +89,10 @@ export class PipelineWindow {
     return Math.max(0, size - this.#outstanding);
   }
 
+  admits(phase: Phase, bytes: number): boolean {
+    return this.room(phase, bytes) > 0;
+  }
+
   get #isNew(): boolean {
     return this.#expectedBytes === EXPECTED_BYTES_FIRST;
   }

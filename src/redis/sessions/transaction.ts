@@ -7,7 +7,7 @@ import type { WatchedKey } from '../../store/operation.ts';
 import { assert, present } from '../../base/assert.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { CommandFacts } from '../../member/calls/command-service.ts';
+import type { Capabilities } from '../../member/calls/command-service.ts';
 import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
 import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
 import { parseDatabase } from './authentication.ts';
@@ -133,16 +133,14 @@ export class Transaction {
   }
 
   /** False when there is no room; the command was not taken. */
-  queueLocal(run: () => Reply, words: CommandArguments, facts: CommandFacts | null = null): boolean {
+  queueLocal(run: () => Reply, words: CommandArguments, capabilities: Capabilities | null = null): boolean {
     this.#hasLocal = true;
     const name = nameOf(words);
     this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
-    const database = name === 'select' ? parseDatabase(words[1], facts) : null;
+    const database = name === 'select' ? parseDatabase(words[1], capabilities) : null;
     if (typeof database === 'number') this.database = database;
     const kept = ownCopies(words);
-    // The next commands stay in the old database, so this must not succeed at EXEC.
-    const failed = database !== null && typeof database !== 'number' ? (): Reply => database : null;
-    return this.#queue({ type: 'local', run: failed ?? run, words: kept }, commandBytes(words));
+    return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
   }
 
   /**

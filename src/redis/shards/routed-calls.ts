@@ -196,8 +196,8 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return this.#local.facts();
   }
 
-  commandFacts(): ReturnType<CommandService['commandFacts']> {
-    return this.#local.commandFacts();
+  capabilities(): ReturnType<CommandService['capabilities']> {
+    return this.#local.capabilities();
   }
 
   halt(): ReturnType<CommandService['halt']> {

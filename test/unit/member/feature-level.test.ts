@@ -46,7 +46,7 @@ async function levelsUntilReady(group: NodeGroup) {
   const levels = new Set<number | undefined>();
   const look = () => {
     for (const { node } of group.running()) {
-      const facts = new NodeService(node!, 1).commandFacts();
+      const facts = new NodeService(node!, 1).capabilities();
       if (facts || node!.readiness().ready) levels.add(facts?.featureLevel);
     }
     return true;

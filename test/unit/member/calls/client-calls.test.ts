@@ -72,7 +72,7 @@ class Scene implements RequestTarget {
     return true;
   }
 
-  commandFacts() {
+  capabilities() {
     return this.facts();
   }
 

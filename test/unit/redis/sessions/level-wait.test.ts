@@ -4,6 +4,7 @@ import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { OK } from '../../../../src/base/reply.ts';
 import { HOLD_CHECK_MS, HOLD_MS } from '../../../../src/member/limits.ts';
 import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
+import { QUEUED_COMMANDS_MAX } from '../../../../src/redis/sessions/transaction.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { Conversation, replied } from './scripted-service.ts';
 
@@ -22,6 +23,9 @@ function loading() {
 test.each([
   'HEXPIRE h 10 FIELDS 1 f',
   'JSON.GET a',
+  'GET a',
+  'MULTI',
+  'MIGRATE 127.0.0.1 invalid-port a 0 10',
   'SET a 1 IFEQ 0',
   'SELECT 20',
   'MOVE a 20',
@@ -32,13 +36,37 @@ test.each([
   const { time, client } = loading();
   expect(client.say(command, 'SET b 1').heard()).toEqual([]);
   await time.advance(HOLD_MS);
-  expect(client.heard()).toEqual([expect.stringMatching(/^-LOADING .*safe to retry/)]);
+  const refusal = expect.stringMatching(/^-LOADING .*safe to retry/);
+  expect(client.heard()).toEqual([refusal, refusal]);
   expect(client.service.submitted).toEqual([]);
   expect(client.session.isOver).toBe(true);
 });
 
 test("CONFIG SET of the member's own settings does not wait", () => {
   expect(loading().client.say('CONFIG SET slowlog-max-len 5').heard()).toEqual(['+OK']);
+});
+
+test('the handshake of a client does not wait, and neither does an unknown command', () => {
+  const replies = loading().client.say('PING', 'SELECT 3', 'CLIENT SETNAME a', 'NOSUCH').heard();
+  expect(replies).toEqual(['+PONG', '+OK', '+OK', expect.stringMatching(/^-ERR unknown command/)]);
+});
+
+test('a transaction that begins while the member loads does not get the limits of level 1', async () => {
+  const { client, load } = loading();
+  client.say('MULTI');
+  await load();
+  for (let count = 0; count <= QUEUED_COMMANDS_MAX; count += 1) client.say('GET a');
+  expect(client.heard().at(-1)).toBe('+QUEUED');
+});
+
+test('the error of a halted member names the cause', async () => {
+  const { time, client } = loading();
+  jest
+    .spyOn(client.service, 'halt')
+    .mockReturnValue({ reason: 'HigherGeneration', message: 'it was replaced', needsReplacement: true });
+  client.say('GET a');
+  await time.advance(HOLD_MS);
+  expect(client.heard()).toEqual([expect.stringMatching(/^-LOADING .*HigherGeneration/)]);
 });
 
 test('a pipeline keeps its order', async () => {

@@ -131,7 +131,7 @@ export class ScriptedService implements CommandService {
     return this.halted;
   }
 
-  commandFacts() {
+  capabilities() {
     return this.facts();
   }
 

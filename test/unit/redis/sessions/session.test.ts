@@ -177,13 +177,11 @@ describe('S14: outcomes', () => {
 });
 
 describe('before the member has opened its data', () => {
-  test('data commands go to the service, which holds them, and other commands get replies', () => {
+  test('commands that need no data get replies', () => {
     const client = new Conversation();
     client.service.isOpen = false;
-    client.say('PING', 'CLIENT ID', 'TIME', 'GET a');
+    client.say('PING', 'CLIENT ID', 'TIME');
     expect(client.heard()).toEqual(['+PONG', ':1', expect.stringMatching(/^-LOADING .*nothing was changed/)]);
-    expect(client.service.submitted).toEqual(['read GET a']);
-    client.service.end('read GET a', value('1'));
     expect(client.say('INFO persistence').heard()).toContain('loading:1');
     client.service.isOpen = true;
     expect(client.say('INFO persistence').heard()).toContain('loading:0');
