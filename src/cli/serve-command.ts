@@ -98,7 +98,11 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--join <HOST[:PORT]>', 'join the cluster of the member with this Redis address', redisAddress)
     .option('--secret-file <FILE>', 'copy of the file cluster-secret in the folder of that member')
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
-    .option('--maxmemory <SIZE>', 'limit for data (default: 40% of the disk; with a policy, 40 to 70% of --memory)', memorySize)
+    .option(
+      '--maxmemory <SIZE>',
+      'limit for data (default: what the disk holds; with a policy, 40 to 70% of --memory)',
+      memorySize,
+    )
     .option('--maxmemory-policy <POLICY>', 'evict keys at that limit, such as allkeys-lru', oneOf(...EVICTION_POLICIES))
     .option('--evict-database <NUMBER>', 'evict only keys in this database; repeat it for more', anotherDatabase)
     .option('--evict-prefix <TEXT>', 'evict only keys that start with this; repeat it for more', anotherPrefix)

@@ -221,7 +221,7 @@ export class CheckedRanges {
     const [{ first, last, rank }, layers] = [newest, [newest]];
     for (let left = newest.depth; left > 0 && this.#unreported.length === 0; left -= 1) {
       const older = yield* this.#listed.next();
-      if (older && this.#unreported.length === 0) layers.push(older);
+      if (older?.rank === rank + layers.length) layers.push(older);
       else this.#ahead = older;
     }
     this.#report(this.#unreported.slice(0, 1), last);

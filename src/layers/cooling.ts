@@ -7,7 +7,7 @@ import type { Place } from '../pages/place.ts';
 import { LayerSource, ListSource, Merge, windowBytesOf } from './merge.ts';
 import type { Deflate } from './block.ts';
 import type { Bytes, Layer } from './layer.ts';
-import { bytesInBlock, DELETED, recordLike } from './block.ts';
+import { BLOCK_BYTES, bytesInBlock, DELETED, recordLike } from './block.ts';
 import { numberAt, REFERENCE_BYTES, stampAt } from '../pages/layout.ts';
 import { readBlob } from '../pages/blob.ts';
 import type { Table } from './table.ts';
@@ -28,6 +28,8 @@ export const VISITED_RECORDS_MAX = 4096;
 export interface CoolingLimits {
   /** A larger range splits. It is measured before compression. */
   readonly rangeBytesMax: number;
+  /** About what a round may write, if the disk has less room than that. */
+  readonly roundBytesMax?: number;
   /** A merge reads at most this much from the disk. */
   readonly mergedBytesMax: number;
   /** A range with a higher share of outdated records becomes one layer. */
@@ -82,10 +84,11 @@ export class Cooling {
   #collect(end: number): number {
     const table = this.#table;
     const { top, warmth, format, pages } = table;
-    const { rangeBytesMax, cools } = this.#limits;
-    for (let [cursor, last] = [new Cursor(top, top.rankOf(this.#start)), -1]; cursor.next() && cursor.order < end;) {
+    const { rangeBytesMax, roundBytesMax = rangeBytesMax, cools } = this.#limits;
+    const cursor = new Cursor(top, top.rankOf(this.#start));
+    for (let last = -1; cursor.next() && cursor.order < end;) {
       const { order, tag, isCopy } = cursor;
-      if (order !== last && (this.visitedCount >= VISITED_RECORDS_MAX || 2 * this.#recordBytes >= rangeBytesMax)) return order;
+      if (order !== last && (this.visitedCount >= VISITED_RECORDS_MAX || 2 * this.#recordBytes >= roundBytesMax)) return order;
       last = order;
       this.visitedCount += 1;
       if (cursor.hasLongKey) continue;
@@ -126,7 +129,8 @@ export class Cooling {
     const takesAll = (isWasteful || isTooLarge) && layers.reduce((sum, { data }) => sum + data.length, 0) <= mergedBytesMax;
     for (const layer of layers) {
       readBytes += layer.data.length;
-      if (!takesAll && (readBytes > mergedBytesMax || layer.rawBytes > rawBytes * (0.5 + 1.5 * spread(layer)))) break;
+      const isSmall = rawBytes > 0 && layer.rawBytes <= Math.max(BLOCK_BYTES, rawBytes * (0.5 + 1.5 * spread(layer)));
+      if (!takesAll && (readBytes > mergedBytesMax || !isSmall)) break;
       rawBytes += layer.rawBytes;
       count += 1;
     }

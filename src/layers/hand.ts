@@ -110,7 +110,7 @@ export class Hand {
       steps.push(step);
       rawBytes += step.rawBytes;
       count += step.visitedCount;
-      if (step.isPartial || 2 * rawBytes >= limits.rangeBytesMax || count >= VISITED_RECORDS_MAX) break;
+      if (step.isPartial || 2 * rawBytes >= (limits.roundBytesMax ?? limits.rangeBytesMax) || count >= VISITED_RECORDS_MAX) break;
     }
     return steps;
   }

@@ -50,8 +50,10 @@ export function nextWork(totals: Hand['totals'], room: Room): CoolingLimits | 'c
     pageBytes > volumeBytes / 2 ? Math.max(DEAD_SHARE_MIN, DEAD_SHARE_MAX + 1 / 2 - pageBytes / volumeBytes) : DEAD_SHARE_MAX;
   if (fill <= 1 && !totals.isCounted && warmBytesMaxOf(totals, room) < Infinity) return 'count';
   if (fill <= 1 && totals.deadBytes <= deadShare * totals.rawBytes) return null;
+  const rangeBytesMax = Math.max(RANGE_BYTES_MIN, Math.min(RANGE_BYTES_MAX, cacheBytes / 8, volumeBytes / 128));
   return {
-    rangeBytesMax: Math.max(RANGE_BYTES_MIN, Math.min(RANGE_BYTES_MAX, cacheBytes / 8, volumeBytes / 256, freeBytes)),
+    rangeBytesMax,
+    roundBytesMax: Math.max(RANGE_BYTES_MIN, Math.min(rangeBytesMax, freeBytes)),
     mergedBytesMax: Math.min(freeBytes, room.isHeld ? RANGE_BYTES_MAX / 32 : Infinity),
     deadShareMax: deadShare,
     cools: fill > OVERFULL_FACTOR ? 'all' : fill > 1 ? 'unused' : 'none',

@@ -12,6 +12,8 @@ import type { Urgency } from './disk-queue.ts';
 
 /** Pages that are being written can't be evicted, so they take at most this share of the cache. */
 const WRITING_SHARE = 1 / 8;
+/** The log may wait behind them. A cloud's disk takes about 8 ms for this many. */
+const WRITING_PAGES_MAX = 256;
 /** Changed pages are written this far ahead of the search for victims. */
 const CLEANED_SHARE = 1 / 8;
 const CLEANED_FRAMES_MAX = 4096;
@@ -183,13 +185,15 @@ export class Background {
     const numbers = Uint32Array.from(candidates.filter(isDue), (frame) => frames.numberOf(frame)).sort();
     const outcome: { error: Error | null } = { error: null };
     const own = new Set<Promise<void>>();
+    const writingMax = Math.min(WRITING_PAGES_MAX, (frames.count * WRITING_SHARE) / 2);
     for (const number of numbers) {
       // A frame that is being written can't be freed. If writes overlapped, one could always be in the way (rule S17).
-      while (this.#writes.size >= (cache.isOversized ? 1 : WRITES_AT_ONCE)) await Promise.race(this.#writes);
+      while (this.#writes.size >= (cache.isOversized ? 1 : WRITES_AT_ONCE) || cache.writing.size > writingMax)
+        await Promise.race(this.#writes);
       if (outcome.error || cache.isClosed) break;
       const frame = frames.find(number);
       if (!isDue(frame) || cache.writing.has(number)) continue;
-      const run = cache.runFrom(frame, isWanted).slice(0, Math.ceil((frames.count * WRITING_SHARE) / WRITES_AT_ONCE));
+      const run = cache.runFrom(frame, isWanted).slice(0, Math.ceil(writingMax));
       const write: Promise<void> = this.#write(run).then((error) => {
         outcome.error ??= error;
         this.#writes.delete(write);

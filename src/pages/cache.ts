@@ -419,8 +419,8 @@ export class Cache {
       const usedAt = frames.usedAt(frame);
       const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
       if (usedAt === this.step || (isDirty && this.writeError !== null)) continue;
-      // A changed page counts as half as old.
-      const worth = isDirty ? (usedAt + this.step) / 2 : usedAt;
+      // A changed page counts as half as old. One that only a pin needs has to be written soon anyway.
+      const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? 0 : isDirty ? (usedAt + this.step) / 2 : usedAt;
       if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
       victim = frame;
       least = worth;
@@ -445,6 +445,7 @@ export class Cache {
     try {
       this.file.write(first, this.sealAll(run));
       this.onWritten(first, run.length);
+      for (const other of run.slice(1)) if ((this.frames.flagsOf(other) & RETIRED) !== 0) this.release(other);
     } catch (error) {
       this.onUnwritten(run, error);
     }

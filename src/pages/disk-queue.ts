@@ -9,7 +9,7 @@ const URGENCIES = ['cooling', 'command', 'long-command', 'write', 'upkeep'] as c
 export type Urgency = (typeof URGENCIES)[number];
 
 /** Writers keep to this themselves. Their calls never wait here, because the pages could change meanwhile. */
-export const WRITES_AT_ONCE = 4;
+export const WRITES_AT_ONCE = 10;
 /** A call starts while fewer than this many calls of any kind are in flight. */
 const IN_FLIGHT_MAX: Readonly<Record<Urgency, number>> = {
   cooling: 16,

@@ -6,7 +6,7 @@ import type { CacheOptions } from './cache.ts';
 import { PAGE_BYTES } from './layout.ts';
 import { Leases } from './leases.ts';
 import type { PageFile } from './page-file.ts';
-import { Bitmap } from './bitmap.ts';
+import type { Bitmap } from './bitmap.ts';
 
 /** They stand for 32 GiB, and take about 10 ms. */
 const FREED_CHUNKS_MAX = 64;

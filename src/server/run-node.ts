@@ -130,7 +130,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   });
   expectWork = (ms) => node.serving?.watchdog.expect(ms);
   if (charged) node.memory.heapBoundBytes = heapBoundBytesOf(getHeapStatistics().heap_size_limit);
-  node.capacity.watch(() => node.serving?.replica.state);
   meter?.reportTo(node.memory, () => node.capacity.memoryShares);
   const metrics = new NodeMetrics();
   const redis = new RedisInterface({ node, log, addresses, tls });

@@ -29,6 +29,7 @@ const GAIN_SHARE = 1 / 16;
 /** The file keeps room for the pages that clients replace in this time, at their rate in the last seconds. */
 const CHURN_SECONDS = 120;
 const SAMPLED_SECONDS = 5;
+const LONG_SECONDS_MIN = 10;
 /** After a pass that has gained nothing, the pause before the next one doubles, up to this length. */
 const REST_MS_MIN = 1000;
 const REST_MS_MAX = 120_000;
@@ -47,6 +48,7 @@ export class Tidier {
   /** The pages that commands have replaced up to each of the last seconds. */
   #samples: number[] = [];
   #movedCount = 0;
+  #longSeconds = 0;
   #isRunning = false;
   #restMs = REST_MS_MIN;
   #restsUntilMs = 0;
@@ -71,7 +73,10 @@ export class Tidier {
     // The pages at the end may only wait for a checkpoint.
     if (isLong && (account.replacedBytes > this.#gainBytes / 2 || pages.ownEnd < pages.store.allocator.end)) keeper.save();
     const mustMove = isLong && pages.ownEnd * PAGE_BYTES > this.#wantedFileBytes && account.pageRoomBytes >= account.stepBytes;
-    if (nowMs >= this.#restsUntilMs && (mustMove || this.#isSparse)) void this.#run(replica.state);
+    this.#longSeconds = mustMove ? this.#longSeconds + 1 : 0;
+    // Merges move pages too, and new layers fill the holes. So the file has to stay long for a while, unless space is short.
+    const isLasting = this.#longSeconds > (account.growthBytes > pages.store.fileBytes ? LONG_SECONDS_MIN : 0);
+    if (nowMs >= this.#restsUntilMs && (isLasting || this.#isSparse)) void this.#run(replica.state);
   }
 
   /** A copy keeps each page that moves, and a second state has pages that no pass reaches. */

@@ -127,7 +127,8 @@ class Model {
     if (roll < 4) return [['SWAPDB', '0', '1'], (databases) => (databases.reverse(), '+OK')];
     if (roll < 1300) return [['SET', key, value], ([keys]) => (keys.set(key, value), '+OK')];
     if (roll < 1800) return [['DEL', key], ([keys]) => `:${Number(keys.delete(key))}`];
-    if (roll < 2000) return [['SETRANGE', key, '0', `${roll}`], ([keys]) => set(keys, roll + (keys.get(key) ?? '').slice(4))];
+    if (roll < 2000)
+      return [['SETRANGE', key, '0', `${roll}`], ([keys]) => set(keys, String(roll) + (keys.get(key) ?? '').slice(4))];
     if (roll < 2150) return [['EXPIRE', key, `${roll}`], ([keys]) => `:${Number(keys.has(key))}`];
     if (roll < 2300)
       return [
@@ -277,7 +278,7 @@ class Model {
     });
     Warmth.of(this.#state.pages).nextMoment(4096);
     await this.#entry();
-    const events = [
+    const events: (() => Promise<void> | void)[] = [
       () => this.#checkpoint(),
       () => this.#checkpoint(),
       () => this.#crash(),
