@@ -4,7 +4,7 @@
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { willAllocate } from '../base/memory/allocations.ts';
-import { lengthBytes, writeLength } from '../pages/record.ts';
+import { compareKeys, lengthBytes, writeLength } from '../pages/record.ts';
 import { copyBytes } from '../base/bytes.ts';
 import { Place } from '../pages/place.ts';
 
@@ -52,6 +52,13 @@ export function decodeBlock(stored: Buffer): Buffer | null {
 /** Shows the record that begins at this offset. The next one begins at its `end`. */
 export function showInBlock(place: Place, block: Buffer, at: number): Place {
   return place.showRecord(block, at + ORDER_BYTES, block.readUIntLE(at, ORDER_BYTES));
+}
+
+export function searchBlock(block: Buffer, order: number, key: Buffer, start: number, end: number): Place | null {
+  const place = new Place();
+  for (let at = 0; at < block.length && showInBlock(place, block, at).order <= order; at = place.end)
+    if (place.order === order && compareKeys(block, place.keyStart, place.payloadStart, key, start, end) === 0) return place;
+  return null;
 }
 
 /** What the record takes in a block. */

@@ -82,26 +82,22 @@ export function blockFor(pages: Pages, layer: Layer, order: number): number {
 
 const decodedBlocks = new WeakMap<PageStore, Map<string, Buffer>>();
 
-/**
- * The result never changes.
- * @param onMissing called before a block is read from the disk, with the pages that come first, and its offset
- * @throws PageDamagedError
- */
-export function readBlock(
-  pages: Pages,
-  layer: Layer,
-  block: number,
-  onMissing?: (missing: Reference[], start: number) => void,
-): Buffer {
+/** The pages that reading a block would wait for first. */
+export function missingInBlock(pages: Pages, layer: Layer, block: number): Reference[] {
+  const [{ data }, missing] = [layer, new Array<Reference>()];
+  if ('root' in data)
+    missingInBlob(pages, data, offsetOf(pages, layer, block), offsetOf(pages, layer, block + 1), missing, Infinity);
+  return missing.some(({ number }) => pages.cache.damaged.has(number)) ? [] : missing;
+}
+
+/** The result never changes. @throws PageDamagedError */
+export function readBlock(pages: Pages, layer: Layer, block: number): Buffer {
   const { data } = layer;
   const [start, end] = [offsetOf(pages, layer, block), offsetOf(pages, layer, block + 1)];
   if (data instanceof Uint8Array) return decoded(data.subarray(start, end), NO_REFERENCE);
   const [recent = new Map<string, Buffer>(), name] = [decodedBlocks.get(pages.store), `${layer.id} ${block}`];
   const known = recent.get(name);
   if (known) return known;
-  const missing: Reference[] = [];
-  missingInBlob(pages, data, start, end, missing, Infinity);
-  if (missing.length > 0) onMissing?.(missing, start);
   const stored = Buffer.allocUnsafe(end - start);
   readBlob(pages, data, start, end, stored, 0, true);
   const result = decoded(stored, data.root);

@@ -1,5 +1,5 @@
 /** Merges sorted sources of records. Of several records for one key, that of the newest source counts. */
-import { blockFor, firstOrderOf, offsetOf, readBlock } from './layer.ts';
+import { blockFor, firstOrderOf, missingInBlock, offsetOf, readBlock } from './layer.ts';
 import { BLOCK_BYTES, bytesInBlock, showInBlock } from './block.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { BLOB_PAGE_BYTES, expectPart, touchBlob } from '../pages/blob.ts';
@@ -51,10 +51,12 @@ export class LayerSource implements Source {
   /** A walk that has lasted for some blocks is expected to continue for many more. */
   #readNext(): Buffer {
     const [pages, { data }, count] = [this.#pages, this.#layer, this.#nextBlock - this.#firstBlock];
-    return readBlock(pages, this.#layer, this.#nextBlock++, (_, start) => {
-      if ('root' in data && count > 1)
-        expectPart(pages, data, start, start + Math.min(windowBytesOf(pages), count * count * BLOCK_BYTES), true);
-    });
+    const block = this.#nextBlock++;
+    if ('root' in data && count > 1 && missingInBlock(pages, this.#layer, block).length > 0) {
+      const start = offsetOf(pages, this.#layer, block);
+      expectPart(pages, data, start, start + Math.min(windowBytesOf(pages), count * count * BLOCK_BYTES), true);
+    }
+    return readBlock(pages, this.#layer, block);
   }
 
   /** Reads the current window and the next one. Returns whether that reaches the end of the layer. */

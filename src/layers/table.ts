@@ -5,10 +5,9 @@
 import { INDEX_BYTES, RECORD_HEADER_BYTES_MAX, compareKeys } from '../pages/record.ts';
 import { isBare, PAGE_BYTES } from '../pages/layout.ts';
 import type { LayerTotals, StoredLayer } from './directory.ts';
-import { bytesInBlock, DELETED, showInBlock } from './block.ts';
+import { bytesInBlock, DELETED, searchBlock } from './block.ts';
 import { Directory, NO_TOTALS } from './directory.ts';
 import { present } from '../base/assert.ts';
-import { ABANDONED } from '../pages/cache.ts';
 import type { TreeRoot } from '../pages/tree.ts';
 import { Warmth } from './warmth.ts';
 import { EMPTY_ROOT, Tree } from '../pages/tree.ts';
@@ -16,7 +15,7 @@ import { copyBytes } from '../base/bytes.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
 import type { Tally } from './tally.ts';
 import { SHORT_KEY_BYTES_MAX } from '../pages/leaf.ts';
-import { blockFor, readBlock } from './layer.ts';
+import { blockFor, missingInBlock, readBlock } from './layer.ts';
 import { SORT_KEYS } from '../pages/slots.ts';
 import type { Pages } from '../pages/pages.ts';
 import { Place } from '../pages/place.ts';
@@ -78,6 +77,8 @@ export function tableKeyOf({ order, bytes, keyStart, payloadStart }: Place): Tab
 /** The last search in the layers. A command looks up its key several times. */
 const searched = { version: -1, order: 0, key: Buffer.alloc(SHORT_KEY_BYTES_MAX), keyLength: 0, found: null as Place | null };
 let versions = 0;
+/** The result of a search that has stopped at a block that isn't cached. */
+const UNREAD = new Place();
 
 export class Table {
   readonly pages: Pages;
@@ -143,7 +144,19 @@ export class Table {
     return place.tag === DELETED ? null : place;
   }
 
-  #locateCold(order: number, key: Buffer, start: number, end: number): Place | null {
+  /**
+   * For a lookup of the read-ahead. If the key's block isn't cached, this names its pages and returns false. That is the usual miss, and
+   * abandoning the attempt would take much longer.
+   */
+  hasBlockFor(order: number, key: Buffer): boolean {
+    return (
+      this.directory.isEmpty ||
+      this.top.locateAgain(order, key) !== null ||
+      this.#locateCold(order, key, 0, key.length, true) !== UNREAD
+    );
+  }
+
+  #locateCold(order: number, key: Buffer, start: number, end: number, mayStop = false): Place | null {
     if (this.directory.isEmpty || end - start > SHORT_KEY_BYTES_MAX) return null;
     const version = this.#version;
     const isKnown =
@@ -151,7 +164,13 @@ export class Table {
       searched.order === order &&
       compareKeys(key, start, end, searched.key, 0, searched.keyLength) === 0;
     if (isKnown) return searched.found;
-    const place = this.directory.search(order, (layer) => this.#searchLayer(layer, order, key, start, end));
+    const place = this.directory.search(order, (layer) => {
+      const block = blockFor(this.pages, layer, order);
+      return mayStop && this.#namesMissing(layer, block)
+        ? UNREAD
+        : searchBlock(readBlock(this.pages, layer, block), order, key, start, end);
+    });
+    if (place === UNREAD) return place;
     const found = place?.tag === DELETED ? null : place;
     if (found && this.warmth.mayCopy) this.warmth.copyLater(() => this.#copy(found, version));
     copyBytes(key, start, searched.key, 0, end - start);
@@ -161,20 +180,13 @@ export class Table {
     return (searched.found = found);
   }
 
-  #searchLayer(layer: StoredLayer, order: number, key: Buffer, start: number, end: number): Place | null {
-    const { pages } = this;
-    const block = readBlock(pages, layer, blockFor(pages, layer, order), (missing) => {
-      const { wanted } = pages.cache;
-      // The index pages of a blob aren't bare, and should stay.
-      if (!wanted || !this.warmth.mayCopy || !missing.every(({ stamp }) => isBare(stamp))) return;
-      const keptShare = (LEAF_FACTOR * layer.rawBytes) / layer.count / PAGE_BYTES / missing.length;
-      for (const { number, stamp } of missing) wanted.push({ number, stamp, keptShare });
-      throw ABANDONED;
-    });
-    const place = new Place();
-    for (let at = 0; at < block.length && showInBlock(place, block, at).order <= order; at = place.end)
-      if (place.order === order && compareKeys(block, place.keyStart, place.payloadStart, key, start, end) === 0) return place;
-    return null;
+  #namesMissing(layer: StoredLayer, block: number): boolean {
+    const { wanted } = this.pages.cache;
+    const missing = wanted ? missingInBlock(this.pages, layer, block) : [];
+    const keptShare = (LEAF_FACTOR * layer.rawBytes) / layer.count / PAGE_BYTES / missing.length;
+    // The index pages of a blob aren't bare, and should stay.
+    for (const page of missing) wanted?.push(this.warmth.mayCopy && isBare(page.stamp) ? { ...page, keptShare } : page);
+    return missing.length > 0;
   }
 
   /** Copies a cold record into the top, unless the layers or its key have changed since it was found. */

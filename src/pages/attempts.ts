@@ -22,7 +22,7 @@ const LOOKUPS_AT_ONCE = 12;
 
 export type Attempted<Value> = { readonly value: Value } | { readonly missing: readonly WantedPage[] };
 
-/** Reads what one key or element needs, without changing the data. */
+/** Reads what one key or element needs, without changing the data. It may name a missing page instead of reading it. */
 export type Lookup = () => unknown;
 
 /** The last of the missing pages has ended the attempt. The others were expected to follow. Attempts may be nested. */
@@ -48,9 +48,12 @@ export function missingFor(store: PageStore, lookup: Lookup): readonly WantedPag
   const { counts } = store.cache;
   const { hits } = counts;
   try {
-    const result = attempt(store, lookup);
+    const result = attempt(store, () => {
+      lookup();
+      return store.cache.wanted ?? NONE;
+    });
     if (!store.cache.wanted) store.afterLookup();
-    return 'missing' in result ? result.missing : NONE;
+    return 'missing' in result ? result.missing : result.value;
   } catch (error) {
     if (isPageError(error)) return NONE;
     throw error;
@@ -126,7 +129,8 @@ export class Attempts {
     const [missing, lookups] = [this.#missing, this.#lookups];
     [this.#missing, this.#lookups] = [[], []];
     this.#roundsLeft -= 1;
-    if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup));
+    if (lookups.length === 1 && lookups[0]) await this.#complete(lookups[0]);
+    else if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup));
     if (missing.length > 0) await this.#store.background.load(this.#charge(missing), isPassing, purpose);
   }
 

@@ -14,10 +14,12 @@ const VALUE_BYTES_MAX = 64 * 1024;
 /** Likewise for the elements of a collection. */
 const NAMES_MAX = 4;
 
-/** The record of a key. For a change, also the place where its deadline is listed. */
-export function readKey(keyspace: Keyspace, { database, position, bytes }: Key, isWrite: boolean): void {
+/** The record of a key. For a change, also the place where its deadline is listed. False if it has stopped early. */
+export function readKey(keyspace: Keyspace, { database, position, bytes }: Key, isWrite: boolean): boolean {
+  if (!keyspace.databaseAt(database).records.hasBlockFor(position, bytes)) return false;
   const { deadlineMs } = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
   if (isWrite && deadlineMs !== null) keyspace.databaseAt(database).deadlines.tree.locate(orderOf(deadlineMs), bytes);
+  return true;
 }
 
 /** The start of a long value. Returns the key's collection, if that has trees. */
@@ -32,13 +34,12 @@ export function readValue(keyspace: Keyspace, { database, position, bytes }: Key
 
 /** What removing a key reads. */
 export function readRemoved(keyspace: Keyspace, key: Key): void {
-  readKey(keyspace, key, true);
-  keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
+  if (readKey(keyspace, key, true)) keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
 }
 
 /** What a command probably needs of one of its keys. Its attempts find the rest. */
 export function readLikely(keyspace: Keyspace, { action, definition, arguments: words }: Command, key: Key): void {
-  readKey(keyspace, key, action.type === 'write');
+  if (!readKey(keyspace, key, action.type === 'write')) return;
   if (definition.isScript || definition.categories.includes('keyspace')) return;
   const collection = readValue(keyspace, key, READS_STRING.has(definition.name));
   if (!collection || words.length < 3) return;
