@@ -27,19 +27,22 @@ export type Lookup = () => unknown;
 
 /** The last of the missing pages has ended the attempt. The others were expected to follow. Attempts may be nested. */
 export function attempt<Value>({ cache, lastStamp }: PageStore, work: () => Value): Attempted<Value> {
-  const { wanted: outer, counts } = cache;
+  const { wanted: outer, isAbandoned: wasAbandoned, counts } = cache;
   const { hits } = counts;
   const missing: WantedPage[] = (cache.wanted = []);
   if (!outer) cache.wantedStampMax = lastStamp;
   try {
-    return { value: work() };
+    const value = work();
+    if (cache.isAbandoned && missing.length > 0) throw ABANDONED;
+    return { value };
   } catch (error) {
     path.forget();
     counts.hits = hits;
-    if (error === ABANDONED) return { missing };
+    if (error === ABANDONED || (cache.isAbandoned && !isPageError(error))) return { missing };
     throw error;
   } finally {
     cache.wanted = outer;
+    cache.isAbandoned = wasAbandoned;
   }
 }
 

@@ -89,6 +89,8 @@ export class Cache {
   wanted: WantedPage[] | null = null;
   /** Later pages were created by the attempt itself, so loading them would not help the next one. */
   wantedStampMax = 0;
+  /** Whether the running attempt has missed a page. Its work may have caught that error. */
+  isAbandoned = false;
   #isCounting = true;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
@@ -277,6 +279,7 @@ export class Cache {
     }
     if (!this.wanted || stamp > this.wantedStampMax) return;
     this.wanted.push({ number, stamp });
+    this.isAbandoned = true;
     throw ABANDONED;
   }
 

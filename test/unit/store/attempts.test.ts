@@ -53,3 +53,12 @@ test('after a start, the pages that were cached at the checkpoint are cached aga
   expect(new Driver(new StateMachine(keyspace)).read(read)).toBe(':50');
   expect([store.cache.counts.misses, store.cache.frames.used]).toEqual([0, cache.frames.used]);
 });
+
+test('a script that catches errors never sees a missing page', async () => {
+  const driver = withColdKeys();
+  for (let field = 0; field < 100; field += 1) driver.line(`HSET h f${field} ${'v'.repeat(2500)}`);
+  for (const bytes of [0, 2 ** 22]) driver.state.pages.cache.resize(bytes);
+  const script = `EVAL "local n = 0 for i = 1, 50 do n = n + select(2, pcall(redis.pcall, 'HDEL', 'h', 'f' .. i)) end return n" 0`;
+  const { result, runs } = await patiently(driver, () => driver.line(script));
+  expect([result, driver.read('HLEN h'), runs > 2]).toEqual([':50', ':50', true]);
+});

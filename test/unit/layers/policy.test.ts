@@ -1,0 +1,63 @@
+import { expect, test } from '@jest/globals';
+import { Driver, stateAt } from '../store/driver.ts';
+import { coolAll, LIMITS } from './model.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+import { layerAt, NO_TOTALS } from '../../../src/layers/directory.ts';
+import { deflateOf } from '../../../src/member/ports.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
+import { readOwned } from '../../../src/pages/ownership.ts';
+import { nextWork, warmBytesMaxOf } from '../../../src/layers/policy.ts';
+import { PageStore } from '../../../src/pages/page-store.ts';
+import { readAtOnce } from '../../../src/pages/walk-reads.ts';
+import { walkContent } from '../../../src/store/content/walk.ts';
+import { placesFrom } from '../../../src/pages/cursor.ts';
+import { openCheckpoint } from '../../../src/store/checkpoint.ts';
+import { LoadCooler } from '../../../src/store/load-cooler.ts';
+
+const MIB = 2 ** 20;
+const ROOM = { cacheBytes: 256 * MIB, volumeBytes: 20_000 * MIB, pageBytes: 2000 * MIB, freeBytes: 1000 * MIB };
+const TOTALS = { ...NO_TOTALS, rawBytes: 5000 * MIB, warmBytes: 200 * MIB, isCounted: true };
+
+test('data that fits the cache gets no layers, unless it crowds the volume', () => {
+  const [totals, room] = [
+    { ...TOTALS, rawBytes: 0 },
+    { ...ROOM, pageBytes: 200 * MIB },
+  ];
+  expect(nextWork(totals, room)).toBeNull();
+  expect(nextWork(totals, { ...room, volumeBytes: 500 * MIB })).toMatchObject({ cools: 'all' });
+});
+
+test('the top leaves room in the cache for the filters', () => {
+  expect(warmBytesMaxOf(TOTALS, ROOM) - warmBytesMaxOf({ ...TOTALS, headBytes: 50 * MIB }, ROOM)).toBeCloseTo(50 * MIB);
+});
+
+test('large merges wait while a copy keeps the merged layers', () => {
+  expect(nextWork(TOTALS, ROOM)).toMatchObject({ mergedBytesMax: ROOM.freeBytes });
+  expect(nextWork(TOTALS, { ...ROOM, isHeld: true })).toMatchObject({ mergedBytesMax: MIB / 4 });
+});
+
+test('ranges split even if all keys have one hash tag', async () => {
+  const driver = new Driver(stateAt(5, memoryPages(2 ** 24)));
+  for (let key = 0; key < 1000; key += 1) {
+    driver.line(`SET {tag}${key} ${'v'.repeat(900)}`);
+    if (key % 25 === 0) await coolAll(driver.state);
+  }
+  const { tree } = driver.state.offlineKeyspace.databaseAt(0).records.directory;
+  const sizes = Array.from(placesFrom(tree, 0), (place) => layerAt(place, false).rawBytes);
+  expect(sizes.length).toBeGreaterThan(9);
+  expect(Math.max(...sizes)).toBeLessThan(LIMITS.rangeBytesMax);
+});
+
+test('the tree of a checkpoint from feature level 4 cools in place, with the same content', async () => {
+  const old = new Driver(stateAt(4, memoryPages(MIB)));
+  for (let key = 0; key < 2000; key += 1) old.line(`SET k${key} ${String(key).repeat(key % 10 === 0 ? 1500 : 200)}`);
+  const checkpoint = old.state.checkpoint();
+  await old.state.pages.store.background.flush(Infinity, () => true);
+  const digest = readAtOnce(old.state.pages, walkContent(old.state.offlineKeyspace));
+  const store = new PageStore(old.state.pages.cache.file, { bytesMax: MIB });
+  const { keyspace } = openCheckpoint(CATALOG, store, Buffer.concat([...checkpoint.chunks()]));
+  keyspace.featureLevel = 5;
+  await new LoadCooler({ deflate: deflateOf({}), roomBytes: () => Infinity }).cool(keyspace);
+  expect(keyspace.pages.counts.own).toBeLessThan(old.state.pages.counts.own / 3);
+  expect(readOwned(keyspace.pages, walkContent(keyspace))).toMatchObject({ value: digest, unreached: 0 });
+});
