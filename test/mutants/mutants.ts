@@ -524,8 +524,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M128',
     'src/layers/table.ts',
-    'this.#searchLayer(layer, order, key, start, end)',
-    'unlessDamaged(null, () => this.#searchLayer(layer, order, key, start, end))',
+    'searchBlock(readBlock(this.pages, layer, block), order, key, start, end)',
+    'unlessDamaged(null, () => searchBlock(readBlock(this.pages, layer, block), order, key, start, end))',
   ),
   one('M129', 'src/layers/table.ts', 'count += surplus;', 'count += 0;'),
   one('M130', 'src/layers/walks.ts', 'return layers.filter(({ id }) => !others.some((layer) => layer.id === id));', 'return [];'),

@@ -174,7 +174,7 @@ Examples:
 function adviceOn(needs: Needs, counts: readonly number[], cluster: LiveCluster | null, dataSet: DataSet | null): Advice {
   const choices = rank(needs, counts, cluster?.setup.protocol);
   const best = present(choices[0], 'there is a choice');
-  const sizes = dataSet && sizesFor(dataSet, needs.workload, best.members, needs.limits.isCache);
+  const sizes = dataSet && sizesFor(dataSet, needs.workload, best.members, needs.limits.isCache === true);
   const improvement =
     cluster || best.exceeds.length > 0 ? bestImprovement(cluster ? choiceOf(cluster.setup, needs) : best, needs) : null;
   return {

@@ -30,16 +30,15 @@ test.each([
   await writer.ask('SAVE');
   writer.close();
   etcd.session.destroy();
-  // A restart empties the cache.
   await cluster.kill(member, 'SIGTERM');
-  await cluster.start(member);
-  await cluster.leader();
 
   const file = join(member.folder, PAGES_FILE);
   const pages = readFileSync(file);
   for (let at = 0; at < pages.length; at += PAGE_BYTES)
     if (isDamaged(pages.subarray(at, at + PAGE_BYTES))) pages.writeUInt8(pages.readUInt8(at + 2000) ^ 1, at + 2000);
   writeFileSync(file, pages, { flag: 'r+' });
+  await cluster.start(member);
+  await eventually('it leads', async () => (await cluster.status(member))?.replication?.role === 'leader');
   const reader = await connectTo(member);
   expect(await reader.call('GET', 'k7').finally(() => reader.close())).toMatchObject({ reply: { type: 'error' } });
 

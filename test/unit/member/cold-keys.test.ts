@@ -225,3 +225,16 @@ test('a blocking command whose client leaves while it waits for the disk takes n
   await group.time.advance(5000);
   expect([await run(['RPUSH jobs a']), await run(['LLEN jobs'])]).toEqual([[':1'], [':1']]);
 });
+
+test('writers that outrun cooling are slowed, and only until it has caught up', async () => {
+  const { group, leader, run } = await withColdData(1, strings);
+  const { cooler, replica } = group.servingOf(leader);
+  const { file } = replica.state.pages.cache;
+  const writeLater = file.writeLater.bind(file);
+  file.writeLater = (...write) => writeLater(...write).then(() => new Promise((resolve) => group.time.schedule(300, resolve)));
+  await run(some(KEYS, (key) => strings(KEYS + key)).slice(0, 400));
+  expect(cooler.writeBytesPerSecondMax).toBeLessThan(Infinity);
+  file.writeLater = writeLater;
+  await group.time.advance(5000);
+  expect(cooler.writeBytesPerSecondMax).toBe(Infinity);
+});

@@ -2,13 +2,14 @@
 import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
-import { PAGE_BYTES, seal } from '../../../../src/pages/layout.ts';
+import { NO_PAGE, PAGE_BYTES, seal } from '../../../../src/pages/layout.ts';
 import { path } from '../../../../src/pages/path.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import { describeNode } from '../../../../src/member/describe.ts';
 import { CHECK_FIRST_MS } from '../../../../src/member/integrity/content-check.ts';
+import { DIRTY } from '../../../../src/pages/frames.ts';
 
 const KEYS = 40;
 const valueOf = (key: number): string => `value of ${key}.`.padEnd(1500, '-');
@@ -38,6 +39,10 @@ async function restart(group: NodeGroup, member: GroupMember): Promise<void> {
   await settled(group, group.start(member));
   await group.until('it is ready', () => member.node?.readiness().ready === true && group.leader() !== null);
   await group.time.advance(200);
+  // A start fills the cache, which would hide the damage.
+  const { cache } = group.servingOf(member).replica.state.pages;
+  for (let frame = 0; frame < cache.frames.count; frame += 1)
+    if (cache.frames.numberOf(frame) !== NO_PAGE && (cache.frames.flagsOf(frame) & DIRTY) === 0) cache.release(frame);
 }
 
 function pageOf({ disk }: GroupMember, key: number): number {
