@@ -102,7 +102,8 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
   });
   load.start();
   if (isFlooded === true) load.flood();
-  await scheduler.sleep(20);
+// A calm move is so short that the clients would not get to every command.
+await scheduler.sleep(fault || isFlooded === true || cancelAt ? 20 : 120);
   const hasStarted = (): boolean => ownership.isMoving || ownership.stateOf(0)?.map.claimOf(SLOTS - 1).epoch !== 0;
   for (let attempts = 0; !hasStarted(); attempts += 1) {
     hold(attempts < 100, 'the move does not start');

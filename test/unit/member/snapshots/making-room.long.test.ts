@@ -17,7 +17,7 @@ interface Scene {
   readonly laggard: GroupMember;
 }
 
-/** The laggard has 300 of the keys. */
+/** The laggard has 300 of the fields. A large hash doesn't cool, so its size on disk is known. */
 async function returned(keys: number, freeBytes: number, protocol?: ProtocolName): Promise<Scene> {
   const capacities = new Map<number, number>();
   const group = await NodeGroup.create(
@@ -33,7 +33,7 @@ async function returned(keys: number, freeBytes: number, protocol?: ProtocolName
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   const fill = async (from: number, to: number): Promise<void> => {
     for (let first = from; first < to; first += 100)
-      await group.run(leader, 'MSET', ...Array.from({ length: 100 }, (_, at) => [`k${first + at}`, VALUE]).flat());
+      await group.run(leader, 'HSET', 'fields', ...Array.from({ length: 100 }, (_, at) => [`k${first + at}`, VALUE]).flat());
     await group.run(leader, 'SET', 'last', String(to));
     await group.time.advance(3000);
   };
@@ -46,10 +46,11 @@ async function returned(keys: number, freeBytes: number, protocol?: ProtocolName
 }
 
 test('it deletes its old data once the snapshot turns out larger than estimated', async () => {
-  const { group, laggard } = await returned(5000, 19 * MIB);
+  const { group, leader, laggard } = await returned(5000, 19 * MIB);
+  const { dataBytes } = group.servingOf(leader).replica.state;
   const failures = (): number => laggard.logged.filter((event) => event === 'snapshot-not-received').length;
-  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 5001 || failures() > 3);
-  expect([failures(), laggard.node?.serving?.replica.state.keys, laggard.fatal]).toEqual([2, 5001, []]);
+  await group.until('it has the data', () => laggard.node?.serving?.replica.state.dataBytes === dataBytes || failures() > 3);
+  expect([failures(), laggard.node?.serving?.replica.state.dataBytes, laggard.fatal]).toEqual([2, dataBytes, []]);
 });
 
 test.each(PROTOCOL_NAMES)('%s: without its old data, it survives a crash and the loss of the leader', async (protocol) => {
@@ -61,6 +62,6 @@ test.each(PROTOCOL_NAMES)('%s: without its old data, it survives a crash and the
   await group.kill(leader);
   group.passes = () => true;
   await Promise.all([group.start(laggard), group.time.advance(15_000)]);
-  expect([await group.run(laggard, 'INCR', 'last'), await group.run(laggard, 'GET', 'k0')]).toEqual(['501', VALUE]);
+  expect([await group.run(laggard, 'INCR', 'last'), await group.run(laggard, 'HGET', 'fields', 'k0')]).toEqual(['501', VALUE]);
   expect(laggard.logged).not.toContain('log-rebuilt');
 });

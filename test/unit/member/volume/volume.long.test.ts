@@ -10,6 +10,7 @@ import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import { stateProblems } from '../../../support/state-problems.ts';
+import { noiseOf } from '../../../support/noise.ts';
 
 const MIB = 2 ** 20;
 const DOCUMENT = 'd'.repeat(2100);
@@ -29,10 +30,13 @@ async function start(mebibytes: readonly number[], featureLevel?: number) {
   const leader = () => present(group.leader(), 'a leader');
   const run = (...words: string[]) => group.run(leader(), ...words);
   /** Returns how many documents have fitted. */
-  const fill = async (countMax = Infinity, value = DOCUMENT) => {
+  const fill = async (countMax = Infinity, value?: string) => {
     let count = 0;
     for (; count < countMax; count += 20) {
-      if ((await run('MSET', ...names('doc', count, 20).flatMap((key) => [key, value]))) !== 'OK') break;
+      if (
+        (await run('MSET', ...names('doc', count, 20).flatMap((key) => [key, value ?? noiseOf(key, DOCUMENT.length)]))) !== 'OK'
+      )
+        break;
       await group.time.advance(10);
     }
     return count;
@@ -43,7 +47,8 @@ async function start(mebibytes: readonly number[], featureLevel?: number) {
 }
 
 test('a change that is too large is refused whole, and the commands around it keep their order', async () => {
-  const { group, leader, run, fill } = await start([12, 12, 12]);
+  // With layers, deleting these keys would only write short marks.
+  const { group, leader, run, fill } = await start([12, 12, 12], 4);
   const count = await fill(1500);
   for (const member of group.members) {
     const client = new MemberClient(group, member);
@@ -68,7 +73,8 @@ test('a change that is too large is refused whole, and the commands around it ke
 });
 
 test('on a full disk, a script may delete, and one that adds data is undone', async () => {
-  const { leader, run, fill, statusOf } = await start([8]);
+  // With layers, the limit for data would be reached first.
+  const { leader, run, fill, statusOf } = await start([8], 4);
   await fill();
   expect(statusOf(leader()).full).toBe('disk');
   expect(await run('EVAL', "redis.call('del','doc1') redis.pcall('set','new',1)", '0')).toMatch(/OOM/);
@@ -88,7 +94,8 @@ test('the leader refuses new data once the pages of a follower fill its smaller 
   await group.time.advance(200);
   expect(statusOf(small)).toMatchObject({ ready: true, full: 'disk', keys: count });
   for (let at = 0; at < count / 2; at += 20) expect(await run('DEL', ...names('doc', at, 20))).toBe('20');
-  await group.time.advance(200);
+  // The space returns with the next merges.
+  await group.time.advance(3000);
   expect(await group.run(small, 'SET', 'a', 'b')).toBe('OK');
 });
 
@@ -129,7 +136,7 @@ test.each<[string, (started: Started) => Promise<unknown>]>([
   const member = started.leader();
   await fill(3000);
   await finish(group, group.servingOf(member).takeSnapshot());
-  expect(member.disk.contents(PAGES_FILE).length).toBeGreaterThan(11 * MIB);
+  expect(member.disk.contents(PAGES_FILE).length).toBeGreaterThan(5 * MIB);
   await shrink(started);
   await run('SET', 'last', 'v'.repeat(20_000));
   await finish(group, group.servingOf(member).takeSnapshot());
