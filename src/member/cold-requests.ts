@@ -1,7 +1,9 @@
 /** Requests that wait for their pages. The later requests of the same connection wait behind them, and all others continue (rule S14). */
 import type { Attempts } from '../pages/attempts.ts';
-import type { Command } from '../store/command.ts';
 import type { Replica } from './replica.ts';
+import { Run } from '../store/run.ts';
+import { commandsOf } from '../store/operation.ts';
+import type { Operation } from '../store/operation.ts';
 
 /** The pages of this many commands of a connection are loaded together. */
 const EXPECTED_COMMANDS_MAX = 256;
@@ -14,12 +16,14 @@ interface Line<Request> {
 
 export class ColdRequests<Request> {
   readonly #replica: Replica;
-  readonly #commandsOf: (request: Request) => Iterable<Command>;
+  readonly #workOf: (request: Request) => Run | Operation | null;
   readonly #lines = new Map<unknown, Line<Request>>();
+  /** Operations, and commands of runs. A pipeline may wait many times, but each of its commands is only searched once. */
+  readonly #expected = new WeakSet<object>();
 
-  constructor(replica: Replica, commandsOf: (request: Request) => Iterable<Command>) {
+  constructor(replica: Replica, workOf: (request: Request) => Run | Operation | null) {
     this.#replica = replica;
-    this.#commandsOf = commandsOf;
+    this.#workOf = workOf;
   }
 
   get isEmpty(): boolean {
@@ -35,14 +39,15 @@ export class ColdRequests<Request> {
     const commandsLeft = Math.min(EXPECTED_COMMANDS_MAX, this.#replica.state.pages.cache.expectedCountMax);
     const line = { requests: [request], loads: 0, commandsLeft };
     this.#lines.set(connection, line);
-    // Once its keys are cached, it may have missed the first of many values.
-    const { readAhead } = this.#replica.state;
-    if (attempts.lookupCount === 0) readAhead.patiently(attempts, () => this.#expect(line, request, 0));
-    else if (attempts.lookupCount === 1)
+    const [{ readAhead }, work] = [this.#replica.state, this.#workOf(request)];
+    if (work instanceof Run) this.#expected.add(work.first);
+    if (work instanceof Run && work.count > 1)
       this.#await(
         line,
-        readAhead.load(() => this.#expect(line, request, 1)),
+        readAhead.load(() => this.#expect(line, work)),
       );
+    // Once its keys are cached, it may have missed the first of many values.
+    else if (attempts.lookupCount === 0) readAhead.patiently(attempts, () => this.#expect(line, work));
     this.#await(line, attempts.load());
   }
 
@@ -54,7 +59,7 @@ export class ColdRequests<Request> {
     if (line.commandsLeft > 0)
       this.#await(
         line,
-        this.#replica.state.readAhead.load(() => this.#expect(line, request, 0)),
+        this.#replica.state.readAhead.load(() => this.#expect(line, this.#workOf(request))),
       );
     return true;
   }
@@ -79,12 +84,17 @@ export class ColdRequests<Request> {
     return taken;
   }
 
-  #expect(line: Line<Request>, request: Request, skippedCount: number): void {
-    let count = 0;
-    for (const command of this.#commandsOf(request)) {
+  #expect(line: Line<Request>, work: Run | Operation | null): void {
+    const parts = work instanceof Run ? work.commands : work ? [work] : [];
+    for (const [place, part] of parts.entries()) {
       if (line.commandsLeft <= 0) return;
-      line.commandsLeft -= Math.max(1, command.keys.length);
-      if ((count += 1) > skippedCount) this.#replica.state.readAhead.expect(command);
+      line.commandsLeft -= 1;
+      if (this.#expected.has(part)) continue;
+      this.#expected.add(part);
+      for (const command of work instanceof Run ? [work.commandAt(place)] : work ? commandsOf(work) : []) {
+        line.commandsLeft -= Math.max(0, command.keys.length - 1);
+        this.#replica.state.readAhead.expect(command);
+      }
     }
   }
 

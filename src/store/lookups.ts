@@ -37,12 +37,18 @@ export function readRemoved(keyspace: Keyspace, key: Key): void {
   if (readKey(keyspace, key, true)) keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
 }
 
-/** What a command probably needs of one of its keys. Its attempts find the rest. */
-export function readLikely(keyspace: Keyspace, { action, definition, arguments: words }: Command, key: Key): void {
+/** What a command probably needs of one of its keys. Its attempts find the rest. @param tryRead runs the command without a reply */
+export function readLikely(
+  keyspace: Keyspace,
+  { action, definition, arguments: words }: Command,
+  key: Key,
+  tryRead: () => void,
+): void {
   if (!readKey(keyspace, key, action.type === 'write')) return;
   if (definition.isScript || definition.categories.includes('keyspace')) return;
   const collection = readValue(keyspace, key, READS_STRING.has(definition.name));
-  if (!collection || words.length < 3) return;
+  if (collection && action.type === 'read') tryRead();
+  if (!collection || action.type !== 'write') return;
   const { type, trees } = collection;
   const byName = type === 'zset' ? trees[1] : type === 'hash' || type === 'set' ? trees[0] : undefined;
   const step = definition.name === 'zadd' || definition.name === 'hset' ? 2 : 1;

@@ -22,12 +22,16 @@ export const COLD = errorReply('ERR the pages of this command are not cached');
 
 /** One attempt notes at most this many cold keys. A script could otherwise loop forever on one that it takes for missing. */
 const LOOKUPS_MAX = 32_768;
+/** That is enough for a few elements of any collection. */
+const TRIED_READS_MAX = 6;
 
 export class ReadAhead {
   /** Whether the current request can wait for pages. If not, it reads them with the thread blocked. */
   isPatient = false;
   /** Whether the current request is running as an attempt. */
   isAttempting = false;
+  /** See `Reader.tryRead`. */
+  tryRead: (command: Command) => void = () => undefined;
   readonly #keyspace: Keyspace;
   #attempts: Attempts | undefined;
   #hasMissed = false;
@@ -118,7 +122,11 @@ export class ReadAhead {
 
   /** Looks up what a command will probably need, for one that can't be attempted yet. */
   expect(command: Command): void {
-    for (const key of command.keys) this.has(() => readLikely(this.#keyspace, command, key));
+    let triesLeft = command.keys.length === 1 ? TRIED_READS_MAX : 0;
+    const tryRead = (): void => {
+      if (triesLeft-- > 0) this.tryRead(command);
+    };
+    for (const key of command.keys) this.has(() => readLikely(this.#keyspace, command, key, tryRead));
   }
 
   /**

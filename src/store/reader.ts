@@ -12,7 +12,7 @@ import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
 import type { ReplySink } from '../base/words.ts';
-import { readDirectly } from './direct.ts';
+import { DIRECT_BYTES_MAX, readDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
 import { PageDamagedError } from '../pages/page-file.ts';
 import { COLD } from './read-ahead.ts';
@@ -74,6 +74,11 @@ export class Reader {
     const reply = readAhead.attempt(() => withFirstPiece(this.#read(command, nowMs, replyBytesMax)), releaseReply);
     if (!reply) Object.assign(this.view, { found, missed });
     return reply ?? COLD;
+  }
+
+  /** Runs a read only to find its pages. It ends once its reply is long. */
+  tryRead(command: Command): void {
+    this.#read(command, this.#keyspace.nowMs, DIRECT_BYTES_MAX);
   }
 
   #read(command: Command, nowMs: number, replyBytesMax: number): Reply {

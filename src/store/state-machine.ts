@@ -78,6 +78,9 @@ export class StateMachine {
     this.catalog = keyspace.catalog;
     this.#keyspace = keyspace;
     this.readAhead = keyspace.readAhead;
+    // With a reader of its own, these reads don't count in the statistics.
+    const trial = new Reader(keyspace, new ScriptCalls(keyspace));
+    this.readAhead.tryRead = (command) => trial.tryRead(command);
     this.#calls = new ScriptCalls(keyspace);
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
     this.#format2 = new Format2Executor(keyspace, this.#calls);

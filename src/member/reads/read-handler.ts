@@ -159,7 +159,7 @@ export class ReadHandler implements ReplicaComponent {
     this.#commands = commands;
     this.#damageKeeper = damageKeeper;
     this.#cold = new ColdRequests(replica, ({ read: { call } }) =>
-      call.type === 'read' ? [call.command] : call.type === 'read-run' ? call.run.parsed() : [],
+      call.type === 'read' ? call.command : call.type === 'read-run' ? call.run : null,
     );
   }
 

@@ -13,7 +13,7 @@ import { earlyDeadlineError } from './early-deadlines.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
 import type { Freeze } from './freeze.ts';
 import { RUN_MS_PER_TURN } from '../limits.ts';
-import { addsData, connectionOf, waitingCommands, waitingPart } from './operations.ts';
+import { addsData, connectionOf, workOf, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
@@ -68,7 +68,7 @@ export class CommandHandler implements ReplicaComponent {
     this.forwarder = new Forwarder(parts);
     this.#forwarded = new ForwardedWrites(parts);
     this.#ticks = new UpkeepTicks(leader, parts, this);
-    this.#cold = new ColdRequests(replica, waitingCommands);
+    this.#cold = new ColdRequests(replica, workOf);
     this.#replica = replica;
     this.#leader = leader;
     this.#freeze = freeze;

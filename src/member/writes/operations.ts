@@ -2,11 +2,9 @@
 import type { Key } from '../../store/key.ts';
 import type { Operation, Origin } from '../../store/operation.ts';
 import type { OrderedRun, Outcome, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
-import type { Command } from '../../store/command.ts';
 import type { Run } from '../../store/run.ts';
 import { forPart } from '../calls/command-service.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
-import { commandsOf } from '../../store/operation.ts';
 import type { Attempts } from '../../pages/attempts.ts';
 
 /** Everything that the leader executes in order of arrival. */
@@ -103,8 +101,8 @@ export function keysBytes(keys: readonly Key[]): number {
   return partsBytes(keys.map(({ bytes }) => bytes));
 }
 
-/** The commands whose keys it uses. */
-export function waitingCommands({ operation }: WaitingOperation): Iterable<Command> {
-  if (operation.type === 'run') return operation.run.parsed();
-  return commandsOf(operation.type === 'read-after-write' ? operation.command : operation);
+/** What the read-ahead searches. */
+export function workOf({ operation }: WaitingOperation): Run | Operation {
+  if (operation.type === 'run') return operation.run;
+  return operation.type === 'read-after-write' ? operation.command : operation;
 }

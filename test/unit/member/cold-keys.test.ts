@@ -238,3 +238,14 @@ test('writers that outrun cooling are slowed, and only until it has caught up', 
   await group.time.advance(5000);
   expect(cooler.writeBytesPerSecondMax).toBe(Infinity);
 });
+
+test('the reads of a pipeline on a large collection wait for the disk together', async () => {
+  const { group, leader } = await withColdData(1, list);
+  evictAll(group, leader);
+  const { file } = group.servingOf(leader).replica.state.pages.cache;
+  const readLater = file.readLater.bind(file);
+  file.readLater = (...read) => new Promise((resolve) => group.time.schedule(100, () => resolve(readLater(...read))));
+  const client = await new MemberClient(group, leader).send(...some(12, (key) => `LINDEX l ${key}`));
+  await group.time.advance(1000);
+  expect(client.take()).toEqual(new Array(12).fill(VALUE));
+});
