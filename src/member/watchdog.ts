@@ -21,6 +21,8 @@ import type { Outcome, OutcomeCallback } from './calls/command-service.ts';
 /** A simulated clock stands still while a script runs, so the script's questions count too. */
 const QUICK_QUESTIONS_MAX = 20_000;
 const SLICE_QUESTIONS_MAX = 2000;
+/** A script with cold keys gets longer for an attempt, because in slices it would read them one by one, while all writes wait. */
+const COLD_SCRIPT_MS = 5 * QUICK_SCRIPT_MS;
 
 /** About what a script can allocate between two questions. */
 const BYTES_PER_QUESTION = 256 * 1024;
@@ -139,7 +141,8 @@ export class Watchdog implements Supervisor {
     willAllocate(BYTES_PER_QUESTION);
     this.#askedMs = nowMs - (this.#askedSinceMs ??= nowMs);
     this.#questions += 1;
-    return this.#askedMs < this.#limit.ms && this.#questions < this.#limit.questions;
+    const isColdTry = this.#limit.questions === QUICK_QUESTIONS_MAX && this.#replica.state.readAhead.isCold;
+    return this.#askedMs < (isColdTry ? COLD_SCRIPT_MS : this.#limit.ms) && this.#questions < this.#limit.questions;
   }
 
   commandBytes(): number {

@@ -73,6 +73,11 @@ export class ReadAhead {
     return result instanceof Attempts ? result.load() : null;
   }
 
+  /** Whether the current request has missed pages, now or in an earlier attempt. */
+  get isCold(): boolean {
+    return this.#attempts !== undefined;
+  }
+
   /** How many lookups of the current request have missed. */
   get coldCount(): number {
     return this.#attempts?.lookupCount ?? 0;

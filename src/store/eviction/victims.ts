@@ -16,8 +16,9 @@ const VICTIMS_SHARE = 1 / 8;
 const RUN_KEYS = 8;
 const RUN_RECORDS_MAX = 128;
 /** On disk, runs are longer. If few keys may be evicted, a larger share of the sample is, so that each victim costs about this many records. */
-const COLD_RUN_FACTOR = 4;
+const COLD_RUN_FACTOR = 8;
 const COLD_RECORDS_PER_VICTIM = 40;
+const COLD_VICTIMS_SHARE_MAX = 3 / 4;
 const COLD_SAMPLE_RECORDS = 2048;
 const COLD_SAMPLE_KEYS_MIN = 8;
 /** With fewer victims left, the next ones are chosen in the background. */
@@ -83,7 +84,9 @@ export class Victims {
 
   #worstOf({ candidates, seen }: Sample): Candidate[] {
     candidates.sort((left, right) => left.score - right.score || right.revision - left.revision);
-    const affordable = this.#keyspace.pages.isCached ? 0 : Math.min(candidates.length / 2, seen / COLD_RECORDS_PER_VICTIM);
+    const affordable = this.#keyspace.pages.isCached
+      ? 0
+      : Math.min(candidates.length * COLD_VICTIMS_SHARE_MAX, seen / COLD_RECORDS_PER_VICTIM);
     return candidates.slice(-Math.ceil(Math.max(affordable, candidates.length * VICTIMS_SHARE)));
   }
 
@@ -175,7 +178,8 @@ export class Victims {
     const database = databases.find(({ records }) => (rank -= records.size) < 0);
     const factor = this.#keyspace.pages.isCached ? 1 : COLD_RUN_FACTOR;
     const position = database ? unlessDamaged(0, () => randomOrder(database.records, draw)) : 0;
-    const run = database && this.#collect(database, position, factor * RUN_RECORDS_MAX, factor * RUN_KEYS);
+    const run =
+      database && this.#collect(database, position, factor > 1 ? COLD_SAMPLE_RECORDS : RUN_RECORDS_MAX, factor * RUN_KEYS);
     sample.candidates.push(...(run?.candidates ?? []));
     sample.seen += 1 + (run?.seen ?? RUN_RECORDS_MAX);
   }
