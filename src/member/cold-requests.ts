@@ -44,7 +44,7 @@ export class ColdRequests<Request> {
     if (work instanceof Run && work.count > 1)
       this.#await(
         line,
-        readAhead.load(() => this.#expect(line, work)),
+        readAhead.load(() => this.#expect(line, work), 'long-command'),
       );
     // Once its keys are cached, it may have missed the first of many values.
     else if (attempts.lookupCount === 0) readAhead.patiently(attempts, () => this.#expect(line, work));
@@ -59,7 +59,7 @@ export class ColdRequests<Request> {
     if (line.commandsLeft > 0)
       this.#await(
         line,
-        this.#replica.state.readAhead.load(() => this.#expect(line, this.#workOf(request))),
+        this.#replica.state.readAhead.load(() => this.#expect(line, this.#workOf(request)), 'long-command'),
       );
     return true;
   }

@@ -132,12 +132,12 @@ export class Attempts {
     const [missing, lookups] = [this.#missing, this.#lookups];
     [this.#missing, this.#lookups] = [[], []];
     this.#roundsLeft -= 1;
-    if (lookups.length === 1 && lookups[0]) await this.#complete(lookups[0]);
-    else if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup));
+    if (lookups.length === 1 && lookups[0]) await this.#complete(lookups[0], purpose);
+    else if (lookups.length > 0) await mapConcurrently(lookups, LOOKUPS_AT_ONCE, (lookup) => this.#complete(lookup, purpose));
     if (missing.length > 0) await this.#store.background.load(this.#charge(missing), isPassing, purpose);
   }
 
-  async #complete(lookup: Lookup): Promise<void> {
+  async #complete(lookup: Lookup, purpose: Purpose): Promise<void> {
     for (const progress = new Progress(); this.#pagesLeft > 0;) {
       const missing = missingFor(this.#store, lookup);
       if (missing.length === 0) return;
@@ -145,7 +145,7 @@ export class Attempts {
         this.#roundsLeft = 0;
         return;
       }
-      await this.#store.background.load(this.#charge(missing), missing[0]?.keptShare !== undefined, 'command');
+      await this.#store.background.load(this.#charge(missing), missing[0]?.keptShare !== undefined, purpose);
     }
   }
 

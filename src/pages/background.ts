@@ -22,8 +22,8 @@ const RECENT_STEPS = 256;
 /** A command that needs more reads than this at once must not delay the others. */
 const SHORT_LOAD_RUNS_MAX = 4;
 
-/** Who needs the pages. `command` includes the entries of a follower. */
-export type Purpose = 'command' | 'cooling' | 'upkeep';
+/** Who needs the pages. `command` includes the entries of a follower, and `long-command` the later commands of a pipeline. */
+export type Purpose = 'command' | 'long-command' | 'cooling' | 'upkeep';
 
 export class Background {
   readonly #cache: Cache;
@@ -47,7 +47,7 @@ export class Background {
    *
    */
   async load(pages: readonly Reference[], isPassing = false, purpose: Purpose = 'upkeep'): Promise<void> {
-    const isAwaited = purpose === 'command';
+    const isAwaited = purpose === 'command' || purpose === 'long-command';
     const { awaited, events } = this.#cache;
     const waits: Promise<void>[] = [];
     const unread: Reference[] = [];

@@ -16,6 +16,7 @@ import type { Keyspace } from './keyspace.ts';
 import type { Lookup } from '../pages/attempts.ts';
 import type { Command } from './command.ts';
 import { isPageError } from '../pages/page-file.ts';
+import type { Purpose } from '../pages/background.ts';
 
 /** What a request returns if it has missed a page. Clients never get it. */
 export const COLD = errorReply('ERR the pages of this command are not cached');
@@ -68,9 +69,9 @@ export class ReadAhead {
   }
 
   /** Loads what a search looks up. Null if all of it is cached. The promise never rejects. */
-  load(search: () => void): Promise<void> | null {
+  load(search: () => void, purpose: Purpose = 'command'): Promise<void> | null {
     const result = this.isNeeded && this.#keyspace.pages.isOpen ? this.patiently(undefined, search) : undefined;
-    return result instanceof Attempts ? result.load() : null;
+    return result instanceof Attempts ? result.load(false, purpose) : null;
   }
 
   /** Whether the current request has missed pages, now or in an earlier attempt. */

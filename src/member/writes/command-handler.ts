@@ -12,7 +12,7 @@ import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../cal
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
 import type { Freeze } from './freeze.ts';
-import { RUN_MS_PER_TURN } from '../limits.ts';
+import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { addsData, connectionOf, workOf, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { PeerAddress } from '../ports.ts';
@@ -164,7 +164,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#leader.observe(status);
     if (this.#undone.length > 0 || !this.#cold.isEmpty) {
       // An undone write must not end up behind a later one of its connection that waits for pages.
-      const resumed = this.#undone.length > 0 || status.role !== 'leader' ? this.#cold.take() : this.#cold.takeLoaded();
+      const resumed = this.#undone.length > 0 || status.role !== 'leader' ? this.#cold.take() : this.#takeReady();
       this.#writes = [...this.#undone.splice(0), ...resumed, ...this.#writes];
     }
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
@@ -172,6 +172,13 @@ export class CommandHandler implements ReplicaComponent {
     if (status.role === 'leader') this.#runWaiting();
     else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
     else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');
+  }
+
+  /** A forwarded write that has waited for its pages until shortly before its deadline reads them with the thread blocked, instead of failing. */
+  #takeReady(): WaitingOperation[] {
+    const soonMs = this.#clock.monotonicMs() + FORWARDED_WAIT_MS / 4;
+    const overdue = this.#cold.take(({ deadlineMs = Infinity }) => deadlineMs <= soonMs);
+    return [...overdue.map((write) => ({ ...write, cannotWait: true })), ...this.#cold.takeLoaded()];
   }
 
   #forward(leader: Member, status: CoreStatus): void {

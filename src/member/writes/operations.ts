@@ -13,7 +13,7 @@ export type OrderedOperation = Operation | ReadAfterWrite | OrderedRun;
 export interface WaitingOperation {
   /** Set once it has missed pages. For a run, they belong to its first command. */
   readonly attempts?: Attempts | undefined;
-  /** It reads its pages with the thread blocked, because a later operation relies on it. */
+  /** It reads its pages with the thread blocked, because a later operation relies on it, or its time is running out. */
   readonly cannotWait?: boolean;
   readonly operation: OrderedOperation;
   readonly done: OutcomeCallback;
