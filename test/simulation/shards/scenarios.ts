@@ -18,6 +18,7 @@ const SHUFFLED_MOVES = 12;
 const SHUFFLE_MS_MAX = 120_000;
 /** Enough to commit a cancellation. */
 const CANCEL_MS = 20;
+const SLOW_CHUNK_MS = 60;
 const UPPER_HALF = [{ first: SLOTS / 2, last: SLOTS - 1 }];
 
 /** The steps of a move, and how it must go so that they happen. */
@@ -79,6 +80,15 @@ function onSteps(cluster: ShardedCluster, listener: (name: StepName, moment: Mom
   });
 }
 
+/** A write may wait for its pages. If a whole round of the move passed meanwhile, the move would have caught up. */
+function slowRounds(cluster: ShardedCluster): void {
+  cluster.stepListeners.push(({ type }, moment) => {
+    if (type !== 'chunk' || moment !== 'proposed' || cluster.counts['step throttle'] !== undefined) return;
+    for (const source of cluster.membersOf(0))
+      for (const target of cluster.membersOf(1)) cluster.network.clog(target.name, source.name, cluster.nowMs + SLOW_CHUNK_MS);
+  });
+}
+
 /** Moves half of all slots from shard 0 to shard 1, under load. */
 export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, fault, isErrorFree }: MoveOptions): Promise<void> {
   const { ownership, scheduler } = cluster;
@@ -101,9 +111,12 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
     cluster.spawn(fault.inject(cluster, 0, 1).then(() => (progress.fault = 'repaired')));
   });
   load.start();
-  if (isFlooded === true) load.flood();
-// A calm move is so short that the clients would not get to every command.
-await scheduler.sleep(fault || isFlooded === true || cancelAt ? 20 : 120);
+  if (isFlooded === true) {
+    load.flood();
+    slowRounds(cluster);
+  }
+  // A calm move is so short that the clients would not get to every command.
+  await scheduler.sleep(fault || isFlooded === true || cancelAt ? 20 : 120);
   const hasStarted = (): boolean => ownership.isMoving || ownership.stateOf(0)?.map.claimOf(SLOTS - 1).epoch !== 0;
   for (let attempts = 0; !hasStarted(); attempts += 1) {
     hold(attempts < 100, 'the move does not start');
