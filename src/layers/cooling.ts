@@ -9,7 +9,7 @@ import type { Deflate } from './block.ts';
 import type { Bytes, Layer } from './layer.ts';
 import { BLOCK_BYTES, bytesInBlock, DELETED, recordLike } from './block.ts';
 import { numberAt, REFERENCE_BYTES, stampAt } from '../pages/layout.ts';
-import { readBlob } from '../pages/blob.ts';
+import { blobPageBytes, readBlob } from '../pages/blob.ts';
 import type { Table } from './table.ts';
 import { freeMemory } from '../base/free-memory.ts';
 import { mix } from './filter.ts';
@@ -24,6 +24,7 @@ import { assert } from '../base/assert.ts';
 
 /** Installing this many takes about 10 ms. */
 export const VISITED_RECORDS_MAX = 4096;
+const REMOVALS_BETWEEN_CHECKS = 4;
 
 export interface CoolingLimits {
   /** A larger range splits. It is measured before compression. */
@@ -208,15 +209,22 @@ export class Cooling {
   }
 
   /**
-   * Changes no content. It does nothing if the step is outdated, or wasn't built.
+   * Changes no content. It does nothing if the step is outdated, wasn't built, or has no room.
+   * @param roomBytes what further pages may take now
    * @throws PageDamagedError, and the table is intact; PagesUnwritableError, and it is unusable
    */
-  install(): void {
+  install(roomBytes: () => number): void {
     const [table, built, range] = [this.#table, this.#built, this.#rangeNow()];
     if (!built || !range) return;
     assert(table.pages.journal === null, 'records do not cool within an entry');
     // A key that was deleted meanwhile may have got no mark, because no layer had it yet.
-    for (const key of this.#leaving.map(tableKeyOf)) if (!table.locateInTop(key)) table.mark(key, 0);
+    for (const key of this.#leaving.map(tableKeyOf)) {
+      if (table.locateInTop(key)) continue;
+      if (roomBytes() <= 0) return;
+      table.mark(key, 0);
+    }
+    if (roomBytes() < built.reduce((sum, { head, data }) => sum + blobPageBytes(head.length) + blobPageBytes(data.length), 0))
+      return;
     if (built.length > 0 || this.#mergedCount > 0) {
       const isClean = this.#mergedCount === range.layers.length && !this.isPartial;
       const freedBytes = isClean ? (this.#range.layers[0]?.deadBytes ?? 0) : this.#hiddenBytes;
@@ -225,7 +233,11 @@ export class Cooling {
     }
     // New records soon fill this room again, so it is no reason for the tidier to run.
     const { releasedBytes } = table.pages.looseness;
-    for (const record of this.#leaving) this.#removeIfUnchanged(record);
+    // Even a removal copies its page after a checkpoint. A record that stays only hides its twin in the layer.
+    for (const [at, record] of this.#leaving.entries()) {
+      if (at % REMOVALS_BETWEEN_CHECKS === 0 && roomBytes() <= 0) break;
+      this.#removeIfUnchanged(record);
+    }
     table.pages.looseness.releasedBytes = releasedBytes;
     for (const order of this.#keptOrders) table.warmth.forget(order);
   }

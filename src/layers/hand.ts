@@ -23,6 +23,8 @@ export interface HandParts {
   /** As they are now. */
   readonly tables: () => readonly Table[];
   readonly deflate: Deflate;
+  /** What further pages may take now. There is no limit by default. */
+  readonly roomBytes?: () => number;
   /** Runs work between commands, while no change can be undone. Null if the data is no longer in use. */
   readonly whenSettled: <Value>(work: () => Value) => Promise<Value | null>;
 }
@@ -70,7 +72,7 @@ export class Hand {
 
   /** Returns about how much has left the top. @throws PagesUnwritableError, and the data is unusable; PagesClosedError */
   async round(limits: CoolingLimits): Promise<number> {
-    const { pages, whenSettled, deflate } = this.#parts;
+    const { pages, whenSettled, deflate, roomBytes = () => Infinity } = this.#parts;
     let steps = await whenSettled(() => this.#plan(limits, false));
     if (steps?.length === 0) {
       await this.#read(() => this.#nextStep(limits));
@@ -85,7 +87,7 @@ export class Hand {
     await this.#writing;
     await whenSettled(() =>
       pages.cache.uncounted(() => {
-        for (const step of planned) unlessDamaged(undefined, () => step.install());
+        for (const step of planned) unlessDamaged(undefined, () => step.install(roomBytes));
         pages.garbage.free(VISITED_RECORDS_MAX, false);
       }),
     );

@@ -6,6 +6,7 @@ const REUSED = 0x80;
 /** Each of them keeps its block in memory. */
 const FOUND_MAX = 256;
 
+const ALWAYS = (): boolean => true;
 const warmths = new WeakMap<Pages, Warmth>();
 
 export class Warmth {
@@ -56,8 +57,8 @@ export class Warmth {
     if (this.#copies.length < FOUND_MAX) this.#copies.push(copy);
   }
 
-  /** Call this between commands. */
-  copyFound(): void {
-    if (this.#copies.length > 0) for (const copy of this.#copies.splice(0)) if (this.mayCopy) copy();
+  /** Call this between commands. @param hasRoom is asked before each copy, because a burst of reads could fill the disk */
+  copyFound(hasRoom: () => boolean = ALWAYS): void {
+    if (this.#copies.length > 0) for (const copy of this.#copies.splice(0)) if ((this.mayCopy &&= hasRoom())) copy();
   }
 }

@@ -54,8 +54,7 @@ export class Cooler {
   }
 
   onTick(nowMs: number): void {
-    const { replica, account } = this.#parts;
-    const { state } = replica;
+    const { state } = this.#parts.replica;
     this.writeBytesPerSecondMax = Infinity;
     if (state.featureLevel < LAYERS_LEVEL) return;
     const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
@@ -63,7 +62,7 @@ export class Cooler {
     const fill = totals.warmBytes / warmBytesMax;
     if (warmBytesMax === Infinity) return;
     warmth.nextMoment(Math.min(USE_SLOTS_MAX, Math.ceil(room.cacheBytes / CACHE_BYTES_PER_USE)));
-    warmth.mayCopy = fill < COPYING_FILL_MAX && !account.isFull && account.pageRoomBytes > account.reserveBytes;
+    warmth.mayCopy = fill < COPYING_FILL_MAX && this.#hasRoomForCopies();
     state.pages.store.afterLookup();
     if (!this.#isRunning && nowMs >= this.#restsUntilMs && nextWork(totals, room)) void this.#run(state, this.#hand);
     if (!this.#isRunning || fill <= SLOWED_FILL || this.#recent.bytes === 0) return;
@@ -73,16 +72,31 @@ export class Cooler {
     );
   }
 
+  /** Copies must neither make the volume full, nor take the room that entries and checkpoints need (rule S17). */
+  readonly #hasRoomForCopies = (): boolean => {
+    const { growthBytes, pageRoomBytes, reserveBytes } = this.#parts.account;
+    return growthBytes > reserveBytes / 2 && pageRoomBytes > reserveBytes;
+  };
+
   get #hand(): Hand {
-    const { replica, leader, ports } = this.#parts;
+    const { replica, leader, ports, account } = this.#parts;
     const { state } = replica;
     if (this.#current?.state === state) return this.#current.hand;
     const { pages } = state;
     const warmth = Warmth.of(pages);
-    const copyFound = (): void => warmth.copyFound();
+    const copyFound = (): void => warmth.copyFound(this.#hasRoomForCopies);
     pages.store.afterLookup = () => void this.#change(state, copyFound);
     const whenSettled: HandParts['whenSettled'] = (work) => leader.whenDrained(() => this.#change(state, work));
-    this.#current = { state, hand: new Hand({ pages, tables: () => state.tables, deflate: deflateOf(ports), whenSettled }) };
+    this.#current = {
+      state,
+      hand: new Hand({
+        pages,
+        tables: () => state.tables,
+        deflate: deflateOf(ports),
+        whenSettled,
+        roomBytes: () => account.pageRoomBytes - account.stepBytes / 2,
+      }),
+    };
     return this.#current.hand;
   }
 
