@@ -9,8 +9,10 @@ always=$(grep '^test/' .ci/long-tests)
 # shellcheck disable=SC2086
 ls $always >/dev/null || { echo '.ci/long-tests names a file that does not exist' >&2; exit 1; }
 echo "$always"
+# With 5 GiB of data, it doesn't fit into CI's hour. `make check` runs it, and kills.long.test.ts is the same test with 1 GiB.
+too_long=test/integration/cli/large-data.long.test.ts
 # A file's turn depends only on its path, so adding one doesn't move the others.
-find test -name '*.long.test.ts' -o -path 'test/scenarios/*.test.ts' -o -path 'test/pages/*.test.ts' | grep -vxF "$always" | LC_ALL=C sort |
+find test -name '*.long.test.ts' -o -path 'test/scenarios/*.test.ts' -o -path 'test/pages/*.test.ts' | grep -vxF -e "$always" -e "$too_long" | LC_ALL=C sort |
   while read -r file; do
     sum=$(cksum <<<"$file")
     if (((${sum% *} - turn) % turns == 0)); then echo "$file"; fi

@@ -6,9 +6,11 @@ const turns = Array.from({ length: 12 }, (_, turn) => linesOf('.ci/long-tests.sh
 const runsOf = (file: string): number => turns.flat().filter((each) => each === file).length;
 const files = linesOf('find', 'test', '-name', '*.test.ts').filter((file) => /\.long\.|^test\/(scenarios|pages)\//.test(file));
 
-test('in twelve commits, CI runs each long file once or every time', () => {
+test('in twelve commits, CI runs each long file once or every time, except for the largest', () => {
   expect(files.length).toBeGreaterThan(100);
-  expect(files.filter((file) => ![1, turns.length].includes(runsOf(file)))).toEqual([]);
+  expect(files.filter((file) => ![1, turns.length].includes(runsOf(file)))).toEqual([
+    'test/integration/cli/large-data.long.test.ts',
+  ]);
 });
 
 test('the crash tests of the engine run every time', () => {
