@@ -45,7 +45,7 @@ export class Cooling {
   /** Whether the next step continues in the same range, and has to wait for this one. */
   readonly isPartial: boolean;
   visitedCount = 0;
-  /** What the top loses. */
+  /** The size of the records that leave the top. */
   warmBytes = 0;
   readonly #table: Table;
   readonly #generation: number;
@@ -76,7 +76,7 @@ export class Cooling {
     this.#mergedCount = this.#chooseMerged(isWasteful && !this.isPartial);
   }
 
-  /** About what it writes, before compression. */
+  /** The approximate size of its output, before compression. */
   get rawBytes(): number {
     return this.#recordBytes + rawBytesOf(this.#range.layers.slice(0, this.#mergedCount));
   }

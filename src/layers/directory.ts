@@ -30,7 +30,7 @@ export interface StoredLayer extends Layer<Blob> {
   readonly deadBytes: number;
 }
 
-/** Without layers, it is what lies between two ranges. */
+/** A range without layers represents the gap between two ranges. */
 export interface Range extends Interval {
   /** Newest first. */
   readonly layers: readonly StoredLayer[];

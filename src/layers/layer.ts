@@ -15,7 +15,7 @@ import type { Pages } from '../pages/pages.ts';
 import type { Blob } from '../pages/blob.ts';
 
 export const INDEX_ENTRY_BYTES = ORDER_BYTES + 4;
-/** A walk that takes several commands continues in the blocks where it has stopped. */
+/** Recently decoded blocks are kept, so that the next SCAN call can reuse them. */
 const DECODED_BLOCKS_MAX = 32;
 
 /** In memory, or in pages. */
@@ -58,13 +58,13 @@ export function blockCountOf({ head, filterBytes }: Layer): number {
   return (head.length - filterBytes) / INDEX_ENTRY_BYTES;
 }
 
-/** After the last block, it is the first order beyond the layer's range. */
+/** The order of a block's first record. Past the last block, it returns the order that follows the layer's range. */
 export function firstOrderOf(pages: Pages, layer: Layer, block: number): number {
   if (block >= blockCountOf(layer)) return layer.last + 1;
   return readHead(pages, layer, layer.filterBytes + block * INDEX_ENTRY_BYTES, ORDER_BYTES).readUIntLE(0, ORDER_BYTES);
 }
 
-/** Where a block begins in the data, which is where the one before it ends. */
+/** The offset of a block in the layer's data. The index stores the end of each block. */
 export function offsetOf(pages: Pages, layer: Layer, block: number): number {
   return block === 0 ? 0 : readHead(pages, layer, layer.filterBytes + block * INDEX_ENTRY_BYTES - 4, 4).readUInt32LE(0);
 }

@@ -1,9 +1,9 @@
-/** Decides which records belong into the top of a table. It isn't stored, and differs between members. */
+/** Decides which records belong in the top of a table. It isn't stored, and differs between members. */
 import { mix } from './filter.ts';
 import type { Pages } from '../pages/pages.ts';
 
 const REUSED = 0x80;
-/** Each of them keeps its block in memory. */
+/** Limits the pending copies, because each keeps its block in memory. */
 const FOUND_MAX = 256;
 
 const ALWAYS = (): boolean => true;
