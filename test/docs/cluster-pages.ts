@@ -53,7 +53,9 @@ export class ClusterReader {
 export async function readFiveMinutes(reader: ClusterReader): Promise<void> {
   const { shell } = reader;
   const reading = new Reading('five minutes');
-  await shell.run(reading.next('kubectl apply'));
+  // The README's reader gets the operator and `orders` from `make run`.
+  await shell.run(new Reading('the tour').next('kubectl apply -f examples/orders.yaml'));
+  await shell.run(reading.next('kubectl scale'));
   await reader.ready(5);
   await shell.run(reading.next('connect orders'));
   expect(reading.unread).toEqual([]);

@@ -19,7 +19,13 @@ const CLUSTER_PAGES = 'test/docs/cluster-pages.ts';
 const SHARD_BACKUPS = 'test/docs/shard-backup-page.ts';
 
 export const SESSIONS: readonly Session[] = [
-  { name: 'five minutes', page: 'README.md', headings: ['Try it in five minutes'], test: CLUSTER_PAGES },
+  {
+    name: 'a killed member',
+    page: 'README.md',
+    headings: ['Try it in five minutes'],
+    test: 'test/integration/docs/serve.long.test.ts',
+  },
+  { name: 'five minutes', page: 'README.md', headings: ['With the operator'], test: CLUSTER_PAGES },
   {
     name: 'the tour',
     page: 'docs/guides/get-started.md',

@@ -95,7 +95,7 @@ Kvrocks ${fact('Kvrocks')}; ${dataOf(report)}: ${fact('Keys')} keys, of which ${
 
 export function diskSummary(report: Report): string {
   const [set, get] = ['SET', 'GET'].map((verb) => rangeOf(report, `${verb} of any key`, 'Kvrocks'));
-  return `With ${dataOf(report)} and random keys, Quorate reaches ${set} of Kvrocks' \`SET\`s, and ${get} of its \`GET\`s. Kvrocks can lose writes in a failover.\n`;
+  return `With ${dataOf(report)} and random keys, Quorate reaches ${set} of Kvrocks' \`SET\`s, and ${get} of its \`GET\`s. Kvrocks was set to sync every write, but can still lose writes in a failover.\n`;
 }
 
 export function protocolTable(report: Report): string {
