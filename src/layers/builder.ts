@@ -8,6 +8,7 @@ import { copyBytes } from '../base/bytes.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import { buildFilter } from './filter.ts';
 import type { Merge } from './merge.ts';
+import { isNoise } from './noise.ts';
 
 /** How many blocks of a layer may wait for their compression. */
 const DEFLATING_MAX = 32;
@@ -92,7 +93,7 @@ export async function buildLayers(
     // If the compression fails, the block is stored as it is.
     const builder = new LayerBuilder((block) =>
       blocks.push(
-        deflate(block)
+        (isNoise(block) ? Promise.resolve(block) : deflate(block))
           .catch(() => block)
           .then((deflated) => encodeBlock(block, deflated)),
       ),

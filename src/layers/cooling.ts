@@ -8,23 +8,21 @@ import { LayerSource, ListSource, Merge, windowBytesOf } from './merge.ts';
 import type { Deflate } from './block.ts';
 import type { Bytes, Layer } from './layer.ts';
 import { BLOCK_BYTES, bytesInBlock, DELETED, recordLike } from './block.ts';
-import { numberAt, REFERENCE_BYTES, stampAt } from '../pages/layout.ts';
 import { blobPageBytes, readBlob } from '../pages/blob.ts';
 import type { Table } from './table.ts';
 import { freeMemory } from '../base/free-memory.ts';
 import { mix } from './filter.ts';
 import { Cursor } from '../pages/cursor.ts';
 import type { NewLayer } from './builder.ts';
-import { compareKeys } from '../pages/record.ts';
 import type { Range } from './directory.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
 import { tableKeyOf } from './table.ts';
 import { readPatiently } from '../pages/attempts.ts';
 import { assert } from '../base/assert.ts';
+import { ranksOfUnchanged, removeUnchanged } from './leaving.ts';
 
 /** Installing this many takes about 10 ms. */
 export const VISITED_RECORDS_MAX = 4096;
-const REMOVALS_BETWEEN_CHECKS = 4;
 
 export interface CoolingLimits {
   /** A larger range splits. It is measured before compression. */
@@ -217,12 +215,15 @@ export class Cooling {
     const [table, built, range] = [this.#table, this.#built, this.#rangeNow()];
     if (!built || !range) return;
     assert(table.pages.journal === null, 'records do not cool within an entry');
+    const { changes } = table.top;
+    let ranks = ranksOfUnchanged(table, this.#leaving);
     // A key that was deleted meanwhile may have got no mark, because no layer had it yet.
-    for (const key of this.#leaving.map(tableKeyOf)) {
+    for (const key of this.#leaving.filter((_, at) => ranks[at] === null).map(tableKeyOf)) {
       if (table.locateInTop(key)) continue;
       if (roomBytes() <= 0) return;
       table.mark(key, 0);
     }
+    if (table.top.changes !== changes) ranks = ranksOfUnchanged(table, this.#leaving);
     if (roomBytes() < built.reduce((sum, { head, data }) => sum + blobPageBytes(head.length) + blobPageBytes(data.length), 0))
       return;
     if (built.length > 0 || this.#mergedCount > 0) {
@@ -233,22 +234,10 @@ export class Cooling {
     }
     // New records soon fill this room again, so it is no reason for the tidier to run.
     const { releasedBytes } = table.pages.looseness;
-    // Even a removal copies its page after a checkpoint. A record that stays only hides its twin in the layer.
-    for (const [at, record] of this.#leaving.entries()) {
-      if (at % REMOVALS_BETWEEN_CHECKS === 0 && roomBytes() <= 0) break;
-      this.#removeIfUnchanged(record);
-    }
+    // A record that stays only hides its twin in the layer.
+    removeUnchanged(table, this.#leaving, ranks, roomBytes);
     table.pages.looseness.releasedBytes = releasedBytes;
     for (const order of this.#keptOrders) table.warmth.forget(order);
-  }
-
-  #removeIfUnchanged(record: Place): void {
-    const [table, key, { bytes, end }] = [this.#table, tableKeyOf(record), record];
-    const now = table.locateInTop(key);
-    if (!now || compareKeys(now.bytes, now.start, now.end, bytes, 0, end) !== 0) return;
-    table.removeFromTop(key, 0);
-    for (let at = end - record.references * REFERENCE_BYTES; at < end; at += REFERENCE_BYTES)
-      table.pages.detach(numberAt(bytes, at), stampAt(bytes, at), false);
   }
 }
 

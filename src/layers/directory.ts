@@ -16,6 +16,7 @@ import { Cursor } from '../pages/cursor.ts';
 import type { NewLayer } from './builder.ts';
 import { Tree } from '../pages/tree.ts';
 import type { Blob } from '../pages/blob.ts';
+import { lineMayHold, lineStartOf } from './filter.ts';
 
 /** The integers that a record begins with. A short head follows them. Then come the roots of the data and of a long head. */
 const FIELD = { id: 0, first: 1, count: 2, rawBytes: 3, filterBytes: 4, headBytes: 5, dataBytes: 6, deadBytes: 7 } as const;
@@ -42,26 +43,42 @@ export const TOTAL_NAMES = ['rawBytes', 'deadBytes', 'headBytes', 'pageBytes'] a
 export const NO_TOTALS: Readonly<LayerTotals> = { rawBytes: 0, deadBytes: 0, headBytes: 0, pageBytes: 0 };
 
 /** @param isKept if false, a short head is only valid until the next use of the pages */
-export function layerAt({ bytes, order, keyStart, payloadStart, end, references }: Place, isKept: boolean): StoredLayer {
-  const field = (at: number): number => readInteger(bytes, payloadStart + at * INTEGER_BYTES);
+export function layerAt(place: Place, isKept: boolean): StoredLayer {
+  const { bytes, order, payloadStart, end, references } = place;
+  const field = (at: number): number => fieldOf(place, at);
   const [headAt, rootAt] = [payloadStart + FIELDS_BYTES, end - references * REFERENCE_BYTES];
   return {
     id: field(FIELD.id),
     first: field(FIELD.first),
     last: order,
-    depth: ~bytes.readInt32BE(keyStart),
+    depth: depthOf(place),
     count: field(FIELD.count),
     rawBytes: field(FIELD.rawBytes),
     deadBytes: field(FIELD.deadBytes),
     filterBytes: field(FIELD.filterBytes),
-    head:
-      references > 1
-        ? { root: referenceAt(bytes, end - REFERENCE_BYTES), length: field(FIELD.headBytes) }
-        : isKept
-          ? copyOfRange(bytes, headAt, rootAt)
-          : bytes.subarray(headAt, rootAt),
+    head: references > 1 ? longHeadOf(place) : isKept ? copyOfRange(bytes, headAt, rootAt) : bytes.subarray(headAt, rootAt),
     data: { root: referenceAt(bytes, rootAt), length: field(FIELD.dataBytes) },
   };
+}
+
+function fieldOf({ bytes, payloadStart }: Place, field: number): number {
+  return readInteger(bytes, payloadStart + field * INTEGER_BYTES);
+}
+
+function depthOf({ bytes, keyStart }: Place): number {
+  return ~bytes.readInt32BE(keyStart);
+}
+
+function longHeadOf(place: Place): Blob {
+  return { root: referenceAt(place.bytes, place.end - REFERENCE_BYTES), length: fieldOf(place, FIELD.headBytes) };
+}
+
+/** Like `mayHold`, but it doesn't decode the whole record. Every new key is tested against several layers. */
+function matches(pages: Pages, place: Place, order: number): boolean {
+  const filterBytes = fieldOf(place, FIELD.filterBytes);
+  return place.references > 1
+    ? mayHold(pages, { head: longHeadOf(place), filterBytes }, order)
+    : lineMayHold(place.bytes, place.payloadStart + FIELDS_BYTES + lineStartOf(order, filterBytes), order);
 }
 
 function keyFor(depth: number): Buffer {
@@ -98,11 +115,11 @@ export class Directory {
   /** Asks the layers whose filters match, newest first, until one has a result. */
   search<Found>(order: number, ask: (layer: StoredLayer) => Found | null): Found | null {
     const { tree } = this;
-    for (const cursor = new Cursor(tree, tree.rankOf(order)); cursor.next();) {
-      const layer = layerAt(cursor, false);
-      if (layer.first > order) break;
-      const found = mayHold(tree.pages, layer, order) ? ask(layer) : null;
-      if (found !== null || layer.depth === 0) return found;
+    for (const cursor = Cursor.from(tree, order); cursor.next() && fieldOf(cursor, FIELD.first) <= order;) {
+      const isOldest = depthOf(cursor) === 0;
+      // A long filter is in another page, so the cursor has to show its record again.
+      const found = matches(tree.pages, cursor, order) && cursor.moveTo(cursor.rank) ? ask(layerAt(cursor, false)) : null;
+      if (found !== null || isOldest) return found;
     }
     return null;
   }

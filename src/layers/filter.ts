@@ -1,7 +1,7 @@
 /** A Bloom filter of orders. All bits of one order lie in one short line, so a probe reads one page (Putze, Sanders and Singler 2007). */
 
 /** A page of a blob holds a whole number of lines. */
-export const LINE_BYTES = 60;
+const LINE_BYTES = 60;
 /** With 12 bits for each order, about one probe in 200 is a false hit. */
 const ORDERS_PER_LINE = 40;
 const PROBES = 7;
@@ -22,10 +22,10 @@ export function lineStartOf(order: number, filterBytes: number): number {
   return (mix(order, 0) % (filterBytes / LINE_BYTES)) * LINE_BYTES;
 }
 
-export function lineMayHold(line: Buffer, order: number): boolean {
+export function lineMayHold(bytes: Buffer, start: number, order: number): boolean {
   for (let probe = 1; probe <= PROBES; probe += 1) {
     const bit = bitOf(order, probe);
-    if (((line[bit >>> 3] ?? 0) & (1 << (bit & 7))) === 0) return false;
+    if (((bytes[start + (bit >>> 3)] ?? 0) & (1 << (bit & 7))) === 0) return false;
   }
   return true;
 }

@@ -2,8 +2,8 @@
  * A layer holds sorted records of one range of orders, and never changes. Its data is a row of blocks. Its head is a filter, followed by the
  * first order and the end of each block.
  */
-import { LINE_BYTES, lineMayHold, lineStartOf } from './filter.ts';
-import { missingInBlob, readBlob } from '../pages/blob.ts';
+import { lineMayHold, lineStartOf } from './filter.ts';
+import { missingInBlob, readBlob, withBlobPage } from '../pages/blob.ts';
 import type { PageStore } from '../pages/page-store.ts';
 import { PageDamagedError } from '../pages/page-file.ts';
 import { NO_REFERENCE } from '../pages/layout.ts';
@@ -41,7 +41,7 @@ export interface Layer<Data extends Bytes = Bytes> extends Interval {
   readonly data: Data;
 }
 
-const scratch = Buffer.alloc(LINE_BYTES);
+const scratch = Buffer.alloc(ORDER_BYTES);
 
 /** The result is valid until the next call. */
 function readHead(pages: Pages, { head }: Layer, start: number, length: number): Buffer {
@@ -50,8 +50,11 @@ function readHead(pages: Pages, { head }: Layer, start: number, length: number):
   return scratch;
 }
 
-export function mayHold(pages: Pages, layer: Layer, order: number): boolean {
-  return lineMayHold(readHead(pages, layer, lineStartOf(order, layer.filterBytes), LINE_BYTES), order);
+export function mayHold(pages: Pages, { head, filterBytes }: Pick<Layer, 'head' | 'filterBytes'>, order: number): boolean {
+  const start = lineStartOf(order, filterBytes);
+  return head instanceof Uint8Array
+    ? lineMayHold(head, start, order)
+    : withBlobPage(pages, head, start, (bytes, at) => lineMayHold(bytes, at, order));
 }
 
 export function blockCountOf({ head, filterBytes }: Layer): number {
@@ -71,7 +74,8 @@ export function offsetOf(pages: Pages, layer: Layer, block: number): number {
 
 /** The only block that can have this order. */
 export function blockFor(pages: Pages, layer: Layer, order: number): number {
-  let [from, to] = [1, blockCountOf(layer)];
+  let from = 1;
+  let to = blockCountOf(layer);
   while (from < to) {
     const middle = (from + to) >>> 1;
     if (firstOrderOf(pages, layer, middle) > order) to = middle;

@@ -19,6 +19,7 @@ import { blockFor, missingInBlock, readBlock } from './layer.ts';
 import { SORT_KEYS } from '../pages/slots.ts';
 import type { Pages } from '../pages/pages.ts';
 import { Place } from '../pages/place.ts';
+import { isKnownMiss, noteMiss } from './misses.ts';
 
 /** Records are counted for each of this many equal parts of the orders. */
 export const BUCKETS = 2 ** 14;
@@ -159,18 +160,22 @@ export class Table {
   #locateCold(order: number, key: Buffer, start: number, end: number, mayStop = false): Place | null {
     if (this.directory.isEmpty || end - start > SHORT_KEY_BYTES_MAX) return null;
     const version = this.#version;
+    if (isKnownMiss(version, order)) return null;
     const isKnown =
       searched.version === version &&
       searched.order === order &&
       compareKeys(key, start, end, searched.key, 0, searched.keyLength) === 0;
     if (isKnown) return searched.found;
+    let matches = 0;
     const place = this.directory.search(order, (layer) => {
+      matches += 1;
       const block = blockFor(this.pages, layer, order);
       return mayStop && this.#namesMissing(layer, block)
         ? UNREAD
         : searchBlock(readBlock(this.pages, layer, block), order, key, start, end);
     });
-    if (place === UNREAD) return place;
+    if (matches === 0) noteMiss(version, order);
+    if (matches === 0 || place === UNREAD) return place;
     const found = place?.tag === DELETED ? null : place;
     if (found && this.warmth.mayCopy) this.warmth.copyLater(() => this.#copy(found, version));
     copyBytes(key, start, searched.key, 0, end - start);

@@ -97,6 +97,18 @@ export function touchBlob(pages: Pages, blob: Blob, start: number, end: number):
   }
 }
 
+/** Calls `read` with the page that holds this byte, and the byte's offset there. This saves a copy. */
+export function withBlobPage<Value>(
+  pages: Pages,
+  blob: Blob,
+  position: number,
+  read: (bytes: Buffer, at: number) => Value,
+): Value {
+  const offset = SEAL_BYTES + (position % BLOB_PAGE_BYTES);
+  pages.begin();
+  return showData(pages, blob, position, false) ? read(view.bytes, view.base + offset) : read(spare.bytes.fill(0), offset);
+}
+
 export function blobByteAt(pages: Pages, blob: Blob, position: number): number {
   pages.begin();
   return showData(pages, blob, position, false) ? (view.bytes[view.base + SEAL_BYTES + (position % BLOB_PAGE_BYTES)] ?? 0) : 0;

@@ -36,6 +36,14 @@ export class Cursor extends Place {
     this.rank = rank - this.#step;
   }
 
+  /** The first call of `next` moves it to the first record with at least this order. */
+  static from(tree: Tree, order: number): Cursor {
+    const rank = tree.rankOf(order);
+    const cursor = new Cursor(tree, rank);
+    if (path.depth >= 0) cursor.#takeLeaf(rank);
+    return cursor;
+  }
+
   /** The ranks of the records in the current leaf. */
   get leafStart(): number {
     return this.#first;
@@ -59,16 +67,22 @@ export class Cursor extends Place {
     const isInLeaf = rank >= this.#first && rank < this.#first + this.#count && this.#changes === tree.changes;
     if (!isInLeaf || !tree.pages.cache.keep(this.#leaf)) {
       if (this.#leaves > 1 && !tree.pages.isCached) this.#expectLeaves();
-      path.seekRank(tree, rank, (this.#leaves += 1) > STAYING_LEAVES_MAX);
-      path.tree = null;
-      this.#leaf.moveTo(path.at(path.depth));
-      this.#first = rank - path.stepAt(path.depth);
-      this.#count = countOf(this.#leaf);
-      this.#changes = tree.changes;
+      path.seekRank(tree, rank, this.#leaves >= STAYING_LEAVES_MAX);
+      this.#takeLeaf(rank);
       if (tree.pages.cache.isScanning && this.#leaves > 1) scanningCursors.set(tree.pages, this);
     }
     this.show(this.#leaf, rank - this.#first);
     return true;
+  }
+
+  /** @param rank the rank that the path has just reached */
+  #takeLeaf(rank: number): void {
+    path.tree = null;
+    this.#leaf.moveTo(path.at(path.depth));
+    this.#first = rank - path.stepAt(path.depth);
+    this.#count = countOf(this.#leaf);
+    this.#changes = this.tree.changes;
+    this.#leaves += 1;
   }
 
   /** If the next leaf is missing, the walk is expected to continue for twice as long as it has lasted. */

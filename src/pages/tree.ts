@@ -253,11 +253,11 @@ export class Tree implements Shape, TreeRoot {
     return true;
   }
 
-  /** Deletes the located record. */
-  remove(): void {
+  /** Deletes up to `countMax` records from the located one on, but only within its leaf. Returns how many. */
+  remove(countMax = 1): number {
     this.#resume();
     assert(path.isFound, 'only a record that was found is removed');
-    this.#removeInLeaf(1);
+    return this.#removeInLeaf(countMax);
   }
 
   /** False if there was no such record. */
@@ -267,14 +267,16 @@ export class Tree implements Shape, TreeRoot {
     return true;
   }
 
-  #removeInLeaf(count: number): void {
+  #removeInLeaf(countMax: number): number {
     const { depth } = path;
     const [leaf, at] = [path.at(depth), path.stepAt(depth)];
+    const count = Math.min(countMax, countOf(leaf) - at);
     this.#detachFrom(at, at + count, true);
     changePath(this, depth, -count, -weightOf(this, leaf, at, at + count));
     this.pages.release(removeRecords(leaf, at, at + count));
     shrink(this, depth);
     path.tree = null;
+    return count;
   }
 
   /** Frees what these records of the located leaf refer to. */
@@ -311,9 +313,7 @@ export class Tree implements Shape, TreeRoot {
       shrink(this, path.depth);
       return size;
     }
-    const count = Math.min(countMax, countOf(path.at(path.depth)) - path.stepAt(path.depth));
-    this.#removeInLeaf(count);
-    return count;
+    return this.#removeInLeaf(countMax);
   }
 
   /** Detaches all pages, with all that their records refer to. */

@@ -514,7 +514,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M123', 'src/store/read-ahead.ts', "if ('value' in result && !this.#hasMissed) return", "if ('value' in result) return"),
   one('M124', 'src/layers/cooling.ts', 'dropsMarks: isWhole,', 'dropsMarks: true,'),
   one('M125', 'src/layers/cooling.ts', 'generation === this.#generation && ', ''),
-  one('M126', 'src/layers/cooling.ts', ' || compareKeys(now.bytes, now.start, now.end, bytes, 0, end) !== 0', ''),
+  one('M126', 'src/layers/leaving.ts', ' && isSame(now, record)', ''),
   one(
     'M127',
     'src/member/volume/cooler.ts',

@@ -79,6 +79,8 @@ export class Victims {
       if (isUnchanged && (now.score >= chosen.score || this.settings.policy.endsWith('random'))) return chosen.key;
     }
     this.#chosen = this.#worstOf(this.#sample());
+    // A lookup keeps a cold record in the cache. Later, its block would have to be read again.
+    if (!pages.isCached) for (const { key } of this.#chosen) unlessDamaged(undefined, () => this.#keyspace.held(key));
     return this.#chosen.pop()?.key ?? null;
   }
 
@@ -179,7 +181,13 @@ export class Victims {
     const factor = this.#keyspace.pages.isCached ? 1 : COLD_RUN_FACTOR;
     const position = database ? unlessDamaged(0, () => randomOrder(database.records, draw)) : 0;
     const run =
-      database && this.#collect(database, position, factor > 1 ? COLD_SAMPLE_RECORDS : RUN_RECORDS_MAX, factor * RUN_KEYS);
+      database &&
+      this.#collect(
+        database,
+        position,
+        factor > 1 ? COLD_SAMPLE_RECORDS - (sample.seen % COLD_SAMPLE_RECORDS) : RUN_RECORDS_MAX,
+        factor * RUN_KEYS,
+      );
     sample.candidates.push(...(run?.candidates ?? []));
     sample.seen += 1 + (run?.seen ?? RUN_RECORDS_MAX);
   }
