@@ -130,7 +130,7 @@ export class Shell {
 
   /** Returns false if bash has ended or the deadline has passed. */
   async #until(holds: () => boolean): Promise<boolean> {
-    const endMs = performance.now() + (this.#options.deadlineMs ?? 120_000);
+    const endMs = performance.now() + (this.#options.deadlineMs ?? 600_000);
     while (!holds()) {
       if (this.#bash.exitCode !== null || this.#bash.signalCode !== null || performance.now() > endMs) return holds();
       await new Promise<void>((resolve) => {

@@ -1,8 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
+import { readFileSync } from 'node:fs';
 
 const linesOf = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: 'utf8' }).trim().split('\n');
 const turns = Array.from({ length: 12 }, (_, turn) => linesOf('.ci/long-tests.sh', String(1000 + turn)));
+const slowTurns = Array.from({ length: 4 }, (_, turn) => linesOf('.ci/long-tests.sh', String(turn), 'slow'));
 const runsOf = (file: string): number => turns.flat().filter((each) => each === file).length;
 const files = linesOf('find', 'test', '-name', '*.test.ts').filter((file) => /\.long\.|^test\/(scenarios|pages)\//.test(file));
 
@@ -13,10 +15,23 @@ test('in twelve commits, CI runs each long file once or every time, except for t
   ]);
 });
 
+test('a slow machine runs the same files, but in more turns', () => {
+  const always = files.filter((file) => runsOf(file) === turns.length);
+  const slow = slowTurns.flat();
+  expect(always.filter((file) => !slow.includes(file))).toEqual([]);
+  const named = readFileSync('.ci/run', 'utf8')
+    .match(/^.*e2e_turns.*$/gm)
+    ?.join()
+    .split(/\W+/);
+  const onKind = linesOf('ls', 'test/e2e').flatMap((name) => /^(.*)\.test\.ts$/.exec(name)?.[1] ?? []);
+  expect(named).toEqual(expect.arrayContaining(onKind));
+});
+
 test('the crash tests of the engine run every time', () => {
   const engine = files.filter((file) =>
     /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability|making-room|cli\/kills/.test(file),
   );
   expect(engine).toContain('test/unit/pages/model.long.test.ts');
   expect(engine.filter((file) => runsOf(file) < turns.length)).toEqual([]);
+  for (const turn of slowTurns) expect(turn).toEqual(expect.arrayContaining(engine));
 });

@@ -19,6 +19,9 @@ import { LocalSite } from '../../support/local-site.ts';
 import { buildProgram } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
+import { inTurn } from '../../support/turns.ts';
+
+const RELEASES = [...inTurn(['0.2.0', '0.3.0', '0.4.0'] as const), '0.5.0' as const];
 
 let cluster: LocalCluster;
 let first: LocalMember;
@@ -90,7 +93,7 @@ describe('of release 0.1.0', () => {
   });
 });
 
-describe.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const)('of release %s', (release) => {
+describe.each(RELEASES)('of release %s', (release) => {
   const level = FEATURE_LEVELS[release];
 
   test.each(['cluster', 'shards'] as const)('the data folders of the sample %s open with all interfaces', async (sample) => {
@@ -152,23 +155,26 @@ test('a checkpoint of release 0.5.0 with garbage and leftovers opens, and no rem
   expect(await readContents(first, FEATURE_LEVELS['0.5.0'])).toEqual(last);
 });
 
-test.each(['0.4.0', '0.5.0'] as const)('edits of the data of %s at the highest level give its results', async (release) => {
-  const { last, edited } = await prepare(`${release}/cluster`);
-  await start(...cluster.members);
-  await raiseFeatureLevel(cluster);
-  const leader = await cluster.leader();
-  await writeRedis(leader, editCommands('first', 3));
-  // The leader will start from a snapshot of this build, and the others from what the release has written.
-  await writeRedis(leader, [['SAVE']]);
-  await writeRedis(leader, editCommands('second', 3));
-  await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-  await start(...cluster.members);
-  await expectEqualStates(cluster);
-  for (const member of cluster.members)
-    expect(await readContents(member, FEATURE_LEVELS[release])).toEqual({ ...last, ...edited });
-});
+test.each(RELEASES.filter((release) => release === '0.4.0' || release === '0.5.0'))(
+  'edits of the data of %s at the highest level give its results',
+  async (release) => {
+    const { last, edited } = await prepare(`${release}/cluster`);
+    await start(...cluster.members);
+    await raiseFeatureLevel(cluster);
+    const leader = await cluster.leader();
+    await writeRedis(leader, editCommands('first', 3));
+    // The leader will start from a snapshot of this build, and the others from what the release has written.
+    await writeRedis(leader, [['SAVE']]);
+    await writeRedis(leader, editCommands('second', 3));
+    await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+    await start(...cluster.members);
+    await expectEqualStates(cluster);
+    for (const member of cluster.members)
+      expect(await readContents(member, FEATURE_LEVELS[release])).toEqual({ ...last, ...edited });
+  },
+);
 
-describe.each(['0.3.0', '0.4.0', '0.5.0'] as const)('of release %s', (release) => {
+describe.each(RELEASES.filter((release) => release !== '0.2.0'))('of release %s', (release) => {
   const level = FEATURE_LEVELS[release];
 
   test('an archive with shards and a move of slots is restored to its end', async () => {

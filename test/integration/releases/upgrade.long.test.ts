@@ -14,6 +14,7 @@ import { buildProgram } from '../../support/program.ts';
 import type { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
+import { inTurn } from '../../support/turns.ts';
 
 const LIST = `${UNCERTAIN}list`;
 const PUSH_SCRIPT = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
@@ -116,60 +117,55 @@ async function roll(version: string): Promise<void> {
 }
 
 const OLDER = ['0.2.0', '0.3.0', '0.4.0'] as const;
-/** In CI, the older releases take turns by commit. */
-const { TURN } = process.env;
 
-describe.each([...OLDER.filter((_, at) => !TURN || Number(TURN) % OLDER.length === at), '0.5.0' as const])(
-  'from release %s',
-  (release) => {
-    beforeAll(() => createWith(release));
-    afterAll(() => cluster.stop());
+describe.each([...inTurn(OLDER), '0.5.0' as const])('from release %s', (release) => {
+  beforeAll(() => createWith(release));
+  afterAll(() => cluster.stop());
 
-    test('a rolling update loses no write, and the members of both versions have the same state', () =>
-      underLoad(VERSION, () => roll(VERSION)));
+  test('a rolling update loses no write, and the members of both versions have the same state', () =>
+    underLoad(VERSION, () => roll(VERSION)));
 
-    test('a rollback loses no write, and the members of both versions have the same state', () =>
-      underLoad(release, () => roll(release)));
+  test('a rollback loses no write, and the members of both versions have the same state', () =>
+    underLoad(release, () => roll(release)));
 
-    test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
-      underLoad(VERSION, async () => {
+  test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
+    underLoad(VERSION, async () => {
+      await writeMore(await cluster.leader());
+      known = await readContents(await cluster.leader(), featureLevel);
+      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+    }));
+
+  if (FEATURE_LEVELS[release] === 1)
+    test('raising the feature level loses no write, and lifts the limits of the release', async () => {
+      const setLongKey = async (): Promise<string> => {
+        const client = await connectTo(await cluster.leader());
+        const outcome = await client.call(
+          'EVAL',
+          "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
+          1,
+          'k'.repeat(70_000),
+        );
+        client.close();
+        return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
+      };
+      expect(await setLongKey()).toBe('error');
+      await underLoad(VERSION, async () => {
+        expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
+        featureLevel = 2;
         await writeMore(await cluster.leader());
-        known = await readContents(await cluster.leader(), featureLevel);
+        // The logs now have entries of both formats.
         await Promise.all(cluster.members.map((member) => cluster.kill(member)));
         await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-      }));
-
-    if (FEATURE_LEVELS[release] === 1)
-      test('raising the feature level loses no write, and lifts the limits of the release', async () => {
-        const setLongKey = async (): Promise<string> => {
-          const client = await connectTo(await cluster.leader());
-          const outcome = await client.call(
-            'EVAL',
-            "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
-            1,
-            'k'.repeat(70_000),
-          );
-          client.close();
-          return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
-        };
-        expect(await setLongKey()).toBe('error');
-        await underLoad(VERSION, async () => {
-          expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
-          featureLevel = 2;
-          await writeMore(await cluster.leader());
-          // The logs now have entries of both formats.
-          await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-          await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-        });
-        expect(await setLongKey()).toBe('integer');
       });
+      expect(await setLongKey()).toBe('integer');
+    });
 
-    test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
-      underLoad(VERSION, async () => {
-        await raiseFeatureLevel(cluster);
-        await writeMore(await cluster.leader());
-        await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-        await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-      }));
-  },
-);
+  test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
+    underLoad(VERSION, async () => {
+      await raiseFeatureLevel(cluster);
+      await writeMore(await cluster.leader());
+      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+      await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
+    }));
+});
