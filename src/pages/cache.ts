@@ -22,6 +22,8 @@ const PASSING_FRAMES_MAX = 1024;
 /** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
 const OVERDRAFT_SHARE = 1 / 8;
 const OVERDRAFT_FRAMES = 1024;
+/** A miss counts as recent for this many steps, which is about a second of work. */
+const RECENT_MISS_STEPS = 1_000_000;
 const DAMAGED_PAGES_MAX = 4096;
 /** What a frame holds once it is free, if `poisonsFrames` is set. */
 const POISON = 0xdb;
@@ -91,6 +93,7 @@ export class Cache {
   wantedStampMax = 0;
   /** Whether the running attempt has missed a page. Its work may have caught that error. */
   isAbandoned = false;
+  #missedAtStep = -Infinity;
   #isCounting = true;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
@@ -116,6 +119,10 @@ export class Cache {
 
   get isFull(): boolean {
     return this.frames.count + this.frames.arenaFrames > this.#framesMax && this.frames.used + SAMPLE_FRAMES > this.frames.count;
+  }
+
+  get hasMissedRecently(): boolean {
+    return this.step - this.#missedAtStep < RECENT_MISS_STEPS;
   }
 
   /** Whether it still has to shrink. */
@@ -313,6 +320,7 @@ export class Cache {
     this.counts.misses += pageCount;
     if (this.#isCounting) {
       this.awaited.misses += pageCount;
+      this.#missedAtStep = this.step;
       this.events.missing(isWaiting);
     }
     this.events.blocking(isWaiting);

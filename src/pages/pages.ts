@@ -131,8 +131,9 @@ export class Pages {
 
   /** Whether reads are unlikely to wait for the disk, because the cache has as many pages as this version. */
   get isCached(): boolean {
-    // A fork may need any page in use.
-    return this.cache.frames.used >= (this.#base ? this.store.allocator.count : this.#own.count);
+    const { cache } = this;
+    // A fork may need any page in use. A recent miss shows that replaced pages may have taken the frames of our own.
+    return cache.frames.used >= (this.#base || cache.hasMissedRecently ? this.store.allocator.count : this.#own.count);
   }
 
   get isOpen(): boolean {
