@@ -47,6 +47,16 @@ export class Workload {
     await this.#fill();
     await this.client.verify();
     await this.#checkProgress();
+    await this.client.verifyAll();
+  }
+
+  /** Fills, changes and deletes once each, and then reads all keys from one member. */
+  async shortCycle(): Promise<void> {
+    await this.#fill();
+    await this.#overwrite();
+    if (this.#random.below(3) === 0) await this.#changeShortKeys();
+    await this.#checkProgress();
+    await this.client.verify(this.#pick(this.#target.names));
   }
 
   /** Without faults. */
@@ -77,7 +87,6 @@ export class Workload {
       const batch = this.#newKeys([2100]);
       await insist(target, 'every member must take writes again', () => this.client.write(batch, name));
     }
-    await this.client.verifyAll();
   }
 
   async #fill(): Promise<void> {

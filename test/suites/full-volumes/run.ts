@@ -25,8 +25,10 @@ export async function main(run: Run): Promise<void> {
   try {
     for (; passed < cycles; passed += 1) {
       console.log(`${await members.usage()}\ncycle ${passed + 1} of ${cycles}`);
-      await workload.cycle();
+      await (process.env['LONG'] === 'yes' ? workload.cycle() : workload.shortCycle());
     }
+    members.announce('read all keys from every member');
+    await workload.client.verifyAll();
   } catch (error) {
     if (run.signal.aborted) return;
     for (const name of members.names) cpSync(join(cluster.folder, `${name}.log`), join(LOGS, `${name}.log`));
