@@ -65,8 +65,19 @@ export class CheckedClient {
   }
 
   /** Compares all keys with those of this member, or of any that answers. */
-  async verify(name?: string): Promise<void> {
-    const wrong = await this.#differing([...this.values], name);
+  verify(name?: string): Promise<void> {
+    return this.#verify([...this.values], name);
+  }
+
+  /** Compares the keys that were written or deleted since `values` was copied. */
+  verifyChanges(before: ReadonlyMap<string, Buffer>): Promise<void> {
+    const written = [...this.values].filter(([key, value]) => before.get(key) !== value);
+    const deleted = [...before.keys()].filter((key) => !this.values.has(key));
+    return this.#verify([...written, ...deleted.map((key): Change => [key, null])]);
+  }
+
+  async #verify(expected: readonly Change[], name?: string): Promise<void> {
+    const wrong = await this.#differing(expected, name);
     if (wrong.length > 0)
       throw new Error(
         `acknowledged writes must hold, but ${wrong.length} keys differ on ${name ?? 'a member'}, such as ${wrong[0]}`,

@@ -14,6 +14,7 @@ const MIXES = [[2100], [7100], [2100, SHORT_BYTES], [2100, SHORT_BYTES], [SHORT_
 /** Values are slices of this much noise, so they cost the client neither time nor memory. */
 const NOISE_BYTES = 4 * 1024 * 1024;
 const STEPS_PER_CYCLE = 4;
+const SHORT_CYCLE_SHARES = [0.03, 0.06, 0.12];
 /** A step ends after this many batches in a row with a refusal. The pauses between them give a checkpoint time to free space. */
 const REFUSALS_MAX = 6;
 const REFUSAL_PAUSE_MS = 500;
@@ -46,17 +47,16 @@ export class Workload {
     if (this.#random.below(5) === 0) await this.#step('FLUSHALL', [[deleting('flush', this.#someKeys(1))]]);
     await this.#fill();
     await this.client.verify();
-    await this.#checkProgress();
-    await this.client.verifyAll();
+    await this.checkProgress();
   }
 
-  /** Fills, changes and deletes once each, and then reads all keys from one member. */
+  /** Fills the volumes, and then overwrites and deletes a part of the keys. So the volumes stay nearly full, and a cycle is much quicker. */
   async shortCycle(): Promise<void> {
+    const before = new Map(this.client.values);
     await this.#fill();
-    await this.#overwrite();
-    if (this.#random.below(3) === 0) await this.#changeShortKeys();
-    await this.#checkProgress();
-    await this.client.verify(this.#pick(this.#target.names));
+    await this.#overwrite(SHORT_CYCLE_SHARES);
+    await this.#delete(SHORT_CYCLE_SHARES);
+    await this.client.verifyChanges(before);
   }
 
   /** Without faults. */
@@ -69,7 +69,7 @@ export class Workload {
   }
 
   /** The rule of progress: once the faults end and half of the data is deleted, every member takes writes again, without a restart. */
-  async #checkProgress(): Promise<void> {
+  async checkProgress(): Promise<void> {
     const target = this.#target;
     target.announce('delete half of the data, without faults');
     const keys = this.#someKeys(1 / 2);
@@ -87,6 +87,7 @@ export class Workload {
       const batch = this.#newKeys([2100]);
       await insist(target, 'every member must take writes again', () => this.client.write(batch, name));
     }
+    await this.client.verifyAll();
   }
 
   async #fill(): Promise<void> {
@@ -102,8 +103,8 @@ export class Workload {
     return Array.from({ length: this.#batchKeys }, () => this.#set(`key:${(this.#keys += 1)}`, this.#pick(mix)));
   }
 
-  async #overwrite(): Promise<void> {
-    const [keys, form, factor] = [this.#someKeys(this.#pick([0.3, 1])), this.#pick(FORMS), this.#pick([0.002, 0.6, 1, 1, 1.3])];
+  async #overwrite(shares = [0.3, 1]): Promise<void> {
+    const [keys, form, factor] = [this.#someKeys(this.#pick(shares)), this.#pick(FORMS), this.#pick([0.002, 0.6, 1, 1, 1.3])];
     const pairs = keys.map((key) => [key, this.#value(Math.ceil(factor * this.#lengthOf(key)))] as const);
     const bytes = pairs.reduce((sum, [, value]) => sum + value.length, 1);
     const mostKeys = Math.ceil(keys.length * Math.min(1, this.#volumeBytes / 64 / bytes));
@@ -112,8 +113,8 @@ export class Workload {
     await this.#step(`overwrite ${keys.length} keys with ${factor} times their length, ${size} in each ${form}`, batches);
   }
 
-  async #delete(): Promise<void> {
-    const [keys, form] = [this.#someKeys(this.#pick([0.1, 0.3, 0.6])), this.#pick([...FORMS, 'expiry'] as const)];
+  async #delete(shares = [0.1, 0.3, 0.6]): Promise<void> {
+    const [keys, form] = [this.#someKeys(this.#pick(shares)), this.#pick([...FORMS, 'expiry'] as const)];
     const size = this.#pick([this.#batchKeys, Math.max(1, keys.length)]);
     const batches = groupsOf(keys, size).map((group) => [deleting(form, group)]);
     await this.#step(`delete ${keys.length} keys, ${size} in each ${form}`, batches);

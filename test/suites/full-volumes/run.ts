@@ -27,8 +27,9 @@ export async function main(run: Run): Promise<void> {
       console.log(`${await members.usage()}\ncycle ${passed + 1} of ${cycles}`);
       await (process.env['LONG'] === 'yes' ? workload.cycle() : workload.shortCycle());
     }
-    members.announce('read all keys from every member');
-    await workload.client.verifyAll();
+    members.announce('read all keys');
+    await workload.client.verify();
+    await workload.checkProgress();
   } catch (error) {
     if (run.signal.aborted) return;
     for (const name of members.names) cpSync(join(cluster.folder, `${name}.log`), join(LOGS, `${name}.log`));
