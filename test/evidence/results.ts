@@ -24,6 +24,10 @@ export interface Result extends Circumstances {
   readonly seconds: number;
   /** In Markdown. For a part that didn't run, the reason. */
   readonly report: string;
+  /** How many earlier runs of the part failed with the same product code. */
+  readonly earlierFailures?: number;
+  /** The product code of each later run that repeated only the failed files. */
+  readonly productsOfRepeats?: readonly string[];
 }
 
 export class Results {
@@ -35,10 +39,14 @@ export class Results {
   }
 
   /** Null if the part has none with its present command. */
-  of({ name, command }: Part): Result | null {
+  of(part: Part): Result | null {
+    const result = this.withAnyCommand(part);
+    return result?.command === part.command ? result : null;
+  }
+
+  withAnyCommand({ name }: Part): Result | null {
     const path = `${this.folder}/${name}.json`;
-    const result = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : null;
-    return result?.command === command ? result : null;
+    return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : null;
   }
 
   hasPassed(part: Part, { product, tests, machine }: Circumstances): boolean {

@@ -10,6 +10,11 @@ function cellsOf(line: string): readonly string[] {
     .map((cell) => cell.trim());
 }
 
+/** The cells of each table, without the line below the headings. */
+export function tablesIn(text: string): readonly (readonly (readonly string[])[])[] {
+  return (text.match(/^(?:\|.*\|(?:\n|$))+/gm) ?? []).map((each) => each.trim().split('\n').toSpliced(1, 1).map(cellsOf));
+}
+
 /** Adds thousands separators to the counts in a text. Versions and fractions stay as they are. */
 export function withSeparators(text: string): string {
   return text.replaceAll(/(?<![\w.,])\d{4,}(?!\w|[.,]\d)/g, (digits) => Number(digits).toLocaleString('en'));
@@ -29,12 +34,11 @@ export class Report {
     this.#text = text;
   }
 
-  /** The lines of the first table whose headings begin with these, without the line below the headings. */
+  /** The lines of the first table whose headings begin with these. */
   #lines(start: readonly string[]): readonly (readonly string[])[] {
-    const tables = (this.#text.match(/^(?:\|.*\|(?:\n|$))+/gm) ?? []).map((each) => each.trim().split('\n').map(cellsOf));
-    const found = tables.find(([head = []]) => start.every((heading, at) => head[at] === heading));
+    const found = tablesIn(this.#text).find(([head = []]) => start.every((heading, at) => head[at] === heading));
     if (!found) throw new Error(`the report has no table that begins with "${start.join(' | ')}"`);
-    return found.filter((_, at) => at !== 1);
+    return found;
   }
 
   rows(...start: readonly string[]): readonly Cells[] {
@@ -59,9 +63,20 @@ export class Report {
     return table(head, rows);
   }
 
+  /** The text before and after a heading, which a report may lack. */
+  splitAt(heading: string): readonly [before: Report, after: Report | null] {
+    const [before = '', after] = this.#text.split(`\n## ${heading}\n`);
+    return [new Report(before), after === undefined ? null : new Report(after)];
+  }
+
   /** The line that begins with this text, which a report may lack. */
   remark(start: string): string | null {
     return this.#text.split('\n').find((line) => line.startsWith(start)) ?? null;
+  }
+
+  /** The first group of every match. */
+  all(pattern: RegExp): readonly string[] {
+    return [...this.#text.matchAll(pattern)].map(([, group = '']) => withSeparators(group));
   }
 
   /** The groups of the first match. */
