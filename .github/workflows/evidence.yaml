@@ -6,7 +6,24 @@ on:
 permissions:
   contents: read
 jobs:
+  list:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with: { node-version: 24 }
+      - id: list
+        run: node test/evidence/nightly.ts >>"$GITHUB_OUTPUT"
+  # Together, the parts take longer than a job may run. So each gets its own runner, and with it an empty disk.
   evidence:
+    needs: list
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 330
     steps:
@@ -15,8 +32,8 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 24, cache: npm }
       - uses: mamba-org/setup-micromamba@v2
-      # Some suites need root, and S3 needs the larger disk.
-      - run: sudo env "PATH=$PATH" make evidence DISK=/mnt
+      # Some suites need root.
+      - run: sudo env "PATH=$PATH" make evidence PART=${{ matrix.part }} DISK=/mnt
       - uses: actions/upload-artifact@v4
         if: always()
-        with: { name: evidence, path: .cache/evidence, include-hidden-files: true }
+        with: { name: 'evidence-${{ matrix.part }}', path: .cache/evidence, include-hidden-files: true }

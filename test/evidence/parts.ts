@@ -9,11 +9,13 @@ export interface Part {
   /** Variables that name folders with the tests of another project. */
   readonly folders?: readonly string[];
   readonly needsRoot?: boolean;
+  /** Why the nightly workflow leaves the part out. Its runners have Ubuntu and 14 GB of disk space. */
+  readonly runnerLacks?: 'disk space' | 'Debian';
 }
 
 export const PARTS: readonly Part[] = [
   { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
-  { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true },
+  { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true, runnerLacks: 'disk space' },
   {
     name: 'failover',
     kind: 'benchmark',
@@ -26,12 +28,18 @@ export const PARTS: readonly Part[] = [
   { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
   { name: 'restore', kind: 'benchmark', command: 'bench NAME=restore MIB=50 VALUE_BYTES=1000' },
   { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=512' },
-  { name: 'large-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=5120' },
+  { name: 'large-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=5120', runnerLacks: 'disk space' },
   { name: 'standby', kind: 'benchmark', command: 'bench NAME=standby ROUNDS=3' },
   { name: 'operator', kind: 'benchmark', command: 'bench NAME=operator SIZES=1,30,100x1' },
   { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed,memory', needsRoot: true },
-  { name: 'etcd-capacity', kind: 'benchmark', command: 'suite NAME=etcd ONLY=capacity', needsRoot: true },
-  { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=memory,throughput GIB=3' },
+  {
+    name: 'etcd-capacity',
+    kind: 'benchmark',
+    command: 'suite NAME=etcd ONLY=capacity',
+    needsRoot: true,
+    runnerLacks: 'disk space',
+  },
+  { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=memory,throughput GIB=3', runnerLacks: 'disk space' },
   // Many of its tests have time limits or races that only an idle machine meets.
   { name: 'bullmq-tests', kind: 'benchmark', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },
   { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
@@ -51,7 +59,7 @@ export const PARTS: readonly Part[] = [
   { name: 'full-volumes', kind: 'suite', command: 'suite NAME=full-volumes CYCLES=20', needsRoot: true },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
-  { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=5120' },
+  { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=5120', runnerLacks: 'disk space' },
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },
   { name: 'soak', kind: 'suite', command: 'suite NAME=soak SOAK_MINUTES=10' },
 ];
