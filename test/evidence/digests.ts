@@ -18,9 +18,15 @@ const JOBS: Readonly<Record<string, readonly string[]>> = {
 /** These change no result. Git's own exclusions can't be used: after a nested folder, `:!*.md` excludes every file. */
 const IGNORED = /\.md$|\/detectors\.jsonl$/;
 
+/** Every part asks for the digests, and few files change in between. */
+const codeBySource = new Map<string, string>();
+
 function withoutComments(path: string): string | Buffer {
-  const content = readFileSync(path);
-  return path.endsWith('.ts') ? transformSync(content, { loader: 'ts', minifyWhitespace: true }).code : content;
+  if (!path.endsWith('.ts')) return readFileSync(path);
+  const source = readFileSync(path, 'utf8');
+  const code = codeBySource.get(source) ?? transformSync(source, { loader: 'ts', minifyWhitespace: true }).code;
+  codeBySource.set(source, code);
+  return code;
 }
 
 function digestOf(patterns: readonly string[]): string {

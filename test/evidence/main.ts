@@ -50,8 +50,21 @@ async function main(wanted: readonly string[] | null): Promise<number> {
     return unknown === 'list' ? 0 : 2;
   }
   const parts = PARTS.filter(({ name }) => wanted?.includes(name) ?? true);
-  const circumstances = { commit: commit(), product: digestOfProduct(), machine: machine() };
-  const around = { ...circumstances, env: process.env, isRoot: process.getuid?.() === 0, digestOfTests, make, say: console.log };
+  const around: Surroundings = {
+    // Each part builds the source again, and that may have changed since the run began.
+    get commit() {
+      return commit();
+    },
+    get product() {
+      return digestOfProduct();
+    },
+    machine: machine(),
+    env: process.env,
+    isRoot: process.getuid?.() === 0,
+    digestOfTests,
+    make,
+    say: console.log,
+  };
   console.log(`the output of each part goes to ${results.folder}/NAME.log`);
   const isComplete = await runParts(parts, results, around, wanted !== null);
   results.writePage(PARTS);

@@ -22,12 +22,21 @@ function circumstancesOf(part: Part, around: Surroundings): Circumstances {
   return { commit, product, tests: around.digestOfTests(part), machine };
 }
 
+/** A part that passes on a later try, without a change to the product, must not look as if it had never failed. */
+function withEarlierFailures(result: Result, earlier: Result | null): Result {
+  if (earlier?.product !== result.product) return result;
+  const earlierFailures = (earlier.earlierFailures ?? 0) + (earlier.outcome === 'failed' ? 1 : 0);
+  return earlierFailures === 0 ? result : { ...result, earlierFailures };
+}
+
 /** If only some files were repeated, the others haven't seen the new code. So the result keeps the circumstances of the whole run. */
 function afterEarlier(result: Result, earlier: Result | null): Result {
   const remark = /^Repeated after a failure: .*/m;
-  if (earlier === null || !remark.test(result.report)) return result;
+  if (earlier === null || !remark.test(result.report)) return withEarlierFailures(result, earlier);
   const report = result.report.replace(remark, `$&, at commit ${result.commit}. The others ran at ${earlier.commit}.`);
-  return { ...earlier, seconds: earlier.seconds + result.seconds, outcome: result.outcome, report };
+  const productsOfRepeats = [...(earlier.productsOfRepeats ?? []), result.product];
+  const seconds = earlier.seconds + result.seconds;
+  return withEarlierFailures({ ...earlier, seconds, outcome: result.outcome, report, productsOfRepeats }, earlier);
 }
 
 /** Returns false if it was interrupted. */

@@ -14,7 +14,8 @@ const JOBS: Readonly<Record<string, Job>> = {
     load: () => import('./redis/run.ts'),
   },
   bullmq: {
-    about: "BullMQ's own tests while leaders are killed; needs BULLMQ_SOURCE=FOLDER: KILL_SECONDS=15 ONLY=flow SERVER=redis",
+    about:
+      "BullMQ's own tests while leaders are killed; needs BULLMQ_SOURCE=FOLDER: KILL_SECONDS=15 ONLY=flow CONTROL=no SERVER=redis",
     load: () => import('./bullmq/run.ts'),
   },
   apps: {

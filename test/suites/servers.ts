@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';
+import { startValkey } from '../support/newer-servers.ts';
 import { startRedisServer } from '../support/redis-server.ts';
 import { killLeader, transfer } from './clients/measure.ts';
 import { PROGRAM } from '../support/runner.ts';
@@ -23,7 +24,7 @@ export interface Server {
 
 /** The server stops when the run ends. */
 export async function startServer(run: Run, hasPassword: boolean): Promise<Server> {
-  if (isRedis) return startRedis(run, hasPassword);
+  if (isRedis) return startSingle(run, hasPassword, startRedisServer);
   // With a memory limit, members get the same settings for Node.js as in a pod.
   const cluster = await LocalCluster.create({ program: PROGRAM, hasPassword, memoryLimit: '1Gi' });
   run.defer(() => cluster.stop());
@@ -34,8 +35,13 @@ export async function startServer(run: Run, hasPassword: boolean): Promise<Serve
   };
 }
 
+/** A single Valkey without a password. It shows which failures also happen without Quorate. */
+export function startControl(run: Run): Promise<Server> {
+  return startSingle(run, false, startValkey);
+}
+
 /** It syncs every write, so it also keeps them when it is killed. */
-async function startRedis(run: Run, hasPassword: boolean): Promise<Server> {
+async function startSingle(run: Run, hasPassword: boolean, start: typeof startValkey): Promise<Server> {
   const folder = mkdtempSync(join(tmpdir(), 'quorate-redis-'));
   const options = [
     '--appendonly',
@@ -47,7 +53,7 @@ async function startRedis(run: Run, hasPassword: boolean): Promise<Server> {
     '--requirepass',
     hasPassword ? PASSWORD : '',
   ];
-  let redis = await startRedisServer(options);
+  let redis = await start(options);
   run.defer(() => rmSync(folder, { recursive: true, force: true }));
   run.defer(() => redis.stop());
   const { port } = redis;
@@ -56,7 +62,7 @@ async function startRedis(run: Run, hasPassword: boolean): Promise<Server> {
     kill: async () => {
       await redis.stop();
       await sleep(RESTART_AFTER_MS);
-      redis = await startRedisServer(options, port);
+      redis = await start(options, port);
     },
     transfer: () => Promise.resolve(),
   };

@@ -37,15 +37,42 @@ test('only a part that has passed with its present command gives figures', () =>
   expect(simulations).not.toContain('4 of 5');
   expect(simulations).toContain('The part `faults` has not run');
   expect(suites).toContain('has not run**: it needs REDIS_SOURCE=FOLDER');
-  expect(run).toContain(`| Passed | 1 of ${PARTS.length} parts |\n| Failed | \`corpus\` |`);
+  expect(run).toContain(
+    `| Passed | 1 of ${PARTS.length} parts, all on one build |\n| Repeated parts | none |\n| Failed | \`corpus\` |`,
+  );
 });
 
-test('the page says if the parts ran with different product code', () => {
-  store('corpus', 'passed', '5 of 5 pass with the fix');
-  store('slot-moves', 'passed', '1 passed, 0 failed', { commit: 'c2' });
-  expect(figures()['run']).toContain('c1, c2; all with the same product code');
-  store('slot-moves', 'passed', '1 passed, 0 failed', { product: 'two' });
-  expect(figures()['run']).toContain('with 2 versions of the product code');
+test('the summary says that all parts passed only if they ran on one build', () => {
+  const summary = () => new Published(results.folder).provenance();
+  const all = PARTS.length;
+  for (const { name } of PARTS) store(name, 'passed', '', { commit: name });
+  expect(summary()).toContain(`| ${all} of ${all} parts, all on one build |`);
+  for (const other of [{ product: 'two' }, { productsOfRepeats: ['two'] }]) {
+    store('features', 'passed', '', other);
+    expect(summary()).toContain(`At most ${all - 1} of ${all} parts on any one build; the results come from 2 different builds`);
+    expect(summary()).not.toContain(`${all} of ${all}`);
+  }
+});
+
+test('the summary names the parts that were repeated', () => {
+  store('features', 'passed', 'Repeated after a failure: x.ts');
+  store('soak', 'passed', '', { earlierFailures: 2 });
+  expect(new Published(results.folder).provenance()).toContain(
+    '| `features` (only the files that failed), `soak` (failed 2 times before on the same build) |',
+  );
+});
+
+test("BullMQ's result shows each try, separately for Quorate and for the control", () => {
+  const paragraphs = [
+    'BullMQ 6.2.0, 30 kills: 817 tests passed, 6 failed, 3 skipped',
+    'again without kills: 4 passed, 2 failed',
+    'again without kills: 2 passed, 0 failed',
+    '## Valkey as a control',
+    'BullMQ 6.2.0, 20 kills: 822 tests passed, 1 failed, 3 skipped',
+    'again without kills: 1 passed, 0 failed',
+  ];
+  store('bullmq-tests', 'passed', paragraphs.join('\n\n'));
+  expect(figures()['suites']).toMatch(/6 failed \(.*: 4 on try 2, 2 on try 3\)\. Valkey .* 822 passed .*: 1 on try 2\)/);
 });
 
 test('the duration counts the time that simulations and suites share only once', () => {

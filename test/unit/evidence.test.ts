@@ -68,7 +68,18 @@ test('repeating the failed files of a part does not count as a run with the new 
     { outcome: 'passed', commit: 'c1', report: 'Repeated after a failure: x.ts, at commit c2. The others ran at c1.\n' },
     { report: 'report of c' },
   ]);
+  expect(parts.map((part) => results.of(part)?.productsOfRepeats)).toEqual([undefined, ['two'], undefined]);
   expect(await run({}, fixed)).toBe('abc');
+});
+
+test('a result counts the earlier failures of its part until the product changes', async () => {
+  const failures = () => parts.map((part) => results.of(part)?.earlierFailures ?? 0);
+  await run({ b: 'failed', c: 'failed' });
+  await run({ b: 'failed' });
+  await run({}, { digestOfTests: () => 'more lenient' });
+  expect(failures()).toEqual([0, 2, 1]);
+  await run({}, { product: 'two' });
+  expect(failures()).toEqual([0, 0, 0]);
 });
 
 test('jobs with different code have different digests', () => {

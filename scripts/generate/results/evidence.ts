@@ -21,12 +21,17 @@ function plantedBugs(report: Report): string {
   return `${cells('Detected')} of ${cells('Planted')} detected: ${cells('By simulations')} by simulations, ${cells('By tests')} by tests`;
 }
 
+function bullmqTries(report: Report): string {
+  const [kills, passed, failed] = report.match(/(\d+) kills: (\d+) tests passed, (\d+) failed/);
+  const tries = report.all(/^again without kills: (\d+) passed/gm).map((count, at) => `${count} on try ${at + 2}`);
+  const repeats = tries.length === 0 ? '' : ` (passed without kills: ${tries.join(', ')})`;
+  return `during ${kills} kills, ${passed} passed and ${failed} failed${repeats}`;
+}
+
 function bullmq(report: Report): string {
-  const [version, kills, passed, failed, skipped] = report.match(
-    /BullMQ (\S+), (\d+) kills: (\d+) tests passed, (\d+) failed, (\d+) skipped/,
-  );
-  const repeated = failed === '0' ? '' : `, and ${failed} failed but passed when repeated without kills`;
-  return `Version ${version}: ${passed} passed during ${kills} kills, BullMQ skips ${skipped}${repeated}`;
+  const [ours, control] = report.splitAt('Valkey as a control');
+  const [version, skipped] = ours.match(/BullMQ (\S+), .* (\d+) skipped/);
+  return `Version ${version}, which skips ${skipped} tests: ${bullmqTries(ours)}. Valkey as a control: ${control ? bullmqTries(control) : 'not run'}`;
 }
 
 function s3Clients(report: Report): string {
@@ -38,7 +43,7 @@ function s3Clients(report: Report): string {
 function versitygw(report: Report): string {
   const cells = report.row('Suite');
   const wording = report.rows('Suite', 'Failed').find((each) => each('Reason').includes('wording'));
-  return `${cells('Passed')} of ${cells('Tests')} passed; ${wording?.('Failed') ?? 0} stop at the wording of an error message`;
+  return `${cells('Passed')} of ${cells('Tests')} passed, and ${cells('Repeated')} were repeated; ${wording?.('Failed') ?? 0} stop at the wording of an error message`;
 }
 
 const SIMULATIONS: readonly Summary[] = [

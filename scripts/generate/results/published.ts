@@ -8,6 +8,29 @@ import { sum } from '../../../test/support/report.ts';
 import { table } from '../markdown.ts';
 import { Report } from './report.ts';
 
+const REPEATED_FILES = 'Repeated after a failure';
+
+function buildsOf({ product, productsOfRepeats = [] }: Result): readonly string[] {
+  return [product, ...productsOfRepeats];
+}
+
+/** Passes only add up within one build. */
+function passes(ran: readonly Result[]): string {
+  const passed = ran.filter(({ outcome }) => outcome === 'passed');
+  const builds = [...new Set(passed.flatMap(buildsOf))];
+  if (builds.length === 0) return 'none';
+  if (builds.length === 1) return `${passed.length} of ${PARTS.length} parts, all on one build`;
+  const counts = builds.map((build) => passed.filter((result) => buildsOf(result).every((each) => each === build)).length);
+  return `At most ${Math.max(...counts)} of ${PARTS.length} parts on any one build; the results come from ${builds.length} different builds`;
+}
+
+/** Null for a first try. */
+function repeatOf({ report, earlierFailures }: Result): string | null {
+  if (new Report(report).remark(REPEATED_FILES) !== null) return 'only the files that failed';
+  if (earlierFailures === undefined) return null;
+  return `failed ${earlierFailures === 1 ? 'once' : `${earlierFailures} times`} before on the same build`;
+}
+
 export class Published {
   readonly #results: Results;
 
@@ -38,7 +61,7 @@ export class Published {
   /** The same with the name of the part, which reruns it. */
   section(name: string, describe: (report: Report) => string): string {
     const paragraphsOf = (report: Report): string =>
-      [describe(report).trimEnd(), report.remark('Repeated after a failure'), `Rerun: \`make evidence PART=${name}\``]
+      [describe(report).trimEnd(), report.remark(REPEATED_FILES), `Rerun: \`make evidence PART=${name}\``]
         .filter((paragraph) => paragraph !== null)
         .join('\n\n');
     return `${this.text(name, paragraphsOf)}\n`;
@@ -57,22 +80,23 @@ export class Published {
   provenance(): string {
     const all = PARTS.map(({ name }) => ({ name, result: this.#resultOf(name) }));
     const ran = all.flatMap(({ result }) => (result && result.outcome !== 'not run' ? [result] : []));
-    const valuesOf = (key: 'commit' | 'date' | 'machine' | 'product'): readonly string[] => [
-      ...new Set(ran.map((each) => each[key])),
-    ];
+    const valuesOf = (key: 'commit' | 'date' | 'machine'): readonly string[] => [...new Set(ran.map((each) => each[key]))];
     const namesOf = (outcome: Result['outcome']): string =>
       all.flatMap(({ name, result }) => ((result?.outcome ?? 'not run') === outcome ? [`\`${name}\``] : [])).join(', ') || 'none';
-    const products = valuesOf('product').length;
-    const sameness = products === 1 ? 'all with the same product code' : `with ${products} versions of the product code`;
+    const repeats = all.flatMap(({ name, result }) => {
+      const repeat = result && repeatOf(result);
+      return repeat ? [`\`${name}\` (${repeat})`] : [];
+    });
     return table(
       ['The run', ''],
       [
-        ['Passed', `${ran.filter(({ outcome }) => outcome === 'passed').length} of ${PARTS.length} parts`],
+        ['Passed', passes(ran)],
+        ['Repeated parts', repeats.join(', ') || 'none'],
         ['Failed', namesOf('failed')],
         ['Not run', namesOf('not run')],
         [ran.length === PARTS.length ? 'Duration' : 'Duration without those', this.#duration()],
         ['Date', valuesOf('date').join(', ')],
-        ['Commits', `${valuesOf('commit').join(', ')}; ${sameness}`],
+        ['Commits', valuesOf('commit').join(', ')],
         ['Machine', valuesOf('machine').join('; ')],
       ],
     );

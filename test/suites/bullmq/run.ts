@@ -1,13 +1,14 @@
 /**
  * Runs BullMQ's own tests while the leader is killed again and again. The tests don't expect an outage, so those that
- * fail run again without kills. With SERVER=redis, a single Redis is killed instead, for comparison.
+ * fail run again without kills. Then a single Valkey gets the same tests and kills as a control, unless CONTROL=no.
+ * Its failures are reported, but excuse none of ours.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startServer } from '../servers.ts';
+import { startControl, startServer } from '../servers.ts';
 import { ServiceAddress } from '../../support/service-address.ts';
 import type { Server } from '../servers.ts';
 import { countOf } from '../../support/runner.ts';
@@ -45,10 +46,20 @@ export async function main(run: Run): Promise<void> {
   await run.prepare('test/suites/bullmq/prepare.sh');
   copyFileSync('test/suites/bullmq/reporter.mjs', join(suite, 'reporter.mjs'));
   const listed = await run.prepare(process.execPath, [VITEST, 'list', '--filesOnly', ...only], suite);
-  const server = await startServer(run, false);
+  const files = listed.map((path) => basename(path)).sort();
+  const failures = await testServer(run, await startServer(run, false), files);
+  if (failures > 0) run.fail(`${failures} tests`);
+  if (process.env['CONTROL'] === 'no') return;
+  run.report('## Valkey as a control');
+  await testServer(run, await startControl(run), files);
+}
+
+/** Returns how many tests failed on every try. */
+async function testServer(run: Run, server: Server, files: readonly string[]): Promise<number> {
   const service = await ServiceAddress.open(server.ports, PORT);
   run.defer(() => service.close());
-  const results = await withKills(server, runFiles(listed.map((path) => basename(path)).sort()));
+  outages.length = 0;
+  const results = await withKills(server, runFiles(files));
   const count = (state: Result['state']): number => results.filter((each) => each.state === state).length;
   let failed = results.filter(({ state }) => state !== 'passed' && state !== 'skipped');
   const { version } = JSON.parse(readFileSync(join(suite, 'package.json'), 'utf8')) as { version: string };
@@ -72,7 +83,8 @@ export async function main(run: Run): Promise<void> {
     run.report(`again without kills: ${results.length - failed.length} passed, ${failed.length} failed`);
     show(run, failed);
   }
-  if (failed.length > 0) run.fail(`${failed.length} tests`);
+  service.close();
+  return failed.length;
 }
 
 function ranDuringOutage({ startMs, endMs }: Result): boolean {
