@@ -38,6 +38,11 @@ tcl:
 sidekiq:
 	$(call debian,sidekiq,ruby-sidekiq)
 
+qemu:
+	$(call debian,qemu-system-x86_64 busybox /sbin/mkfs.ext4,qemu-system-x86 busybox e2fsprogs)
+
+suite: $(if $(filter cgroup,$(NAME)),build qemu)
+
 python: install
 	@test/support/python-redis.sh >/dev/null
 

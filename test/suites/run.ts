@@ -61,6 +61,10 @@ const JOBS: Readonly<Record<string, Job>> = {
     about: 'three members fill ext4 volumes of 1 GiB, with deletes, backups and kills; needs root: CYCLES=20 SEED=1',
     load: () => import('./full-volumes/run.ts'),
   },
+  cgroup: {
+    about: "one member's memory under cgroup v2, in QEMU: slow readers, a broadcast and a limit that changes; needs Debian 12",
+    load: () => import('./cgroup/run.ts'),
+  },
   sites: {
     about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',
     load: () => import('./sites/run.ts'),

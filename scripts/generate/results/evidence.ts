@@ -139,6 +139,10 @@ the median, and ${cells('longest wait, ms')} ms at most. The largest process rea
 which processes share, and which don't all count towards the limit of a pod.`;
 }
 
+function cgroup(report: Report): string {
+  return `Under cgroup v2, socket buffers count towards the limit. One member ran there in an emulated machine:\n\n${report.table('step')}`;
+}
+
 function clients(report: Report): string {
   const libraries = report.rows('Library').map((cells) => `${cells('Library')} ${cells('Version')}`);
   return `${report.table('Event')}\n${report.table('While slots move')}\nThe libraries were ${libraries.join(', ')}.`;
@@ -171,7 +175,7 @@ export function evidenceFigures(published: Published): Readonly<Record<string, s
     sites: published.section('sites', sites),
     'large data': published.section('large-data', stepsOnKind),
     clouds: published.section('clouds', clouds),
-    soak: published.section('soak', soak),
+    soak: [published.section('soak', soak), published.section('cgroup', cgroup)].join('\n'),
     clients: published.section('clients', clients),
     applications: published.section('applications', applications),
     suites: summaries('Suite', SUITES),
