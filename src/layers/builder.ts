@@ -56,8 +56,8 @@ class LayerBuilder {
   }
 
   /** @param stored all its blocks, from `encodeBlock` */
-  finish({ first, last }: Interval, stored: readonly Buffer[]): NewLayer {
-    const [filter, index] = [buildFilter(this.#orders), Buffer.allocUnsafe(stored.length * INDEX_ENTRY_BYTES)];
+  finish({ first, last }: Interval, stored: readonly Buffer[], isOldest = true): NewLayer {
+    const [filter, index] = [buildFilter(this.#orders, isOldest), Buffer.allocUnsafe(stored.length * INDEX_ENTRY_BYTES)];
     let end = 0;
     for (const [at, { length }] of stored.entries()) {
       end += length;
@@ -104,7 +104,7 @@ export async function buildLayers(
     }
     builder.endBlock();
     const last = place ? place.order - 1 : interval.last;
-    layers.push(builder.finish({ first, last }, await Promise.all(blocks)));
+    layers.push(builder.finish({ first, last }, await Promise.all(blocks), dropsMarks));
     first = last + 1;
   }
   return layers;

@@ -2,12 +2,15 @@
 
 /** A page of a blob holds a whole number of lines. */
 const LINE_BYTES = 60;
-/** With 12 bits for each order, about one probe in 200 is a false hit. */
-const ORDERS_PER_LINE = 40;
+/**
+ * With 12 bits for each order, about one probe in 200 is a false hit. A new key is tested against all layers, but the oldest has most of
+ * the records. So the others get 20 bits, which makes their false hits rare at little cost (Dayan, Athanassoulis and Idreos 2017).
+ */
+const ORDERS_PER_LINE = { oldest: 40, newer: 24 } as const;
 const PROBES = 7;
 
-export function buildFilter(orders: readonly number[]): Buffer {
-  const filter = Buffer.alloc(Math.ceil(orders.length / ORDERS_PER_LINE) * LINE_BYTES);
+export function buildFilter(orders: readonly number[], isOldest: boolean): Buffer {
+  const filter = Buffer.alloc(Math.ceil(orders.length / ORDERS_PER_LINE[isOldest ? 'oldest' : 'newer']) * LINE_BYTES);
   for (const order of orders) {
     const start = lineStartOf(order, filter.length);
     for (let probe = 1; probe <= PROBES; probe += 1) {
