@@ -10,13 +10,15 @@ import type { ContentGap, ContentMark, WalkedContent } from '../../store/content
 import type { Keyspace } from '../../store/keyspace.ts';
 import type { Replica } from '../replica.ts';
 
-/** It makes one call at a time, and works for this share of the time. So it takes at most that share of any disk's operations. */
+/** It makes one call at a time, and works for this share of the time. So on average, it takes at most that share of any disk's operations. */
 const WORKING_SHARE = 1 / 10;
-const PAUSE_MS_MIN = 10;
-/** A stall of the process or the disk would otherwise be followed by a much longer pause, with the fork held. */
-const PAUSE_MS_MAX = 1000;
-/** After this long, a range ignores `bytesPerSecond`, because its fork keeps the file from shrinking. */
-const PACED_MS_MAX = 20_000;
+/** Within a range, it works for as long as other work has just taken, within these bounds. */
+const SLICE_MS_MIN = 1;
+const SLICE_MS_MAX = 20;
+/** The leader waits for the result, so the rest after a range is limited. */
+const REST_MS_MAX = 20_000;
+/** A longer slice means that the process or the disk has stalled. That shouldn't lengthen the rest. */
+const COUNTED_SLICE_MS_MAX = 100;
 /** Each holds a fork. */
 const RANGES_WAITING_MAX = 3;
 
@@ -39,6 +41,8 @@ export class RangeWalker {
   readonly #parts: RangeWalkerParts;
   readonly #turns = new Semaphore(1);
   readonly #forks = new Set<Keyspace>();
+/** Each ends one rest early. */
+readonly #rests = new Set<() => void>();
 
   constructor(parts: RangeWalkerParts) {
     this.#parts = parts;
@@ -56,14 +60,17 @@ export class RangeWalker {
       const fork = replica.state.fork();
       const release = holders.addReader(() => fork.end());
       this.#forks.add(fork);
-      return await this.#turns
+      const { range, restMs } = await this.#turns
         .run(() => this.#walk(fork, from, isUrgent))
         .finally(() => {
           this.#forks.delete(fork);
           release();
           fork.end();
-        });
-    } catch (error) {
+});
+// While a fork exists, writes copy their pages. So the walk is quick, and the rest comes afterwards.
+if (restMs >= SLICE_MS_MIN && !replica.isStopped) await this.#rest(restMs);
+return range;
+} catch (error) {
       if (isPageError(error)) return null;
       throw error;
     }
@@ -72,9 +79,22 @@ export class RangeWalker {
   /** Ends the walks so far. */
   abandon(): void {
     for (const fork of this.#forks) fork.end();
+    for (const end of this.#rests) end();
   }
 
-  async #walk(fork: Keyspace, from: ContentMark, isUrgent: boolean): Promise<WalkedRange> {
+  #rest(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const end = (): void => {
+        cancel();
+        this.#rests.delete(end);
+        resolve();
+      };
+      const cancel = this.#parts.clock.schedule(ms, end);
+      this.#rests.add(end);
+    });
+  }
+
+  async #walk(fork: Keyspace, from: ContentMark, isUrgent: boolean): Promise<{ readonly range: WalkedRange; readonly restMs: number }> {
     const { clock, bytesPerSecond, onGap } = this.#parts;
     const found = { pageBytes: 0, partName: 'the number of keys or rows', names: new Map<number, string>() };
     const reading = walkRange(fork, from, {
@@ -84,20 +104,19 @@ export class RangeWalker {
         found.names.set(checksum, shownKey(keyHeadOf(place)));
       },
     });
-    let [sinceMs, readBytes] = [clock.monotonicMs(), 0];
-    const pacedUntilMs = isUrgent ? -Infinity : sinceMs + PACED_MS_MAX;
+    const startedMs = clock.monotonicMs();
+    let [sinceMs, sliceMs, workedMs, readBytes] = [startedMs, SLICE_MS_MIN, 0, 0];
     const walked = await readSlowly(fork.pages, reading, async (bytes) => {
       found.pageBytes += PAGE_BYTES;
-      readBytes += sinceMs < pacedUntilMs ? bytes : 0;
-      const workedMs = clock.monotonicMs() - sinceMs;
-      const pauseMs = Math.max(
-        Math.min(PAUSE_MS_MAX, workedMs / WORKING_SHARE - workedMs),
-        (1000 * readBytes) / bytesPerSecond - workedMs,
-      );
-      if (pauseMs < PAUSE_MS_MIN) return;
-      await new Promise<void>((resolve) => clock.schedule(pauseMs, resolve));
-      [sinceMs, readBytes] = [clock.monotonicMs(), 0];
+      readBytes += bytes;
+      const nowMs = clock.monotonicMs();
+      if (nowMs - sinceMs < sliceMs) return;
+      workedMs += Math.min(COUNTED_SLICE_MS_MAX, nowMs - sinceMs);
+      await new Promise<void>((resolve) => clock.schedule(SLICE_MS_MIN, resolve));
+      sinceMs = clock.monotonicMs();
+      sliceMs = Math.max(SLICE_MS_MIN, Math.min(SLICE_MS_MAX, sinceMs - nowMs));
     });
-    return { ...walked, ...found };
+    const dueMs = Math.max(workedMs / WORKING_SHARE, isUrgent ? 0 : (1000 * readBytes) / bytesPerSecond);
+    return { range: { ...walked, ...found }, restMs: Math.min(REST_MS_MAX, dueMs - (clock.monotonicMs() - startedMs)) };
   }
 }
