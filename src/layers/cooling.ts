@@ -17,7 +17,7 @@ import type { NewLayer } from './builder.ts';
 import type { Range } from './directory.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
 import { tableKeyOf } from './table.ts';
-import { readPatiently } from '../pages/attempts.ts';
+import { readEach, readPatiently } from '../pages/attempts.ts';
 import { assert } from '../base/assert.ts';
 import { ranksOfUnchanged, removeUnchanged } from './leaving.ts';
 
@@ -35,6 +35,12 @@ export interface CoolingLimits {
   readonly deadShareMax: number;
   /** Which records leave the top. With `none`, they only do so in a range that is merged anyway. */
   readonly cools: 'none' | 'unused' | 'all';
+}
+
+/** A copy of a record in the top. Its weight is 0 if it stays there. */
+interface Visited {
+  readonly record: Place;
+  readonly weight: number;
 }
 
 export class Cooling {
@@ -82,24 +88,41 @@ export class Cooling {
   /** Returns the first order that it hasn't visited. */
   #collect(end: number): number {
     const table = this.#table;
-    const { top, warmth, format, pages } = table;
+    const { top, warmth } = table;
     const { rangeBytesMax, roundBytesMax = rangeBytesMax, cools } = this.#limits;
-    const cursor = new Cursor(top, top.rankOf(this.#start));
-    for (let last = -1; cursor.next() && cursor.order < end;) {
+    const visited: Visited[] = [];
+    const cursor = Cursor.from(top, this.#start);
+    let [last, changedBytes, reached] = [-1, 0, end];
+    while (cursor.next() && cursor.order < end) {
       const { order, tag, isCopy } = cursor;
-      if (order !== last && (this.visitedCount >= VISITED_RECORDS_MAX || 2 * this.#recordBytes >= roundBytesMax)) return order;
+      if (order !== last && (this.visitedCount >= VISITED_RECORDS_MAX || 2 * changedBytes >= roundBytesMax)) {
+        reached = order;
+        break;
+      }
       last = order;
       this.visitedCount += 1;
       if (cursor.hasLongKey) continue;
-      const weight = table.weigh(cursor);
       const isHot = tag !== DELETED && cools !== 'all' && warmth.isReused(order);
-      const record = weight === 0 || isHot ? null : cursor.copy();
-      const cold =
-        record && !isCopy && record.references > 0 ? unlessDamaged(null, () => format.withoutPages(record, pages)) : record;
-      if (record && cold) this.#leave(record, cold, weight);
-      else this.#keep(record ?? cursor);
+      const weight = isHot ? 0 : table.weigh(cursor);
+      visited.push({ record: cursor.copy(), weight });
+      if (weight > 0 && !isCopy) changedBytes += cursor.references > 0 ? weight : bytesInBlock(cursor);
     }
-    return end;
+    this.#sort(visited);
+    return reached;
+  }
+
+  /** A record whose value is in damaged pages stays too. */
+  #sort(visited: readonly Visited[]): void {
+    const { format, pages } = this.#table;
+    const needsValue = ({ record, weight }: Visited): boolean => weight > 0 && record.references > 0 && !record.isCopy;
+    const read = ({ record }: Visited): Place | null => unlessDamaged(null, () => format.withoutPages(record, pages));
+    const withValues = readEach(pages.store, visited.filter(needsValue), read).reverse();
+    for (const each of visited) {
+      const { record, weight } = each;
+      const cold = needsValue(each) ? withValues.pop() : record;
+      if (cold && weight > 0) this.#leave(record, cold, weight);
+      else this.#keep(record);
+    }
   }
 
   #leave(record: Place, cold: Place, weight: number): void {
@@ -232,6 +255,7 @@ export class Cooling {
       table.onLayersChanged();
       table.directory.replace(range, this.#mergedCount, built, Math.max(0, (range.layers[0]?.deadBytes ?? 0) - freedBytes));
     }
+    for (const { data } of built) freeMemory(data);
     // New records soon fill this room again, so it is no reason for the tidier to run.
     const { releasedBytes } = table.pages.looseness;
     // A record that stays only hides its twin in the layer.

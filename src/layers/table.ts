@@ -165,7 +165,11 @@ export class Table {
       searched.version === version &&
       searched.order === order &&
       compareKeys(key, start, end, searched.key, 0, searched.keyLength) === 0;
-    if (isKnown) return searched.found;
+    return isKnown ? searched.found : this.#searchLayers(order, key, start, end, mayStop);
+  }
+
+  #searchLayers(order: number, key: Buffer, start: number, end: number, mayStop: boolean): Place | null {
+    const version = this.#version;
     let matches = 0;
     const place = this.directory.search(order, (layer) => {
       matches += 1;

@@ -65,6 +65,21 @@ export function missingFor(store: PageStore, lookup: Lookup): readonly WantedPag
   }
 }
 
+/** Like `items.map(read)`. Within an attempt, it continues after a miss, so that the pages of all items are loaded together. */
+export function readEach<Item, Value>(store: PageStore, items: readonly Item[], read: (item: Item) => Value): Value[] {
+  const { cache } = store;
+  if (!cache.wanted) return items.map(read);
+  const values: Value[] = [];
+  for (const item of items) {
+    const result = attempt(store, () => read(item));
+    if ('value' in result) values.push(result.value);
+    else cache.wanted.push(...result.missing);
+  }
+  if (values.length === items.length) return values;
+  cache.isAbandoned = true;
+  throw ABANDONED;
+}
+
 const NONE: readonly WantedPage[] = [];
 
 /** Notices when loading a page doesn't help. */
