@@ -17,6 +17,8 @@ export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
 /** A victim is the best of this many frames. */
 const SAMPLE_FRAMES = 8;
+/** A page is stale if it wasn't used for this many steps times the number of frames. */
+const STALE_STEPS_PER_FRAME = 16;
 /** The pages of scans, long values and blocks are evicted first, except for this many of the newest, or an eighth of a small cache. */
 const PASSING_FRAMES_MAX = 1024;
 /** If the disk takes no writes, the cache may exceed its size by this share and this many frames, so that an entry can be finished. */
@@ -425,13 +427,15 @@ export class Cache {
     const { frames } = this;
     let victim = NO_FRAME;
     let least = Infinity;
+    const staleStep = this.step - STALE_STEPS_PER_FRAME * frames.count;
     for (let left = SAMPLE_FRAMES; left > 0; left -= 1) {
       const frame = (this.hand = this.hand + 1 < frames.count ? this.hand + 1 : 0);
       const usedAt = frames.usedAt(frame);
       const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
       if (usedAt === this.step || (isDirty && this.writeError !== null)) continue;
-      // A changed page counts as half as old. One that only a pin needs has to be written soon anyway.
-      const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? 0 : isDirty ? (usedAt + this.step) / 2 : usedAt;
+      // A changed page counts as half as old. One that only a pin needs has to be written soon anyway, but that would block the
+      // thread, so stale pages go first.
+      const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? staleStep : isDirty ? (usedAt + this.step) / 2 : usedAt;
       if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
       victim = frame;
       least = worth;
