@@ -33,6 +33,7 @@ const LONG_SECONDS_MIN = 10;
 /** After a pass that has gained nothing, the pause before the next one doubles, up to this length. */
 const REST_MS_MIN = 1000;
 const REST_MS_MAX = 120_000;
+const BUSY_REST_FACTOR = 6;
 
 export interface TidierParts {
   readonly replica: Replica;
@@ -92,11 +93,14 @@ export class Tidier {
     return Math.max(reserveBytes, GAIN_SHARE * liveBytes);
   }
 
+  get #churnBytes(): number {
+    const perSecond = (((this.#samples.at(-1) ?? 0) - (this.#samples[0] ?? 0)) * PAGE_BYTES) / SAMPLED_SECONDS;
+    return Math.min(this.#parts.account.liveBytes, CHURN_SECONDS * perSecond);
+  }
+
   get #wantedFileBytes(): number {
     const { liveBytes, spareBytes } = this.#parts.account;
-    const perSecond = (((this.#samples.at(-1) ?? 0) - (this.#samples[0] ?? 0)) * PAGE_BYTES) / SAMPLED_SECONDS;
-    const churnBytes = Math.min(liveBytes, CHURN_SECONDS * perSecond);
-    return liveBytes + Math.min(churnBytes + this.#gainBytes / 2, PAGES_SHARE * Math.max(0, spareBytes));
+    return liveBytes + Math.min(this.#churnBytes + this.#gainBytes / 2, PAGES_SHARE * Math.max(0, spareBytes));
   }
 
   /** Data that only grows would soon split packed leaves again. */
@@ -128,7 +132,9 @@ export class Tidier {
     const hasGained = Math.max(before - own, endBefore - pages.ownEnd) * PAGE_BYTES >= this.#gainBytes / 4;
     const ms = Math.round(clock.monotonicMs() - startedMs);
     this.#restMs = hasGained ? REST_MS_MIN : Math.max(ms, Math.min(REST_MS_MAX, 2 * this.#restMs));
-    this.#restsUntilMs = clock.monotonicMs() + this.#restMs;
+    // Under heavy writes, the file soon grows back, and passes would follow each other without a break.
+    const busyMs = this.#churnBytes > this.#gainBytes ? Math.min(REST_MS_MAX, BUSY_REST_FACTOR * ms) : 0;
+    this.#restsUntilMs = clock.monotonicMs() + Math.max(this.#restMs, busyMs);
     log.info({ event: 'pages-tidied', bytesBefore: before * PAGE_BYTES, bytes: own * PAGE_BYTES, ms }, 'tidied the pages');
     keeper.save();
   }
