@@ -91,7 +91,8 @@ export class ColdRequests<Request> {
       line.commandsLeft -= 1;
       if (this.#expected.has(part)) continue;
       this.#expected.add(part);
-      for (const command of work instanceof Run ? [work.commandAt(place)] : work ? commandsOf(work) : []) {
+      if (work instanceof Run) this.#replica.state.readAhead.expectInRun(work, place);
+      for (const command of work && !(work instanceof Run) ? commandsOf(work) : []) {
         line.commandsLeft -= Math.max(0, command.keys.length - 1);
         this.#replica.state.readAhead.expect(command);
       }

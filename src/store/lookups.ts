@@ -8,18 +8,24 @@ import { LargeValue } from './value.ts';
 import { orderOf } from './deadlines.ts';
 import type { Key } from './key.ts';
 import { Collection } from './collection.ts';
+import type { KeyCursor } from './key-cursor.ts';
 
 /** How much of a long value is read with its key. */
 const VALUE_BYTES_MAX = 64 * 1024;
 /** Likewise for the elements of a collection. */
 const NAMES_MAX = 4;
 
-/** The record of a key. For a change, also the place where its deadline is listed. False if it has stopped early. */
-export function readKey(keyspace: Keyspace, { database, position, bytes }: Key, isWrite: boolean): boolean {
-  if (!keyspace.databaseAt(database).records.hasBlockFor(position, bytes)) return false;
-  const { deadlineMs } = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
+/** The record of a key. For a change, also the place where its deadline is listed. Null if it has stopped early. */
+export function readKey(
+  keyspace: Keyspace,
+  { database, position, bytes }: Key,
+  isWrite: boolean,
+): Pick<KeyCursor, 'exists' | 'isInRecord'> | null {
+  if (!keyspace.databaseAt(database).records.hasBlockFor(position, bytes)) return null;
+  const cursor = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
+  const { deadlineMs } = cursor;
   if (isWrite && deadlineMs !== null) keyspace.databaseAt(database).deadlines.tree.locate(orderOf(deadlineMs), bytes);
-  return true;
+  return cursor;
 }
 
 /** The start of a long value. Returns the key's collection, if that has trees. */

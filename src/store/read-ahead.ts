@@ -17,6 +17,7 @@ import type { Lookup } from '../pages/attempts.ts';
 import type { Command } from './command.ts';
 import { isPageError } from '../pages/page-file.ts';
 import type { Purpose } from '../pages/background.ts';
+import type { Run } from './run.ts';
 
 /** What a request returns if it has missed a page. Clients never get it. */
 export const COLD = errorReply('ERR the pages of this command are not cached');
@@ -128,11 +129,25 @@ export class ReadAhead {
 
   /** Looks up what a command will probably need, for one that can't be attempted yet. */
   expect(command: Command): void {
+    for (const key of command.keys) this.has(this.#likelyFor(command, key));
+  }
+
+  /** Like `expect`. Most values are in their key's record, and then the command needn't be parsed. */
+  expectInRun(run: Run, place: number): void {
+    const key = run.keyAt(place);
+    let likely: Lookup | undefined;
+    this.has(() => {
+      const record = readKey(this.#keyspace, key, run.at(place).definition.isWrite);
+      if (record?.exists && !record.isInRecord) (likely ??= this.#likelyFor(run.commandAt(place), key))();
+    });
+  }
+
+  #likelyFor(command: Command, key: Key): Lookup {
     let triesLeft = command.keys.length === 1 ? TRIED_READS_MAX : 0;
     const tryRead = (): void => {
       if (triesLeft-- > 0) this.tryRead(command);
     };
-    for (const key of command.keys) this.has(() => readLikely(this.#keyspace, command, key, tryRead));
+    return () => readLikely(this.#keyspace, command, key, tryRead);
   }
 
   /**

@@ -118,6 +118,13 @@ export class Run {
     return found.views();
   }
 
+  keyAt(place: number): Key {
+    const { syntax, input, database } = this.source;
+    const { start, position } = this.at(place);
+    syntax.commandAt(input, start, found);
+    return new Key(found.viewOf(1), database, position);
+  }
+
   parsed(): Command[] {
     return this.commands.map((_, place) => this.commandAt(place));
   }
