@@ -63,7 +63,7 @@ const ALTERNATIVES: readonly (readonly [RegExp, string])[] = [
   [/^\/(readyz|livez)/, 'use /health'],
 ];
 
-/** The errors for calls of etcd that Quorate doesn't have (docs/guides/etcd.md, "Differences from etcd"). */
+/** The errors for calls of etcd that Quorate doesn't have (docs/reference/compatibility.md, "Differences from etcd"). */
 export function unsupportedCall(verb: string, path: string): EtcdError {
   const shown = path.slice(0, PATH_LENGTH_MAX);
   const alternative = ALTERNATIVES.find(([pattern]) => pattern.test(shown))?.[1];
