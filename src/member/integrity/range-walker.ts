@@ -12,12 +12,12 @@ import type { Replica } from '../replica.ts';
 
 /** It makes one call at a time, and works for this share of the time. So on average, it takes at most that share of any disk's operations. */
 const WORKING_SHARE = 1 / 10;
-/** Within a range, it works for as long as other work has just taken, within these bounds. */
+/** Each slice of a walk lasts as long as the other work before it, within these bounds. */
 const SLICE_MS_MIN = 1;
 const SLICE_MS_MAX = 20;
-/** The leader waits for the result, so the rest after a range is limited. */
-const REST_MS_MAX = 20_000;
-/** A longer slice means that the process or the disk has stalled. That shouldn't lengthen the rest. */
+/** The leader waits for the result, so the pause after a range is capped. */
+const PAUSE_MS_MAX = 20_000;
+/** A longer slice means that the process or the disk has stalled. That shouldn't lengthen the pause. */
 const COUNTED_SLICE_MS_MAX = 100;
 /** Each holds a fork. */
 const RANGES_WAITING_MAX = 3;
@@ -41,8 +41,7 @@ export class RangeWalker {
   readonly #parts: RangeWalkerParts;
   readonly #turns = new Semaphore(1);
   readonly #forks = new Set<Keyspace>();
-/** Each ends one rest early. */
-readonly #rests = new Set<() => void>();
+  #abandonPause: () => void = () => undefined;
 
   constructor(parts: RangeWalkerParts) {
     this.#parts = parts;
@@ -60,17 +59,18 @@ readonly #rests = new Set<() => void>();
       const fork = replica.state.fork();
       const release = holders.addReader(() => fork.end());
       this.#forks.add(fork);
-      const { range, restMs } = await this.#turns
-        .run(() => this.#walk(fork, from, isUrgent))
-        .finally(() => {
-          this.#forks.delete(fork);
-          release();
-          fork.end();
-});
-// While a fork exists, writes copy their pages. So the walk is quick, and the rest comes afterwards.
-if (restMs >= SLICE_MS_MIN && !replica.isStopped) await this.#rest(restMs);
-return range;
-} catch (error) {
+      const walkAndPause = async (): Promise<WalkedRange | null> => {
+        const { range, pauseMs } = await this.#walk(fork, from, isUrgent);
+        // Writes copy pages while a fork exists, so walk quickly and pause after releasing it.
+        fork.end();
+        return pauseMs < SLICE_MS_MIN || (await this.#pause(pauseMs)) ? range : null;
+      };
+      return await this.#turns.run(walkAndPause).finally(() => {
+        this.#forks.delete(fork);
+        release();
+        fork.end();
+      });
+    } catch (error) {
       if (isPageError(error)) return null;
       throw error;
     }
@@ -79,22 +79,25 @@ return range;
   /** Ends the walks so far. */
   abandon(): void {
     for (const fork of this.#forks) fork.end();
-    for (const end of this.#rests) end();
+    this.#abandonPause();
   }
 
-  #rest(ms: number): Promise<void> {
+  /** False if the walk is abandoned meanwhile. */
+  #pause(ms: number): Promise<boolean> {
     return new Promise((resolve) => {
-      const end = (): void => {
+      const cancel = this.#parts.clock.schedule(ms, () => resolve(true));
+      this.#abandonPause = () => {
         cancel();
-        this.#rests.delete(end);
-        resolve();
+        resolve(false);
       };
-      const cancel = this.#parts.clock.schedule(ms, end);
-      this.#rests.add(end);
     });
   }
 
-  async #walk(fork: Keyspace, from: ContentMark, isUrgent: boolean): Promise<{ readonly range: WalkedRange; readonly restMs: number }> {
+  async #walk(
+    fork: Keyspace,
+    from: ContentMark,
+    isUrgent: boolean,
+  ): Promise<{ readonly range: WalkedRange; readonly pauseMs: number }> {
     const { clock, bytesPerSecond, onGap } = this.#parts;
     const found = { pageBytes: 0, partName: 'the number of keys or rows', names: new Map<number, string>() };
     const reading = walkRange(fork, from, {
@@ -117,6 +120,6 @@ return range;
       sliceMs = Math.max(SLICE_MS_MIN, Math.min(SLICE_MS_MAX, sinceMs - nowMs));
     });
     const dueMs = Math.max(workedMs / WORKING_SHARE, isUrgent ? 0 : (1000 * readBytes) / bytesPerSecond);
-    return { range: { ...walked, ...found }, restMs: Math.min(REST_MS_MAX, dueMs - (clock.monotonicMs() - startedMs)) };
+    return { range: { ...walked, ...found }, pauseMs: Math.min(PAUSE_MS_MAX, dueMs - (clock.monotonicMs() - startedMs)) };
   }
 }

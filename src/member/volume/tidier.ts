@@ -53,6 +53,7 @@ export class Tidier {
   #isRunning = false;
   #restMs = REST_MS_MIN;
   #restsUntilMs = 0;
+  #yieldsUntilMs = 0;
 
   constructor(parts: TidierParts) {
     this.#parts = parts;
@@ -77,7 +78,9 @@ export class Tidier {
     this.#longSeconds = mustMove ? this.#longSeconds + 1 : 0;
     // Merges move pages too, and new layers fill the holes. So the file has to stay long for a while, unless space is short.
     const isLasting = this.#longSeconds > (account.growthBytes > pages.store.fileBytes ? LONG_SECONDS_MIN : 0);
-    if (nowMs >= this.#restsUntilMs && (isLasting || this.#isSparse)) void this.#run(replica.state);
+    // Under heavy writes, the file soon grows back, and passes would follow each other without a break.
+    const yields = nowMs < this.#yieldsUntilMs && this.#churnBytes > this.#gainBytes && !account.isFull;
+    if (nowMs >= this.#restsUntilMs && ((isLasting && !yields) || this.#isSparse)) void this.#run(replica.state);
   }
 
   /** A copy keeps each page that moves, and a second state has pages that no pass reaches. */
@@ -132,9 +135,8 @@ export class Tidier {
     const hasGained = Math.max(before - own, endBefore - pages.ownEnd) * PAGE_BYTES >= this.#gainBytes / 4;
     const ms = Math.round(clock.monotonicMs() - startedMs);
     this.#restMs = hasGained ? REST_MS_MIN : Math.max(ms, Math.min(REST_MS_MAX, 2 * this.#restMs));
-    // Under heavy writes, the file soon grows back, and passes would follow each other without a break.
-    const busyMs = this.#churnBytes > this.#gainBytes ? Math.min(REST_MS_MAX, BUSY_REST_FACTOR * ms) : 0;
-    this.#restsUntilMs = clock.monotonicMs() + Math.max(this.#restMs, busyMs);
+    this.#restsUntilMs = clock.monotonicMs() + this.#restMs;
+    this.#yieldsUntilMs = clock.monotonicMs() + Math.min(REST_MS_MAX, BUSY_REST_FACTOR * ms);
     log.info({ event: 'pages-tidied', bytesBefore: before * PAGE_BYTES, bytes: own * PAGE_BYTES, ms }, 'tidied the pages');
     keeper.save();
   }
