@@ -90,10 +90,11 @@ export async function buildLayers(
   const layers: NewLayer[] = [];
   for (let [place, { first }] = [next(), interval]; place;) {
     const blocks: Promise<Buffer>[] = [];
-    // If the compression fails, the block is stored as it is.
+    // If the compression fails, the block is stored as it is. Some random blocks are compressed anyway, so that the merge waits
+    // now and then, and other work can run.
     const builder = new LayerBuilder((block) =>
       blocks.push(
-        (isNoise(block) ? Promise.resolve(block) : deflate(block))
+        ((blocks.length + 1) % DEFLATING_MAX !== 0 && isNoise(block) ? Promise.resolve(block) : deflate(block))
           .catch(() => block)
           .then((deflated) => encodeBlock(block, deflated)),
       ),

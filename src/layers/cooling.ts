@@ -107,12 +107,12 @@ export class Cooling {
       visited.push({ record: cursor.copy(), weight });
       if (weight > 0 && !isCopy) changedBytes += cursor.references > 0 ? weight : bytesInBlock(cursor);
     }
-    this.#sort(visited);
+    this.#partition(visited);
     return reached;
   }
 
-  /** A record whose value is in damaged pages stays too. */
-  #sort(visited: readonly Visited[]): void {
+  /** Decides which records leave the top. Records with a damaged value stay. */
+  #partition(visited: readonly Visited[]): void {
     const { format, pages } = this.#table;
     const needsValue = ({ record, weight }: Visited): boolean => weight > 0 && record.references > 0 && !record.isCopy;
     const read = ({ record }: Visited): Place | null => unlessDamaged(null, () => format.withoutPages(record, pages));
@@ -258,7 +258,7 @@ export class Cooling {
     for (const { data } of built) freeMemory(data);
     // New records soon fill this room again, so it is no reason for the tidier to run.
     const { releasedBytes } = table.pages.looseness;
-    // A record that stays only hides its twin in the layer.
+    // Stopping early is safe: a record left in the top hides an identical one in the layer.
     removeUnchanged(table, this.#leaving, ranks, roomBytes);
     table.pages.looseness.releasedBytes = releasedBytes;
     for (const order of this.#keptOrders) table.warmth.forget(order);

@@ -117,7 +117,7 @@ export class Directory {
     const { tree } = this;
     for (const cursor = Cursor.from(tree, order); cursor.next() && fieldOf(cursor, FIELD.first) <= order;) {
       const isOldest = depthOf(cursor) === 0;
-      // A long filter is in another page, so the cursor has to show its record again.
+      // Reading a long filter may evict the cursor's page, so reload the record.
       const found = matches(tree.pages, cursor, order) && cursor.moveTo(cursor.rank) ? ask(layerAt(cursor, false)) : null;
       if (found !== null || isOldest) return found;
     }

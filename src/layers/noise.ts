@@ -1,7 +1,7 @@
 /** Recognizes encrypted or already compressed data. Deflate takes many times longer to find out that it gains nothing. */
 
 const SAMPLE_STEP = 7;
-/** Equal pairs of bytes, compared with random data. Up to this factor, a Huffman code saves less than a sixteenth. */
+/** How much more often two bytes may be equal than in random data. Below this, Huffman coding saves less than 1/16. */
 const PAIRS_FACTOR_MAX = 1.4;
 /** Repeated values are found by comparing what follows these bytes. Any others would do as well. */
 const ANCHORS = [0xa7, 0xd3];

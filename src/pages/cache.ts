@@ -433,8 +433,7 @@ export class Cache {
       const usedAt = frames.usedAt(frame);
       const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
       if (usedAt === this.step || (isDirty && this.writeError !== null)) continue;
-      // A changed page counts as half as old. One that only a pin needs has to be written soon anyway, but that would block the
-      // thread, so stale pages go first.
+      // A changed page counts as half as old. Retired pages have to be written soon anyway, so only stale pages go before them.
       const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? staleStep : isDirty ? (usedAt + this.step) / 2 : usedAt;
       if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
       victim = frame;

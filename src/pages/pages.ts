@@ -132,7 +132,7 @@ export class Pages {
   /** Whether reads are unlikely to wait for the disk, because the cache has as many pages as this version. */
   get isCached(): boolean {
     const { cache } = this;
-    // A fork may need any page in use. A recent miss shows that replaced pages may have taken the frames of our own.
+    // A fork may need any page in use. After a recent miss, assume that replaced pages have displaced some of this version's.
     return cache.frames.used >= (this.#base || cache.hasMissedRecently ? this.store.allocator.count : this.#own.count);
   }
 

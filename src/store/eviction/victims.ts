@@ -79,7 +79,7 @@ export class Victims {
       if (isUnchanged && (now.score >= chosen.score || this.settings.policy.endsWith('random'))) return chosen.key;
     }
     this.#chosen = this.#worstOf(this.#sample());
-    // A lookup keeps a cold record in the cache. Later, its block would have to be read again.
+    // Look up the victims while their blocks are cached, so that evicting them needs no second read.
     if (!pages.isCached) for (const { key } of this.#chosen) unlessDamaged(undefined, () => this.#keyspace.held(key));
     return this.#chosen.pop()?.key ?? null;
   }
