@@ -15,9 +15,10 @@ test('in twelve commits, CI runs each long file once or every time, except for t
   ]);
 });
 
-test('a slow machine runs the same files, but in more turns', () => {
+test('a slow machine runs fewer files, but covers the listed ones and those on kind in four turns', () => {
   const always = files.filter((file) => runsOf(file) === turns.length);
   const slow = slowTurns.flat();
+  for (const turn of slowTurns) expect(turn).not.toEqual(expect.arrayContaining(always));
   expect(always.filter((file) => !slow.includes(file))).toEqual([]);
   const named = readFileSync('.ci/run', 'utf8')
     .match(/^.*e2e_turns.*$/gm)
