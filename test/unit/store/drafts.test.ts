@@ -5,19 +5,26 @@ import type { SealedEntry } from '../../../src/store/drafts.ts';
 import { restore, snapshotOf, stateAt } from './driver.ts';
 import { DATA_BYTES_MAX, Operations, supervised } from './random-operations.ts';
 import { stateProblems } from '../../support/state-problems.ts';
+import { coolAll } from '../layers/model.ts';
 
 describe.each([
+  { level: 5, seeds: [4, 6] },
   { level: 4, seeds: [1, 2] },
   { level: 2, seeds: [3] },
   { level: 1, seeds: [5] },
 ])('at feature level $level', ({ level, seeds }) => {
-  test.each(seeds)('a follower has what the leader has committed, whatever the leader undoes (seed %i)', (seed) => {
+  test.each(seeds)('a follower has what the leader has committed, whatever the leader undoes (seed %i)', async (seed) => {
     const random = new SeededRandom(seed);
     const operations = new Operations(random, level);
     let [leader, follower] = [supervised(stateAt(level)), supervised(stateAt(level))];
     let [timeMs, index, term, comparisons] = [1_700_000_000_000, 0, 1, 0];
     const sealed: SealedEntry[] = [];
+    let coldSteps = 0;
     for (let step = 0; step < 220; step += 1) {
+      // The two members move their keys into layers at different times.
+      for (const state of level >= 5 ? [leader, follower] : [])
+        if (state.drafts.isEmpty && random.below(3) === 0) await coolAll(state);
+      if (leader.tables.some(({ top, size }) => 2 * top.size < size)) coldSteps += 1;
       timeMs += random.below(100);
       const next = index + 1 + sealed.length;
       leader.drafts.begin({ term, index: next, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
@@ -46,6 +53,7 @@ describe.each([
       expect({ step, isSame: snapshotOf(follower).equals(snapshotOf(leader)) }).toEqual({ step, isSame: true });
     }
     expect(comparisons).toBeGreaterThan(20);
+    expect(coldSteps > 20).toBe(level >= 5);
     expect(follower.keys).toBeGreaterThan(0);
   });
 });
