@@ -105,6 +105,7 @@ bench.scale = build
 bench.failover = build $(if $(findstring losses,$(ONLY)),go)
 suite.large-copies = build
 suite.full-volumes = build
+suite.many-keys = build redis
 suite.redis = build tcl
 suite.release = release-tools
 suite.bullmq = build redis

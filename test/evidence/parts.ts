@@ -58,6 +58,7 @@ export const PARTS: readonly Part[] = [
   { name: 'files', kind: 'suite', command: 'suite NAME=juicefs', folders: ['PJDFSTEST_SOURCE'], needsRoot: true },
   { name: 'full-volumes', kind: 'suite', command: 'suite NAME=full-volumes CYCLES=20', needsRoot: true },
   { name: 'cgroup', kind: 'suite', command: 'suite NAME=cgroup', runnerLacks: 'Debian' },
+  { name: 'many-keys', kind: 'suite', command: 'suite NAME=many-keys' },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
   { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=5120', runnerLacks: 'disk space' },

@@ -58,12 +58,16 @@ const JOBS: Readonly<Record<string, Job>> = {
     load: () => import('./large-data/local.ts'),
   },
   'full-volumes': {
-    about: 'three members fill ext4 volumes of 1 GiB, with deletes, backups and kills; needs root: CYCLES=20 SEED=1',
+    about: 'three members fill ext4 volumes of 1 GiB, with deletes, backups and kills; needs root: CYCLES=20 SEED=1 HEAVY=yes',
     load: () => import('./full-volumes/run.ts'),
   },
   cgroup: {
     about: "one member's memory under cgroup v2, in QEMU: slow readers, a broadcast and a limit that changes; needs Debian 12",
     load: () => import('./cgroup/run.ts'),
+  },
+  'many-keys': {
+    about: 'one member with 512 MiB takes millions of small keys, and is killed ten times: KEYS=30000000',
+    load: () => import('./many-keys/run.ts'),
   },
   sites: {
     about: 'a standby with shards, S3 and backups on two kind clusters: switchovers and a promotion under load: KEEP=yes',

@@ -69,11 +69,12 @@ export class CheckedClient {
     return this.#verify([...this.values], name);
   }
 
-  /** Compares the keys that were written or deleted since `values` was copied. */
-  verifyChanges(before: ReadonlyMap<string, Buffer>): Promise<void> {
+  /** Compares the keys that were written or deleted since `values` was copied, and returns their number. */
+  async verifyChanges(before: ReadonlyMap<string, Buffer>): Promise<number> {
     const written = [...this.values].filter(([key, value]) => before.get(key) !== value);
     const deleted = [...before.keys()].filter((key) => !this.values.has(key));
-    return this.#verify([...written, ...deleted.map((key): Change => [key, null])]);
+    await this.#verify([...written, ...deleted.map((key): Change => [key, null])]);
+    return written.length + deleted.length;
   }
 
   async #verify(expected: readonly Change[], name?: string): Promise<void> {

@@ -55,8 +55,13 @@ export class Workload {
     const before = new Map(this.client.values);
     await this.#fill();
     await this.#overwrite(SHORT_CYCLE_SHARES);
+    const written = new Map(this.client.values);
+    const count = await this.client.verifyChanges(before);
     await this.#delete(SHORT_CYCLE_SHARES);
-    await this.client.verifyChanges(before);
+    // A large change may be refused whole, but a small delete must get through.
+    const keys = this.#someKeys(1 / 100).slice(0, this.#batchKeys);
+    await insist(this.#target, 'deleting must lead out', () => this.client.write([deleting('command', keys)]));
+    this.#target.announce(`checked ${count} written and ${await this.client.verifyChanges(written)} deleted keys`);
   }
 
   /** Without faults. */

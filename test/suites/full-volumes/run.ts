@@ -25,7 +25,7 @@ export async function main(run: Run): Promise<void> {
   try {
     for (; passed < cycles; passed += 1) {
       console.log(`${await members.usage()}\ncycle ${passed + 1} of ${cycles}`);
-      await (process.env['LONG'] === 'yes' ? workload.cycle() : workload.shortCycle());
+      await (process.env['HEAVY'] === 'yes' ? workload.cycle() : workload.shortCycle());
     }
     members.announce('read all keys');
     await workload.client.verify();
@@ -33,7 +33,7 @@ export async function main(run: Run): Promise<void> {
   } catch (error) {
     if (run.signal.aborted) return;
     for (const name of members.names) cpSync(join(cluster.folder, `${name}.log`), join(LOGS, `${name}.log`));
-    run.fail(`seed ${seed}, cycle ${passed + 1} (${members.step}): ${errorMessage(error)}; the members' logs are in ${LOGS}`);
+    run.fail(`seed ${seed}, after ${passed} cycles (${members.step}): ${errorMessage(error)}; the members' logs are in ${LOGS}`);
   }
   run.report(table(['what', 'count'], [['passed cycles', passed], ...Object.entries(members.counts)]));
   run.report(await members.usage());
