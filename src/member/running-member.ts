@@ -234,7 +234,7 @@ export class RunningMember implements PeerHandler {
     this.#adopt(opened.state);
     const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
     const checkpointer = new Checkpointer(replica);
-    const writers = { saved, checkpointer, pages, random: parts.ports.random };
+    const writers = { saved, checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#sender.indexes };
     this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
     this.volume = new VolumeAccount({
       disk: parts.ports.disk,

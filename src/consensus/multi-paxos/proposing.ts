@@ -50,7 +50,8 @@ export function onHeartbeatAnswer(state: PaxosState, leadership: PaxosLeadership
 
 export function onSnapshotSent(leadership: PaxosLeadership, to: Member['id'], index: number, delivered: boolean): void {
   const peer = leadership.peers.get(to);
-  if (!peer?.snapshotInFlight) return;
+  // A member can also ask for a snapshot itself.
+  if (!peer || !(peer.snapshotInFlight || (delivered && index > peer.matchIndex))) return;
   peer.snapshotInFlight = false;
   if (delivered) peer.snapshotIndex = index;
   peer.restartAt(Math.max(peer.confirmed.through, peer.snapshotIndex) + 1);

@@ -55,7 +55,9 @@ export function onSnapshotSent(leadership: RaftLeadership, to: Member['id'], ind
   const peer = leadership.peers.get(to);
   if (!peer) return;
   peer.snapshotInFlight = false;
-  if (peer.state !== 'snapshot') return;
+  // A member can also ask for a snapshot itself. Its answers to heartbeats don't show that, so it would be sent another one.
+  const wasRequested = delivered && peer.state === 'probe' && index >= peer.nextIndex;
+  if (peer.state !== 'snapshot' && !wasRequested) return;
   peer.becomeProbe(delivered ? index + 1 : peer.matchIndex + 1);
   // Wait for the member's next answer, so that a failed snapshot isn't retried in a tight loop.
   peer.probeSent = true;

@@ -47,6 +47,8 @@ export interface SnapshotTakerParts {
   readonly limits: NodeLimits;
   readonly memory: MemoryBudget;
   readonly report: Log;
+  /** Those of the snapshots that this member is sending, or has just sent. */
+  readonly sentIndexes: () => readonly number[];
 }
 
 export class SnapshotTaker implements ReplicaComponent {
@@ -327,6 +329,8 @@ export class SnapshotTaker implements ReplicaComponent {
       if (state === 'snapshot') return firstIndex - 1;
       return active ? matchIndex : Number.POSITIVE_INFINITY;
     });
-    return Math.min(...lacked);
+    // A member that has discarded its data counts as unreachable while it gets a snapshot, and a full volume keeps no log for it.
+    const sent = progress.length > 0 ? this.#parts.sentIndexes().filter((index) => index >= firstIndex - 1) : [];
+    return Math.min(...lacked, ...sent);
   }
 }

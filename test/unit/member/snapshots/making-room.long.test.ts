@@ -18,11 +18,11 @@ interface Scene {
 }
 
 /** The laggard has 300 of the fields. A large hash doesn't cool, so its size on disk is known. */
-async function returned(keys: number, freeBytes: number, protocol?: ProtocolName): Promise<Scene> {
+async function returned(keys: number, freeBytes: number, protocol?: ProtocolName, limits = {}): Promise<Scene> {
   const capacities = new Map<number, number>();
   const group = await NodeGroup.create(
     3,
-    LIMITS,
+    { ...LIMITS, ...limits },
     (position) => ({
       get capacityBytes() {
         return capacities.get(position) ?? 2 ** 40;
@@ -64,4 +64,20 @@ test.each(PROTOCOL_NAMES)('%s: without its old data, it survives a crash and the
   await Promise.all([group.start(laggard), group.time.advance(15_000)]);
   expect([await group.run(laggard, 'INCR', 'last'), await group.run(laggard, 'HGET', 'fields', 'k0')]).toEqual(['501', VALUE]);
   expect(laggard.logged).not.toContain('log-rebuilt');
+});
+
+test.each(PROTOCOL_NAMES)('%s: it needs only one snapshot, although writes and checkpoints continue', async (protocol) => {
+  const { group, leader, laggard } = await returned(500, 2.5 * MIB, protocol, {
+    trailingEntries: 1,
+    snapshotBytesPerSecond: 128 * 1024,
+  });
+  await group.until('it asks for a snapshot', () => laggard.logged.includes('pages-repairing'));
+  for (let round = 0; round < 20; round += 1) {
+    // The laggard's disk is full, so only deletes are accepted.
+    expect(await group.run(leader, 'HDEL', 'fields', `k${round}`)).toBe('1');
+    void group.servingOf(leader).takeSnapshot();
+    await group.time.advance(1000);
+  }
+  expect(laggard.logged.filter((event) => event === 'snapshot-reloading')).toHaveLength(1);
+  expect(await group.run(laggard, 'HLEN', 'fields')).toBe('480');
 });
