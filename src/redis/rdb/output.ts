@@ -47,6 +47,12 @@ export class RdbOutput {
     return this.number(bytes.length).raw(bytes);
   }
 
+  /** Like `string`, for a short part of a buffer. */
+  part(bytes: Buffer, start: number, end: number): this {
+    this.number(end - start).#open.copy(bytes, end - start, start);
+    return this;
+  }
+
   raw(bytes: Buffer): this {
     if (bytes.length < PIECE_BYTES) {
       this.#open.raw(bytes);
@@ -70,6 +76,6 @@ export class RdbOutput {
     if (this.#open.length === 0) return;
     this.#pieces.push(this.#open.view());
     this.#piecesBytes += this.#open.length;
-    this.#open = new ByteWriter();
+    this.#open = new ByteWriter(this.#open.length >= PIECE_BYTES ? PIECE_BYTES * (9 / 8) : undefined);
   }
 }

@@ -1,13 +1,15 @@
 /** Writes a keyspace as an RDB file, piece by piece. parser.ts reads such files. */
 import { BUILD_VERSION } from '../../base/build.ts';
-import { Entry, typeOfTag } from '../../store/entry.ts';
+import { Entry, HAS_DEADLINE, KeyRecord, typeOfTag } from '../../store/entry.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { JSON_TYPE } from '../../store/values/json.ts';
 import { Crc64 } from './crc64.ts';
 import { RdbOutput } from './output.ts';
 import { formOf, RDB_VERSION, visibleAt } from './write-value.ts';
 import type { Dialect, RdbForm, Writing } from './write-value.ts';
+import type { Place } from '../../pages/place.ts';
 
+const STRING = 0;
 const LIBRARY = 245;
 const FACT = 250;
 const DEADLINE_MS = 252;
@@ -109,8 +111,8 @@ function* writeFile(
   for (const database of hasKeys ? keyspace.databases.filter(({ records }) => records.size > 0) : []) {
     writeDatabase(out, database.number);
     for (const place of database.recordsFrom(0, keyspace.shard?.owned)) {
-      const entry = new Entry(place, keyspace.pages);
-      if (!keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE)) {
+      const entry = writeShortString(out, place, keyspace.nowMs) ? null : new Entry(place, keyspace.pages);
+      if (entry && !keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE)) {
         const form = formOf(visibleAt(keyspace.nowMs, entry.value), dialect);
         version = Math.max(version, form.version);
         yield* writeKey(out, entry.key, entry.deadlineMs, form);
@@ -121,4 +123,18 @@ function* writeFile(
   }
   out.byte(END_OF_FILE);
   return version;
+}
+
+/** Most keys are short strings, and are written straight from their record, unless they have expired. False for any other key. */
+function writeShortString(
+  out: RdbOutput,
+  { tag, hasLongKey, bytes, keyStart, payloadStart, end }: Place,
+  nowMs: number,
+): boolean {
+  if (tag > HAS_DEADLINE || hasLongKey) return false;
+  const { deadlineMs, valueStart } = new KeyRecord(tag, bytes, payloadStart, end);
+  if (deadlineMs !== null && deadlineMs <= nowMs) return true;
+  if (deadlineMs !== null) out.byte(DEADLINE_MS).time(deadlineMs);
+  out.byte(STRING).part(bytes, keyStart, payloadStart).part(bytes, valueStart, end);
+  return true;
 }
