@@ -1,19 +1,20 @@
 /** Walks through a table, which must not change meanwhile. They copy nothing into its top. Each record is valid until the next use of the pages. */
 import { mix } from './filter.ts';
-import { DELETED, showInBlock } from './block.ts';
+import { BLOCK_BYTES, DELETED, showInBlock } from './block.ts';
 import { LayerSource, Merge, TreeSource, windowBytesOf } from './merge.ts';
 import { BUCKET_ORDERS, BUCKETS, tableKeyOf } from './table.ts';
 import { scanningCursors, unsharedPlaces } from '../pages/cursor.ts';
 import { scanningWalks } from '../pages/long-scan.ts';
-import { blockCountOf, LAST_ORDER, readBlock } from './layer.ts';
+import { blockCountOf, blockFor, LAST_ORDER, offsetOf, readBlock } from './layer.ts';
 import type { Range, StoredLayer } from './directory.ts';
 import { Place } from '../pages/place.ts';
 import type { Interval } from './layer.ts';
-import { touchBlob } from '../pages/blob.ts';
+import { expectBlob, touchBlob } from '../pages/blob.ts';
 import type { Source } from './merge.ts';
 import type { Table } from './table.ts';
 import { PageDamagedError, unlessDamaged } from '../pages/page-file.ts';
 import { present } from '../base/assert.ts';
+import { readEach } from '../pages/attempts.ts';
 
 export type Places = Generator<Place, void, undefined>;
 
@@ -22,6 +23,10 @@ export const SKIPPED_ORDERS_MIN = 2 ** 12;
 
 /** After this many marks in a row, a walk skips the buckets whose keys are all deleted. */
 const MARKS_BETWEEN_JUMPS = 256;
+
+/** Shorter walks are cheap to repeat. */
+const EXPECTED_RECORDS_MIN = 100;
+const EXPECTED_WALKS = 4;
 
 /** The records of the keys in an interval, in order. @throws PageDamagedError */
 export function* placesIn(table: Table, first = 0, last = LAST_ORDER): Places {
@@ -39,6 +44,24 @@ export function* placesIn(table: Table, first = 0, last = LAST_ORDER): Places {
       if (from < Infinity) break;
     }
   }
+}
+
+/**
+ * Call this in an attempt, before a walk of about `count` records. It asks for the blocks of all layers at once, and for those of the next
+ * such walks. Otherwise each cold block would abandon the attempt, which would then repeat the walk.
+ */
+export function expectWalk({ pages, directory }: Table, first: number, count: number): void {
+  if (!pages.cache.wanted || directory.isEmpty || count < EXPECTED_RECORDS_MIN) return;
+  const layers = unlessDamaged([], () => directory.rangeAt(first).layers);
+  const share = count / layers.reduce((sum, layer) => sum + layer.count, 0);
+  const touch = (layer: StoredLayer): void => {
+    const start = offsetOf(pages, layer, blockFor(pages, layer, first));
+    const endAfter = (walks: number): number =>
+      start + Math.min(windowBytesOf(pages), Math.ceil(walks * share * layer.data.length) + BLOCK_BYTES);
+    expectBlob(pages, layer.data, start, endAfter(EXPECTED_WALKS));
+    touchBlob(pages, layer.data, start, endAfter(1));
+  };
+  readEach(pages.store, layers, (layer) => unlessDamaged(undefined, () => touch(layer)));
 }
 
 /** The start of the next bucket with keys; null if the bucket of this order has some. */

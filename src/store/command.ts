@@ -65,6 +65,8 @@ export interface WholeKeyspaceView extends KeyspaceView {
   readonly liveKeys: number;
   /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
+  /** Announces that about this many of those will be read, so that their pages are loaded together. */
+  expectEntries(position: number, count: number): void;
   /** A lazy reply with the keys as they are now. Only if `mayStream`. */
   streamedKeys(matches: (key: Buffer) => boolean): Reply;
   /** The position of a random key. */

@@ -15,6 +15,7 @@ import { ScanBudget } from './walk.ts';
 import type { Reply } from '../base/reply.ts';
 import { KeyListing } from './key-listing.ts';
 import type { Pages } from '../pages/pages.ts';
+import { expectWalk } from '../layers/walks.ts';
 
 export class ReadView implements WholeKeyspaceView {
   readonly budget: Budget;
@@ -100,6 +101,10 @@ export class ReadView implements WholeKeyspaceView {
     const copy = this.#keyspace.fork();
     copy.pace.supervisor = this.#keyspace.pace.supervisor;
     return new KeyListing(copy, this.database, matches);
+  }
+
+  expectEntries(position: number, count: number): void {
+    expectWalk(this.#keyspace.databaseAt(this.database).records, position, count);
   }
 
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {

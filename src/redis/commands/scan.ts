@@ -82,6 +82,7 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
   let checked = 0;
   let last = -1;
   let next = 0;
+  view.expectEntries(cursor, count);
   for (const entry of view.entriesFrom(cursor)) {
     const { key, position } = entry;
     if (checked >= count && position !== last) {
