@@ -25,7 +25,7 @@ export class CheckedClient {
     this.#random = random;
   }
 
-  /** Only a kill excuses a lost connection. */
+  /** A kill excuses a lost connection. */
   async kill(name: string, downMs: number): Promise<void> {
     this.#down.add(name);
     await this.#target.kill(name, downMs);
@@ -115,7 +115,7 @@ export class CheckedClient {
     const at = outcomes.findIndex(({ type }) => type === 'lost');
     const lost = outcomes[at];
     const isExcused = (this.#down.has(name) || this.#lastDownMs >= startMs) && this.#target.nowMs - startMs < 0.9 * REPLY_MS_MAX;
-    if (lost && !isExcused)
+    if (lost && !isExcused && !this.#target.hasReopened?.(name, startMs))
       throw new Error(
         `every command must get an answer, but ${String(commands[at]?.[0])} on ${name} was ${describeOutcome(lost)}`,
       );

@@ -7,6 +7,8 @@ export type Command = readonly (string | Buffer)[];
 export const REPLY_MS_MAX = 60_000;
 
 export interface Target {
+  /** Whether the member has reopened its data for a snapshot since this time, which closes its connections. */
+  hasReopened?(name: string, sinceMs: number): boolean;
   readonly names: readonly string[];
   readonly nowMs: number;
   sleep(delayMs: number): Promise<void>;

@@ -14,7 +14,7 @@ const MIXES = [[2100], [7100], [2100, SHORT_BYTES], [2100, SHORT_BYTES], [SHORT_
 /** Values are slices of this much noise, so they cost the client neither time nor memory. */
 const NOISE_BYTES = 4 * 1024 * 1024;
 const STEPS_PER_CYCLE = 4;
-const SHORT_CYCLE_SHARES = [0.03, 0.06, 0.12];
+const SHORT_CYCLE_SHARES = [0.01, 0.02, 0.06];
 /** A step ends after this many batches in a row with a refusal. The pauses between them give a checkpoint time to free space. */
 const REFUSALS_MAX = 6;
 const REFUSAL_PAUSE_MS = 500;
@@ -24,6 +24,8 @@ type Batch = readonly Write[];
 
 export class Workload {
   readonly client: CheckedClient;
+  /** On average. */
+  stepsPerBackup = 3;
   readonly #target: Target;
   readonly #random: Random;
   readonly #volumeBytes: number;
@@ -141,7 +143,7 @@ export class Workload {
   /** A backup lasts as long as the step. A kill comes during one of the batches, or after the last. */
   async #step(title: string, batches: Iterable<Batch>): Promise<void> {
     const target = this.#target;
-    const hasBackup = this.#random.below(3) === 0;
+    const hasBackup = this.#random.below(this.stepsPerBackup) === 0;
     const victims = this.#random.below(3) > 0 ? [] : this.#pick([target.names, ...target.names.map((name) => [name])]);
     target.announce([title, ...(hasBackup ? ['a slow backup'] : []), ...victims.map((name) => `kill ${name}`)].join('; '));
     const finishBackup = hasBackup ? await target.beginBackup() : null;

@@ -1,5 +1,5 @@
 /** Real members as the target of the workload for full volumes. */
-import { statfsSync, statSync } from 'node:fs';
+import { readFileSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
@@ -14,6 +14,9 @@ import type { CallOutcome } from '../../support/resp-client.ts';
 
 /** A slow backup reads one piece of up to 64 KiB in this time, so that the member doesn't give it up as stalled. */
 const BACKUP_PAUSE_MS = 100;
+/** A member closes its connections within this time after it has decided to reopen its data. */
+const CLOSING_MS = 5000;
+const LOG_DELAY_MS = 200;
 
 export class Members implements Target {
   readonly names: readonly string[];
@@ -41,7 +44,9 @@ export class Members implements Target {
   async send(name: string, commands: readonly Command[]): Promise<readonly CallOutcome[]> {
     this.#checkRunning();
     try {
-      return await (await this.#clientOf(name)).pipeline(commands);
+      const outcomes = await (await this.#clientOf(name)).pipeline(commands);
+      if (outcomes.some(({ type }) => type === 'lost')) await sleep(LOG_DELAY_MS);
+      return outcomes;
     } catch (error) {
       return commands.map(() => ({ type: 'unsent', reason: String(error) }));
     }
@@ -55,6 +60,12 @@ export class Members implements Target {
     await this.sleep(downMs);
     await this.#cluster.start(member);
     this.#killed.delete(name);
+  }
+
+  hasReopened(name: string, sinceMs: number): boolean {
+    const log = readFileSync(join(this.#cluster.folder, `${name}.log`), 'utf8');
+    const [, time = ''] = [...log.matchAll(/"time":"([^"]+)".*"snapshot-reloading"/g)].at(-1) ?? [];
+    return Date.now() - Date.parse(time) <= this.nowMs - sinceMs + CLOSING_MS;
   }
 
   async beginBackup(): Promise<() => Promise<boolean>> {

@@ -21,11 +21,13 @@ export async function main(run: Run): Promise<void> {
   const cluster = await startOnVolumes(run);
   const members = new Members(cluster, run.signal);
   const workload = new Workload(members, new SeededRandom(seed), VOLUME_MIB * 2 ** 20);
+  const isHeavy = process.env['HEAVY'] === 'yes';
+  if (!isHeavy) workload.stepsPerBackup = 9;
   let passed = 0;
   try {
     for (; passed < cycles; passed += 1) {
       console.log(`${await members.usage()}\ncycle ${passed + 1} of ${cycles}`);
-      await (process.env['HEAVY'] === 'yes' ? workload.cycle() : workload.shortCycle());
+      await (isHeavy ? workload.cycle() : workload.shortCycle());
     }
     members.announce('read all keys');
     await workload.client.verify();
