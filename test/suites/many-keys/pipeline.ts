@@ -19,7 +19,7 @@ export function pipeline(port: number, exchanges: Iterator<Exchange, unknown>, o
       if (awaited.length === 0) socket.destroy();
     };
     socket.setTimeout(SILENCE_MS_MAX, () => socket.destroy());
-socket.on('error', () => undefined).on('close', () => resolve(awaited.length === 0));
+    socket.on('error', () => undefined).on('close', () => resolve(awaited.length === 0));
     socket.on('data', (text: string) => {
       received += text;
       for (; awaited[0] !== undefined && received.startsWith(awaited[0]); awaited.shift()) {
@@ -27,9 +27,11 @@ socket.on('error', () => undefined).on('close', () => resolve(awaited.length ===
         onAnswered?.();
       }
       const [expected = ''] = awaited;
-      if (expected.startsWith(received)) return sendMore();
-      reject(new Error(differenceOf(expected, received)));
-      socket.destroy();
+      if (expected.startsWith(received)) sendMore();
+      else {
+        reject(new Error(differenceOf(expected, received)));
+        socket.destroy();
+      }
     });
     sendMore();
   });
