@@ -31,7 +31,7 @@ const limits = z.strictObject({
   logMemoryBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the log that stay in memory'),
   keptLogBytesMax: wholeNumber(0).describe('bytes of the log that stay on disk for members that are behind'),
   writeBytesPerSecondMin: wholeNumber(1).describe(
-    'bytes of writes per second that a leader always accepts while a member catches up',
+    'bytes of writes per second that a leader with enough disk space accepts while a member catches up',
   ),
   trailingEntries: wholeNumber(0).describe('log entries kept after a snapshot'),
   trailingBytesMax: wholeNumber(0).describe('bytes of the log entries kept after a snapshot'),

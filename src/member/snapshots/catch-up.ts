@@ -2,7 +2,8 @@
  * Follows the members that are far behind, and limits writes so that they catch up (rule S17). During a snapshot, the writes must fit
  * into the log that is kept, and the pages that they replace onto the disk. Afterwards, the member must get the log faster than it grows.
  *
- * A slow or dead member can't stall writes: if it would need less than `writeBytesPerSecondMin`, they aren't limited at all.
+ * A slow or dead member can't stall writes: if it would need less than `writeBytesPerSecondMin`, they aren't limited at all. Only
+ * a nearly full volume lowers that rate, once a snapshot has failed. Otherwise the member would need a new one again and again.
  */
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { CatchUpProgress } from '../../api/node-status.ts';
@@ -65,6 +66,8 @@ export class CatchUp implements ReplicaComponent {
   readonly #parts: CatchUpParts;
   readonly #sizes: LogSizes;
   #laggards = new Map<MemberId, Laggard>();
+  /** The index of the first snapshot that each member has got since it was last up to date. */
+  readonly #firstSnapshots = new Map<MemberId, number>();
 
   constructor(parts: CatchUpParts) {
     this.#parts = parts;
@@ -91,6 +94,8 @@ export class CatchUp implements ReplicaComponent {
         network.send(member, 'control', { type: 'catch-up', progress: now?.progress ?? null });
     }
     this.#laggards = laggards;
+    for (const id of this.#firstSnapshots.keys())
+      if (!status.progress.some((each) => each.id === id && !each.caughtUp)) this.#firstSnapshots.delete(id);
     this.#limitWrites();
   }
 
@@ -119,10 +124,13 @@ export class CatchUp implements ReplicaComponent {
     const progress = { source: copy ? 'snapshot' : 'log', doneBytes, totalBytes: doneBytes + leftBytes, ...timeLeft } as const;
 
     const wasLimited = Number.isFinite(earlier?.bytesPerSecondMax);
+    const paceMin = this.#paceMinFor(id, snapshotIndex);
     const pace = copy
-      ? this.#paceDuringSnapshot(samples, copy.index, leftBytes)
+      ? this.#paceDuringSnapshot(samples, copy.index, leftBytes, paceMin)
       : this.#paceDuringLog(samples, leftBytes, wasLimited);
-    const isLimited = written > (wasLimited ? pace / 2 : pace) && pace >= this.#parts.limits.writeBytesPerSecondMin;
+    // A single second of unlimited writes could fill a short log.
+    const isLogShort = paceMin < this.#parts.limits.writeBytesPerSecondMin;
+    const isLimited = (isLogShort || written > (wasLimited ? pace / 2 : pace)) && pace >= paceMin;
     return { snapshotIndex, startOffset, samples, progress, bytesPerSecondMax: isLimited ? Math.round(pace) : Infinity };
   }
 
@@ -132,8 +140,19 @@ export class CatchUp implements ReplicaComponent {
     return PACE_SHARE * Math.max(keeper.bytesMax, limits.logMemoryBytesMax);
   }
 
-  #paceDuringSnapshot(samples: readonly Sample[], index: number, leftBytes: number): number {
-    const { volume, limits } = this.#parts;
+  /** For a repeated snapshot, the rate falls with the room for the log. A member that would be too slow on any volume still misses it. */
+  #paceMinFor(id: MemberId, snapshotIndex: number | null): number {
+    const { keeper, limits } = this.#parts;
+    if (snapshotIndex !== null && !this.#firstSnapshots.has(id)) this.#firstSnapshots.set(id, snapshotIndex);
+    if (snapshotIndex === null || snapshotIndex === this.#firstSnapshots.get(id)) return limits.writeBytesPerSecondMin;
+    const wantedLogBytes = PACE_SHARE * Math.max(keeper.wantedBytesMax, limits.logMemoryBytesMax);
+    return (limits.writeBytesPerSecondMin * this.#usableLogBytes) / wantedLogBytes;
+  }
+
+  #paceDuringSnapshot(samples: readonly Sample[], index: number, leftBytes: number, paceMin: number): number {
+    const { volume } = this.#parts;
+    // The member's speed isn't known yet.
+    if (samples.length === 1) return paceMin;
     const seconds = INSTALL_SECONDS + leftBytes / perSecond(samples, 'offset');
     const forLog = (this.#usableLogBytes - this.#sizes.bytesAfter(index)) / seconds;
     // A short write can replace a whole page. That slows down as fewer old pages are left, so this estimate is never a reason to give up.
@@ -141,7 +160,7 @@ export class CatchUp implements ReplicaComponent {
     const roomBytes = volume.growthBytes + volume.reserveBytes / 2 - volume.copiesBytes;
     const forPages = pagesPerByte > 0 ? (PACE_SHARE * roomBytes) / pagesPerByte / seconds : Infinity;
     const fitsTwice = roomBytes > (samples.at(-1)?.pageBytes ?? 0);
-    return Math.min(forLog, fitsTwice ? Infinity : Math.max(forPages, limits.writeBytesPerSecondMin));
+    return Math.min(forLog, fitsTwice ? Infinity : Math.max(forPages, paceMin));
   }
 
   /** A short burst of writes is no reason to limit them. */

@@ -37,9 +37,14 @@ export class LogKeeper {
   }
 
   get bytesMax(): number {
-    const { limits, replica } = this.#parts;
+    return Math.min(this.wantedBytesMax, this.#roomBytes);
+  }
+
+  /** What it would keep if the volume had enough free space. */
+  get wantedBytesMax(): number {
+    const { limits, replica, volume } = this.#parts;
     const worthwhileBytes = Math.max(WORTHWHILE_SEGMENTS * limits.segmentBytes, 2 * replica.state.dataBytes);
-    return Math.min(limits.keptLogBytesMax, worthwhileBytes, this.#roomBytes);
+    return Math.min(limits.keptLogBytesMax, worthwhileBytes, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity));
   }
 
   /** The entries after this index are in memory or on disk. */
@@ -51,7 +56,7 @@ export class LogKeeper {
   get #roomBytes(): number {
     const { volume, kept } = this.#parts;
     const unneededBytes = volume.logRoomBytes + volume.appliedLogBytes + kept.bytes - volume.reserveBytes / 2;
-    return Math.max(0, Math.min(SHARE_OF_LOG_SPACE * unneededBytes, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity)));
+    return Math.max(0, SHARE_OF_LOG_SPACE * unneededBytes);
   }
 
   onTick(nowMs: number): void {

@@ -12,6 +12,7 @@ import type { GroupMember } from '../../support/node-group.ts';
 
 const KIB = 1024;
 const KEYS = 70;
+const VOLUME_BYTES = 16_384 * KIB;
 const VALUE = 'v'.repeat(4 * KIB);
 /** The snapshot takes over four seconds. */
 const LIMITS = {
@@ -44,8 +45,11 @@ class Writer {
   }
 }
 
-async function outrun(limits: { readonly writeBytesPerSecondMin: number }) {
-  const group = await NodeGroup.create(3, { ...LIMITS, ...limits });
+/** @param takenBytes what another program has written to each volume */
+async function outrun(limits: { readonly writeBytesPerSecondMin: number }, takenBytes = 0) {
+  const group = await NodeGroup.create(3, { ...LIMITS, ...limits }, () => ({ capacityBytes: VOLUME_BYTES }));
+  for (const { disk } of group.members)
+    void disk.open('other', { create: true }).then((file) => file.write(0, [Buffer.alloc(takenBytes)]));
   const leader = present(group.leader(), 'a leader');
   const behind = present(group.followers()[0], 'a follower');
   group.isolate(behind);
@@ -128,6 +132,17 @@ test('S17: writes are not slowed down if a member would need less than writeByte
   expect([limited, isCaughtUp()]).toEqual([false, false]);
   writer.stop();
   await group.until('it catches up once clients write less', isCaughtUp);
+});
+
+test('S17: on a nearly full volume, a second snapshot slows writes as far as it needs', async () => {
+  const { group, leader, behind, writer, isCaughtUp } = await outrun(
+    { writeBytesPerSecondMin: 40 * KIB },
+    VOLUME_BYTES - 2750 * KIB,
+  );
+  await group.until('it has caught up', isCaughtUp, 60_000);
+  expect(behind.logged.filter((event) => event === 'snapshot-received')).toHaveLength(2);
+  expect(await group.run(leader, 'SET', 'k0', VALUE)).toBe('OK');
+  writer.stop();
 });
 
 test.each([TICK_MS, 6 * TICK_MS])(
