@@ -38,6 +38,10 @@ tcl:
 sidekiq:
 	$(call debian,sidekiq,ruby-sidekiq)
 
+# `type` finds only programs, so a missing header asks for one that doesn't exist.
+slow-disks:
+	$(call debian,gcc /sbin/mkfs.ext4 /sbin/losetup $(if $(wildcard /usr/include/fuse3/fuse_lowlevel.h),,libfuse3-dev),gcc libc6-dev libfuse3-dev e2fsprogs mount)
+
 qemu:
 	$(call debian,qemu-system-x86_64 busybox /sbin/mkfs.ext4,qemu-system-x86 busybox e2fsprogs)
 

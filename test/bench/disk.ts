@@ -2,13 +2,12 @@
  * Compares Quorate with Kvrocks on four times as much data as a server has memory. Each server gets a control group with the same limit,
  * because the kernel would otherwise cache all files of Kvrocks.
  */
-import { execFileSync } from 'node:child_process';
 import { programOf } from '../support/newer-servers.ts';
 import { table } from '../support/report.ts';
 import { countOf } from '../support/runner.ts';
 import type { Run } from '../support/runner.ts';
 import type { Case } from './load/cases.ts';
-import { Kvrocks } from './load/kvrocks.ts';
+import { Kvrocks, versionOfKvrocks } from './load/kvrocks.ts';
 import { describeMachine } from './load/machine.ts';
 import { MemoryGroups } from './load/memory-groups.ts';
 import { preparePrograms } from './load/programs.ts';
@@ -21,6 +20,14 @@ const MEMORY_MIB = 512;
 const VALUE_BYTES = 1000;
 const HOT_KEYS = 20_000;
 const SECONDS = 4;
+/** Its buffers fit into the memory. */
+const KVROCKS = {
+  workers: '4',
+  'rocksdb.block_cache_size': '192',
+  'rocksdb.write_buffer_size': '32',
+  // All keys have the same value, which would compress to almost nothing.
+  'rocksdb.compression': 'no',
+};
 
 export async function main(run: Run): Promise<void> {
   const [dataMib, rounds] = [countOf('DATA_MIB', 4 * MEMORY_MIB, 32), countOf('ROUNDS', 5)];
@@ -28,7 +35,10 @@ export async function main(run: Run): Promise<void> {
   const groups = new MemoryGroups(MEMORY_MIB * MIB);
   run.defer(() => groups.remove());
   const [programs, kvrocks] = [await preparePrograms(run), programOf('kvrocks', 'kvrocks')];
-  const systems = [new Quorate(programs, 'Quorate', { dataBytesMax: 2 * dataMib * MIB }), new Kvrocks(programs, kvrocks)];
+  const systems = [
+    new Quorate(programs, 'Quorate', { limits: { dataBytesMax: 2 * dataMib * MIB } }),
+    new Kvrocks(programs, kvrocks, KVROCKS),
+  ];
   for (const system of systems) run.defer(() => system.stop());
   const common = { connections: 50, valueBytes: VALUE_BYTES };
   const cases: readonly Case[] = [
@@ -40,7 +50,7 @@ export async function main(run: Run): Promise<void> {
   ];
   run.report(describeMachine(programs));
   const facts = {
-    Kvrocks: /\d+\.\d+\.\d+/.exec(execFileSync(kvrocks, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown',
+    Kvrocks: versionOfKvrocks(kvrocks),
     Keys: keys,
     'Hot keys': HOT_KEYS,
     'Bytes of a value': VALUE_BYTES,

@@ -12,6 +12,11 @@ const JOBS: Readonly<Record<string, Job>> = {
     about: 'Quorate and Kvrocks with more data than memory; needs root: DATA_MIB=2048 ROUNDS=5',
     load: () => import('./disk.ts'),
   },
+  'slow-disk': {
+    about:
+      'Quorate, Valkey and Kvrocks on simulated disks with 3,000 IOPS; needs root: KEYS=1000000 CACHE_MIB=48 ROUNDS=2 ROUND_SECONDS=15',
+    load: () => import('./slow-disk.ts'),
+  },
   shards: {
     about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
     load: () => import('./shards.ts'),

@@ -13,7 +13,7 @@ export const CHART = 'docs/how-it-works/speed.svg';
 const CHART_TEXT = 'Operations per second of Quorate, Valkey and etcd';
 
 /** The other rows say what each system guarantees. */
-function casesOf(report: Report): readonly string[] {
+export function casesOf(report: Report): readonly string[] {
   return report.rows(RATES).flatMap((cells) => (cells(RATES).startsWith('*') ? [] : [cells(RATES)]));
 }
 

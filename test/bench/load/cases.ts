@@ -3,11 +3,13 @@ import { UsageError } from '../../support/runner.ts';
 
 export interface Case {
   readonly name: string;
-  readonly operation: 'set' | 'get' | 'mixed' | 'alternate';
+  readonly operation: 'set' | 'get' | 'mixed' | 'alternate' | 'new';
   readonly connections: number;
   /** Operations in flight on each connection. */
   readonly depth?: number;
   readonly valueBytes?: number;
+  /** Keys have random names, and each value is another JSON document of about 300 bytes. */
+  readonly hasSessions?: boolean;
   /** How many different values {key} has; `keysOf` by default. */
   readonly keys?: number | undefined;
   /** Operations per second; as many as possible if left out. */

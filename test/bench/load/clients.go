@@ -21,7 +21,13 @@ import (
 type Command struct {
 	Read bool
 	Key  string
+	// For SET. If it is nil, the client sends the same value every time.
+	Value   []byte
+	Expires bool
 }
+
+// Longer than any run.
+const ttlSeconds = "86400"
 
 // Client sends commands together and waits for all replies. `rejected` has an error for each command that the server rejected, and `err` is
 // any other failure.
@@ -65,6 +71,18 @@ func (client *respClient) append(name string, arguments ...[]byte) {
 	}
 }
 
+func (client *respClient) appendSet(command Command) {
+	value := command.Value
+	if value == nil {
+		value = client.value
+	}
+	if command.Expires {
+		client.append("SET", []byte(command.Key), value, []byte("EX"), []byte(ttlSeconds))
+	} else {
+		client.append("SET", []byte(command.Key), value)
+	}
+}
+
 func (client *respClient) Do(commands []Command) ([]error, error) {
 	for _, command := range commands {
 		if len(client.template) > 0 {
@@ -82,7 +100,7 @@ func (client *respClient) Do(commands []Command) ([]error, error) {
 		} else if command.Read {
 			client.append("GET", []byte(command.Key))
 		} else {
-			client.append("SET", []byte(command.Key), client.value)
+			client.appendSet(command)
 		}
 	}
 	if client.waitsForReplica && slices.ContainsFunc(commands, func(command Command) bool { return !command.Read }) {

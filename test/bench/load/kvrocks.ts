@@ -1,30 +1,25 @@
-/** A primary and two replicas of Kvrocks, which sync every write, with buffers that fit into 512 MiB. */
-import { mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** A primary and two replicas of Kvrocks, which sync every write. */
+import { execFileSync } from 'node:child_process';
 import { freePorts } from '../../support/ports.ts';
 import { eventually } from '../../support/system.ts';
 import { askValkey, Valkey } from './systems.ts';
 import type { Member, Programs } from './systems.ts';
 
-const SETTINGS = {
-  bind: '127.0.0.1',
-  'log-level': 'error',
-  workers: '4',
-  'rocksdb.write_options.sync': 'yes',
-  'rocksdb.block_cache_size': '192',
-  'rocksdb.write_buffer_size': '32',
-  // All keys have the same value, which would compress to almost nothing.
-  'rocksdb.compression': 'no',
-};
+const SETTINGS = { bind: '127.0.0.1', 'log-level': 'error', 'rocksdb.write_options.sync': 'yes' };
+
+export function versionOfKvrocks(program: string): string {
+  return /\d+\.\d+\.\d+/.exec(execFileSync(program, ['--version'], { encoding: 'utf8' }))?.[0] ?? 'unknown';
+}
 
 /** It replicates like Valkey, and reports that in the same way. */
 export class Kvrocks extends Valkey {
   override readonly name = 'Kvrocks';
   readonly #program: string;
+  readonly #settings: Readonly<Record<string, string>>;
 
-  constructor(programs: Programs, program: string) {
-    super(programs);
+  constructor(programs: Programs, program: string, settings: Readonly<Record<string, string>>, folders: readonly string[] = []) {
+    super(programs, { folders });
+    this.#settings = settings;
     this.#program = program;
   }
 
@@ -32,7 +27,7 @@ export class Kvrocks extends Valkey {
     const ports = await freePorts(3);
     const members = ports.map((port, index) => {
       const primary = index > 0 && { slaveof: `127.0.0.1 ${ports[0]}` };
-      const settings = { ...SETTINGS, port: String(port), dir: mkdtempSync(join(tmpdir(), 'kvrocks-')), ...primary };
+      const settings = { ...SETTINGS, ...this.#settings, port: String(port), dir: this.folderOf(index), ...primary };
       const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
       return { address: `127.0.0.1:${port}`, processId: this.run(this.#program, args) };
     });

@@ -19,7 +19,7 @@ export function describeMachine({ valkey, etcd }: Programs): string {
     'Time to sync 4 KiB to disk': `${digits(syncMs())} ms (median of ${SYNCS})`,
     System: `Linux ${release()}`,
     Valkey: version(valkey, /v=(\S+)/),
-    etcd: version(etcd, /etcd Version: (\S+)/),
+    ...(etcd !== '' && { etcd: version(etcd, /etcd Version: (\S+)/) }),
   };
   return table(['Machine', ''], Object.entries(facts));
 }

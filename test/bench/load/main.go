@@ -1,4 +1,4 @@
-// Generates the load for `make bench`. It can also back up etcd and slow down links.
+// Generates the load for `make bench`. It can also back up etcd, slow down links and measure a disk.
 package main
 
 import (
@@ -14,7 +14,7 @@ import (
 
 func main() {
 	if len(os.Args) < 2 {
-		fail(fmt.Errorf("usage: load run|backup|delay FLAGS"))
+		fail(fmt.Errorf("usage: load run|backup|delay|probe FLAGS"))
 	}
 	var options Options
 	flags := flag.NewFlagSet(os.Args[1], flag.ExitOnError)
@@ -23,10 +23,11 @@ func main() {
 	flags.StringVar(&options.Password, "password", "", "password for resp")
 	flags.IntVar(&options.Connections, "connections", 1, "connections")
 	flags.IntVar(&options.Depth, "depth", 1, "operations in flight on each connection")
-	flags.StringVar(&options.Operation, "operation", "set", "set, get, mixed (80% reads), alternate, or fill (set every key once)")
+	flags.StringVar(&options.Operation, "operation", "set", "set, get, mixed (80% reads), alternate, new (set new keys with a TTL), or fill (set every key once)")
 	flags.StringVar(&options.Command, "command", "", "another command for resp, such as 'LPUSH list {value}'; {key} is a random key")
 	flags.BoolVar(&options.WaitsForReplica, "wait-for-replica", false, "for resp: send WAITAOF 1 1 0 after the writes of each pipeline")
 	flags.IntVar(&options.ValueBytes, "value-bytes", 256, "size of a value")
+	flags.BoolVar(&options.HasSessions, "sessions", false, "for resp: keys have random names, and values are JSON of about 300 bytes")
 	flags.IntVar(&options.Keys, "keys", 10_000, "keys, chosen at random")
 	flags.Int64Var(&options.Seed, "seed", 0, "selects the sequence of keys")
 	flags.Float64Var(&options.Rate, "rate", 0, "operations per second; 0 is as many as possible")
@@ -35,6 +36,7 @@ func main() {
 	processes := flags.String("processes", "", "IDs of the server processes whose CPU time is measured, separated by commas")
 	links := flags.String("links", "", "for delay: LISTEN=TARGET addresses, separated by commas")
 	delay := flags.Duration("delay", 0, "for delay: in each direction")
+	file := flags.String("file", "", "for probe: a new file, which gets -depth operations of -value-bytes at once")
 	_ = flags.Parse(os.Args[2:])
 	options.Addresses = strings.Split(*addresses, ",")
 	if *processes != "" {
@@ -55,6 +57,10 @@ func main() {
 		fail(err)
 	case "delay":
 		fail(delayLinks(strings.Split(*links, ","), *delay))
+	case "probe":
+		perSecond, err := probeDisk(*file, options)
+		fail(err)
+		fmt.Println(perSecond)
 	default:
 		fail(fmt.Errorf("unknown command %q", os.Args[1]))
 	}

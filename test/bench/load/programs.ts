@@ -10,8 +10,8 @@ import type { Programs } from './systems.ts';
  * Installs Valkey, and compiles the load generator and etcd. VALKEY_SERVER and ETCD_SERVER name other programs to compare with, such as a
  * redis-server. Afterwards, all systems write below one folder, which is removed when the run ends.
  */
-export async function preparePrograms(run: Run): Promise<Programs> {
-  const [load = '', etcd = ''] = await run.prepare('test/bench/load/tools.sh');
+export async function preparePrograms(run: Run, { needsEtcd = true } = {}): Promise<Programs> {
+  const [load = '', etcd = ''] = await run.prepare('test/bench/load/tools.sh', needsEtcd ? [] : ['load']);
   const folder = mkdtempSync(join(tmpdir(), 'quorate-bench-'));
   process.env['TMPDIR'] = folder;
   run.defer(() => rmSync(folder, { recursive: true, force: true }));

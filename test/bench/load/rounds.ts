@@ -43,51 +43,68 @@ export function turns(round: number, systems: number): readonly number[] {
 
 /** Starts the systems once for each kind of link between members, and stops them again. */
 export async function measureAll(plan: Plan): Promise<readonly CaseResult[]> {
+  const results: CaseResult[] = [];
+  for (const linkMs of new Set(plan.cases.map((each) => each.linkMs ?? 0))) {
+    const group = { ...plan, cases: plan.cases.filter((each) => (each.linkMs ?? 0) === linkMs) };
+    await prepare(group, linkMs);
+    results.push(...(await measureStarted(group)));
+    await Promise.all(plan.systems.map((system) => system.stop()));
+  }
+  return plan.cases.flatMap((each) => results.filter((result) => result.case === each));
+}
+
+/** The systems must be running, and have the data that the cases read. */
+export async function measureStarted(plan: Plan): Promise<readonly CaseResult[]> {
   const results = plan.cases.map((each) => ({
     case: each,
     outcomes: plan.systems.map(({ name, guarantee }) => ({ system: name, guarantee, rounds: new Array<Measurement>() })),
   }));
-  const total = results.length * plan.rounds;
+  const [total, startedMs] = [results.length * plan.rounds, performance.now()];
   let done = 0;
-  let measuringMs = 0;
-  for (const linkMs of new Set(plan.cases.map((each) => each.linkMs ?? 0))) {
-    const group = results.filter((result) => (result.case.linkMs ?? 0) === linkMs);
-    await prepare(plan, linkMs, group);
-    for (let round = 0; round < plan.rounds; round += 1)
-      for (const result of group) {
-        const startedMs = performance.now();
-        for (const index of turns(round, plan.systems.length)) {
-          const measurement = await measure(plan, present(plan.systems[index], 'in range'), result.case, done + 1);
-          if (measurement) result.outcomes[index]?.rounds.push(measurement);
-        }
-        done += 1;
-        measuringMs += performance.now() - startedMs;
-        const rates = result.outcomes.map(({ system, rounds }) => `${system} ${digits(rate(rounds.slice(-1)).median)}`);
-        const minutesLeft = ((total - done) * measuringMs) / done / 60_000;
-        console.log(
-          `${done}/${total}  ${result.case.name}: ${rates.join(', ')} per second; ${minutesLeft.toFixed(1)} minutes left`,
-        );
+  for (let round = 0; round < plan.rounds; round += 1)
+    for (const result of results) {
+      for (const index of turns(round, plan.systems.length)) {
+        const measurement = await measure(plan, present(plan.systems[index], 'in range'), result.case, done + 1);
+        if (measurement) result.outcomes[index]?.rounds.push(measurement);
       }
-    await Promise.all(plan.systems.map((system) => system.stop()));
-  }
+      done += 1;
+      const rates = result.outcomes.map(({ system, rounds }) => `${system} ${digits(rate(rounds.slice(-1)).median)}`);
+      const minutesLeft = ((total - done) * (performance.now() - startedMs)) / done / 60_000;
+      console.log(
+        `${done}/${total}  ${result.case.name}: ${rates.join(', ')} per second; ${minutesLeft.toFixed(1)} minutes left`,
+      );
+    }
   return results;
 }
 
+/**
+ * Writes each session once, in a random order of the keys, warms the system up, and waits until it is idle.
+ * Returns the bytes of keys and values.
+ */
+export async function fillSessions(plan: Plan, system: System, keys: number): Promise<number> {
+  const [members, startedMs] = [await system.members(), performance.now()];
+  const fill = { name: 'fill', operation: 'fill', connections: 16, depth: 128, hasSessions: true, keys };
+  const { sessionBytes } = JSON.parse(await load(plan, system, fill, members.slice(0, 1))) as { readonly sessionBytes: number };
+  const warmUp = { name: 'warm-up', operation: 'mixed', connections: 50, hasSessions: true, keys };
+  await load({ ...plan, seconds: plan.seconds / 2 }, system, warmUp, usualMembers(system, members));
+  await caughtUp(system, members);
+  await idle(members);
+  console.log(`loaded ${system.name} in ${digits((performance.now() - startedMs) / 1000)} s`);
+  return sessionBytes;
+}
+
 /** Starts and fills the systems, and runs some load on each: a server that runs for months doesn't spend its time on compiling. */
-async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[]): Promise<void> {
+async function prepare(plan: Plan, linkMs: number): Promise<void> {
   console.log(
     `starting ${plan.systems.map(({ name }) => name).join(', ')}${linkMs > 0 ? ` with ${linkMs} ms between members` : ''}`,
   );
-  const sizes = new Set([
-    VALUE_BYTES,
-    ...group.map((result) => result.case as Case).flatMap(({ valueBytes }) => valueBytes ?? []),
-  ]);
+  const sizes = new Set([VALUE_BYTES, ...plan.cases.flatMap(({ valueBytes }) => valueBytes ?? [])]);
   for (const system of plan.systems) {
     plan.signal.throwIfAborted();
     await system.start(linkMs);
     for (const { processId } of await system.members()) plan.adopt?.(processId);
     for (const valueBytes of sizes) {
-      const read = group.map((result) => result.case as Case).filter((each) => each.valueBytes === valueBytes);
+      const read = plan.cases.filter((each) => each.valueBytes === valueBytes);
       const keys = Math.max(keysOf(valueBytes), ...read.flatMap((each) => each.keys ?? []));
       const connections = Math.max(1, Math.min(50, Math.floor(FILL_BYTES_IN_FLIGHT / valueBytes)));
       const fill = {
@@ -109,7 +126,7 @@ async function prepare(plan: Plan, linkMs: number, group: readonly CaseResult[])
         ),
       );
     }
-    for (const { preparation: command, keys } of system.protocol === 'resp' ? group.map((result) => result.case as Case) : []) {
+    for (const { preparation: command, keys } of system.protocol === 'resp' ? plan.cases : []) {
       if (command === undefined) continue;
       await load(
         plan,
@@ -215,6 +232,7 @@ async function load(
     connections: each.connections,
     depth: each.depth ?? 1,
     'value-bytes': valueBytes,
+    sessions: each.hasSessions === true,
     keys: each.keys ?? keysOf(valueBytes),
     seed: each.seed ?? 0,
     rate: each.rate ?? 0,
@@ -222,6 +240,7 @@ async function load(
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,
   };
   const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-  const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout: TIMEOUT_MS + flags.keys });
+  const timeout = TIMEOUT_MS + flags.keys + 2000 * plan.seconds;
+  const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout });
   return stdout;
 }

@@ -22,7 +22,7 @@ type Options struct {
 	Seed                                   int64
 	Rate                                   float64
 	WarmUp, Duration                       time.Duration
-	WaitsForReplica                        bool
+	WaitsForReplica, HasSessions           bool
 }
 
 type Result struct {
@@ -37,9 +37,15 @@ type Result struct {
 	// Of all operations that were in flight during the measurement, so that a long pause at its end counts too. Bucket i counts those that took
 	// between 1.02^i and 1.02^(i+1) µs.
 	Latencies []int `json:"latencies"`
+	// Of the keys and values that a fill with sessions has written.
+	SessionBytes int64 `json:"sessionBytes,omitempty"`
 }
 
-const buckets = 1_000
+const (
+	buckets      = 1_000
+	fillTriesMax = 100
+	fillPause    = 200 * time.Millisecond
+)
 
 type worker struct {
 	client    Client
@@ -67,7 +73,8 @@ func run(options Options) (*Result, error) {
 		return nil, err
 	}
 	if options.Operation == "fill" {
-		return &Result{}, fill(options, workers)
+		result := &Result{}
+		return result, fill(options, workers, &result.SessionBytes)
 	}
 	var waiting sync.WaitGroup
 	var pauses pauses
@@ -161,7 +168,7 @@ func (worker *worker) run(options Options, begin time.Time, phase float64, worke
 			return nil
 		}
 		for index := range worker.commands {
-			worker.commands[index] = Command{Read: worker.reads(options.Operation, batch+index), Key: options.key(worker.random.Intn(options.Keys))}
+			worker.commands[index] = options.command(worker.random.Intn(options.Keys), worker.reads(options.Operation, batch+index))
 		}
 		rejected, err := worker.client.Do(worker.commands)
 		if err != nil {
@@ -197,12 +204,28 @@ func (worker *worker) reads(operation string, index int) bool {
 	return false
 }
 
+func (options Options) command(number int, isRead bool) Command {
+	command := Command{Read: isRead, Expires: options.Operation == "new"}
+	if command.Expires {
+		// Not from the seed, which would repeat the keys if two systems share their servers.
+		number = options.Keys + rand.Intn(1<<62)
+	}
+	command.Key = options.key(number)
+	if options.HasSessions && !isRead {
+		command.Value = randomSession()
+	}
+	return command
+}
+
 // Values of different sizes have their own keys, so that a read always returns the size that its case names.
 func (options Options) key(number int) string {
+	if options.HasSessions {
+		return sessionKey(number)
+	}
 	return fmt.Sprintf("%d bytes:%08d", options.ValueBytes, number)
 }
 
-func fill(options Options, workers []*worker) error {
+func fill(options Options, workers []*worker, sessionBytes *int64) error {
 	var next atomic.Int64
 	errs := make(chan error, len(workers))
 	for _, each := range workers {
@@ -211,13 +234,22 @@ func fill(options Options, workers []*worker) error {
 				end := int(next.Add(int64(len(each.commands))))
 				var commands []Command
 				for number := end - len(each.commands); number < min(end, options.Keys); number++ {
-					commands = append(commands, Command{Key: options.key(number)})
+					command := options.command(number, false)
+					commands = append(commands, command)
+					if options.HasSessions {
+						atomic.AddInt64(sessionBytes, int64(len(command.Key)+len(command.Value)))
+					}
 				}
 				if len(commands) == 0 {
 					errs <- nil
 					return
 				}
 				rejected, err := each.client.Do(commands)
+				// Loading takes minutes, so an election must not end it.
+				for try := 1; options.HasSessions && err == nil && len(rejected) > 0 && try < fillTriesMax; try++ {
+					time.Sleep(fillPause)
+					rejected, err = each.client.Do(commands)
+				}
 				if err = errors.Join(append(rejected, err)...); err != nil {
 					errs <- err
 					return

@@ -1,7 +1,7 @@
 /** The systems that `make bench` compares, each on free ports of loopback with its data in the folder for temporary files. */
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -27,6 +27,7 @@ const ASYNCHRONOUS: Guarantee = { keepsWritesInFailover: false, hasLinearizableR
 export interface Programs {
   /** test/bench/load */
   readonly load: string;
+  /** Empty if the benchmark doesn't need it. */
   readonly etcd: string;
   readonly valkey: string;
   readonly quorate: string;
@@ -121,7 +122,9 @@ interface QuorateSettings {
   /** Between members. */
   readonly hasTls?: boolean;
   readonly readsUnderLease?: boolean;
-  readonly dataBytesMax?: number;
+  readonly limits?: Readonly<Record<string, number>>;
+  /** For the data of each member; temporary ones by default. */
+  readonly folders?: readonly string[];
 }
 
 export class Quorate extends LocalSystem implements System {
@@ -140,16 +143,18 @@ export class Quorate extends LocalSystem implements System {
   }
 
   async start(linkMs: number): Promise<void> {
-    const { protocol = 'Raft', hasTls = true, readsUnderLease, dataBytesMax } = this.#settings;
+    const { protocol = 'Raft', hasTls = true, readsUnderLease, limits, folders = [] } = this.#settings;
     this.#cluster = await LocalCluster.prepare({
       program: withProbe(this.programs.quorate),
       protocol,
       readsUnderLease,
       tls: hasTls ? newTlsFiles({ http: 'AcceptBoth' }) : undefined,
       memoryLimit: DEFAULT_MEMORY_LIMIT,
-      limits: { segmentBytes: 16 * 1024 * 1024, ...(dataBytesMax !== undefined && { dataBytesMax }) },
+      limits: { segmentBytes: 16 * 1024 * 1024, ...limits },
       link: (ports) => this.link(ports, linkMs),
     });
+    for (const [index, folder] of folders.entries())
+      symlinkSync(folder, present(this.#cluster.members[index], 'a member for each folder').folder);
     await this.#cluster.startAll();
     await this.#cluster.createCluster();
     await this.#cluster.leader();
@@ -203,6 +208,12 @@ export class Quorate extends LocalSystem implements System {
   }
 }
 
+interface ValkeySettings {
+  readonly waitsForReplica?: boolean;
+  /** For the data of each server; temporary ones by default. */
+  readonly folders?: readonly string[];
+}
+
 /** A primary and two replicas, which all sync every write. */
 export class Valkey extends LocalSystem implements System {
   readonly name: string;
@@ -210,10 +221,12 @@ export class Valkey extends LocalSystem implements System {
   readonly guarantee: Guarantee;
   readonly hasPrimary = true;
   readonly waitsForReplica: boolean;
+  readonly #folders: readonly string[];
   #members: readonly Member[] = [];
 
-  constructor(programs: Programs, { waitsForReplica = false } = {}) {
+  constructor(programs: Programs, { waitsForReplica = false, folders = [] }: ValkeySettings = {}) {
     super(programs);
+    this.#folders = folders;
     this.name = waitsForReplica ? 'Valkey with WAITAOF' : 'Valkey';
     // A read can still return a write that no replica has yet, or come from a primary that has been replaced.
     this.guarantee = { ...ASYNCHRONOUS, keepsWritesInFailover: waitsForReplica };
@@ -224,6 +237,10 @@ export class Valkey extends LocalSystem implements System {
     this.#members = await this.launch(linkMs);
   }
 
+  protected folderOf(index: number): string {
+    return this.#folders[index] ?? mkdtempSync(join(tmpdir(), 'server-'));
+  }
+
   /** Returns when the replicas follow the first one. */
   protected async launch(linkMs: number): Promise<readonly Member[]> {
     const ports = await freePorts(3);
@@ -232,7 +249,7 @@ export class Valkey extends LocalSystem implements System {
       const settings = {
         port: String(port),
         bind: '127.0.0.1',
-        dir: mkdtempSync(join(tmpdir(), 'valkey-')),
+        dir: this.folderOf(index),
         save: '',
         appendonly: 'yes',
         appendfsync: 'always',
@@ -277,6 +294,20 @@ export class Valkey extends LocalSystem implements System {
     // SCHEDULE: Valkey would otherwise reject it while it rewrites its log.
     const reply = await askValkey(present(this.#members[0], 'started'), 'BGSAVE', 'SCHEDULE');
     if (!reply.startsWith('Background saving')) throw new Error(`BGSAVE failed: ${reply}`);
+  }
+}
+
+/** The servers of another Valkey, with clients that send WAITAOF. This saves loading the data twice. */
+export class WaitingValkey extends Valkey {
+  readonly #owner: System;
+
+  constructor(programs: Programs, owner: System) {
+    super(programs, { waitsForReplica: true });
+    this.#owner = owner;
+  }
+
+  override members(): Promise<readonly Member[]> {
+    return this.#owner.members();
   }
 }
 

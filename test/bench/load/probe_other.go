@@ -1,0 +1,9 @@
+//go:build !linux
+
+package main
+
+import "errors"
+
+func probeDisk(string, Options) (float64, error) {
+	return 0, errors.New("the probe needs Linux")
+}
