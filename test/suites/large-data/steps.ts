@@ -4,7 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuMsOf, memoryMibOf } from '../../support/process-usage.ts';
 import { table } from '../../support/report.ts';
-import { MIB, SETTINGS_TEXT } from './data-set.ts';
+import { MIB } from './data-set.ts';
 import type { DataSet } from './data-set.ts';
 
 const SAMPLE_MS = 250;
@@ -46,14 +46,24 @@ export class Steps {
   }
 
   get report(): string {
-    const head = ['step', 'seconds', 'MiB written meanwhile', 'peak memory, MiB', 'CPU seconds of the busiest'];
-    return `${SETTINGS_TEXT}\n\n${table(head, this.#rows)}`;
+    const head = [
+      'step',
+      'seconds',
+      'MiB written meanwhile',
+      'writes meanwhile',
+      'longest gap in writes, ms',
+      'peak memory, MiB',
+      'CPU seconds of the busiest',
+    ];
+    return `${this.#data.description}, members of 512Mi.\n\n${table(head, this.#rows)}`;
   }
 
   async measure(name: string, act: () => Promise<void>): Promise<void> {
     const before = new Map((await this.#sample()).map(({ id, cpuMs }) => [id, cpuMs]));
     const [memory, cpu] = [new Map<string, number>(), new Map<string, number>()];
     const [startMs, startBytes, ending] = [performance.now(), this.#data.acknowledgedBytes, new AbortController()];
+    const startWrites = this.#data.acknowledgedWrites;
+    this.#data.takeGapMs();
     const watch = async (): Promise<void> => {
       while (!ending.signal.aborted) {
         await sleep(SAMPLE_MS);
@@ -66,6 +76,7 @@ export class Steps {
     const watching = watch();
     await act().finally(() => ending.abort());
     const seconds = (performance.now() - startMs) / 1000;
+    const [writes, gapMs] = [this.#data.acknowledgedWrites - startWrites, this.#data.takeGapMs()];
     await watching;
     this.peakMib = Math.max(this.peakMib, ...memory.values());
     const text = (figures: Map<string, number>, digits: number): string =>
@@ -74,6 +85,8 @@ export class Steps {
       name,
       seconds.toFixed(1),
       Math.round((this.#data.acknowledgedBytes - startBytes) / MIB),
+      writes,
+      writes === 0 ? '' : Math.round(gapMs),
       text(memory, 0),
       text(cpu, 1),
     ];
