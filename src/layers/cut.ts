@@ -1,4 +1,6 @@
-/** Gives up the unreadable keys of a table. A cut names orders, so it has the same effect on an intact copy with other layers. It blocks the thread. */
+/** Gives up the unreadable keys of a table. A cut names orders and keys, so it has the same effect on an intact copy with other layers. It blocks the thread. */
+import { crc32 } from 'node:zlib';
+import { KEY_HEAD_BYTES, SHORT_KEY_BYTES_MAX } from '../pages/leaf.ts';
 import type { BadPage, Gap } from '../pages/walk.ts';
 import { CheckedRanges, intervalOf } from './checked-sources.ts';
 import type { Place } from '../pages/place.ts';
@@ -20,24 +22,36 @@ import type { Interval } from './layer.ts';
 export interface Cut {
   /** In ascending order, and apart from each other. */
   readonly intervals: readonly Interval[];
-  /** The orders of the keys among them that are readable. */
-  readonly kept: ReadonlySet<number>;
+  /** The keys among them that are readable: for each order, their fingerprints. With a hash tag, two keys often have the same order. */
+  readonly kept: ReadonlyMap<number, readonly number[]>;
 }
 
-export function isLostIn({ intervals, kept }: Cut, order: number): boolean {
-  return !kept.has(order) && intervals.some(({ first, last }) => first <= order && order <= last);
+/** It covers only what a record holds of its key. */
+export function fingerprintOf(key: Buffer): number {
+  return crc32(key.length > SHORT_KEY_BYTES_MAX ? key.subarray(0, KEY_HEAD_BYTES) : key);
+}
+
+function fingerprintAt({ bytes, keyStart, payloadStart, hasLongKey }: Place): number {
+  return fingerprintOf(bytes.subarray(keyStart, hasLongKey ? keyStart + KEY_HEAD_BYTES : payloadStart));
+}
+
+export function isLostIn({ intervals, kept }: Cut, order: number, fingerprint: number): boolean {
+  return intervals.some(({ first, last }) => first <= order && order <= last) && kept.get(order)?.includes(fingerprint) !== true;
 }
 
 /** The cut for what can't be read now within these gaps. */
-export function findCut(table: Table, gaps: readonly Interval[]): Cut & { readonly kept: Set<number> } {
-  const [intervals, kept] = [new Array<{ first: number; last: number }>(), new Set<number>()];
+export function findCut(table: Table, gaps: readonly Interval[]): Cut & { readonly kept: Map<number, number[]> } {
+  const [intervals, kept] = [new Array<{ first: number; last: number }>(), new Map<number, number[]>()];
   for (const { first, last } of gaps.toSorted((left, right) => left.first - right.first)) {
     const before = intervals.at(-1);
     if (before && first <= before.last + 1) before.last = Math.max(before.last, last);
     else intervals.push({ first, last: Math.max(first, last) });
   }
   for (const { first, last } of intervals) {
-    const record = ({ order }: Place): boolean => order <= last && Boolean(kept.add(order));
+    const record = (place: Place): boolean => {
+      if (place.order <= last) kept.set(place.order, [...(kept.get(place.order) ?? []), fingerprintAt(place)]);
+      return place.order <= last;
+    };
     readAtOnce(table.pages, walkTable(table, { ...TREE_START, order: first }, { record, gap: () => undefined }));
   }
   return { intervals, kept };
@@ -81,8 +95,9 @@ function overlap(one: Interval, other: Interval): boolean {
 
 function cutTop({ top, pages }: Table, cut: Cut, interval: Interval, gaps: (BadPage & Interval)[]): void {
   const lost: Ranks[] = [];
-  const record = ({ order }: Place, rank: number): boolean => {
-    if (order <= interval.last && isLostIn(cut, order)) lost.push({ rank, count: 1 });
+  const record = (place: Place, rank: number): boolean => {
+    const { order } = place;
+    if (order <= interval.last && isLostIn(cut, order, fingerprintAt(place))) lost.push({ rank, count: 1 });
     return order <= interval.last;
   };
   const gap = (found: Gap): void => {
@@ -109,14 +124,15 @@ function cutLayers(table: Table, cut: Cut, unknown: readonly Interval[], gaps: (
     if ([...cut.intervals, ...unknown].some((interval) => overlap(interval, found))) affected.push(range);
   }
   removeRanks(directory.tree, [...unlisted, { rank, count: Infinity }]);
-  const isLost = (order: number): boolean =>
-    isLostIn(cut, order) || unknown.some(({ first, last }) => first <= order && order <= last);
+  const isLost = (place: Place): boolean =>
+    isLostIn(cut, place.order, fingerprintAt(place)) ||
+    unknown.some(({ first, last }) => first <= place.order && place.order <= last);
   for (const range of affected) {
     const places: Place[] = [];
     const sources = readAtOnce(pages, openLayers(pages, range.layers, 0, onGap));
     readAtOnce(
       pages,
-      walkMerged(sources, range.last, (place) => isLost(place.order) || places.push(place.copy()) > 0),
+      walkMerged(sources, range.last, (place) => isLost(place) || places.push(place.copy()) > 0),
     );
     directory.replace(range, range.layers.length, buildAtOnce(places, range), 0);
   }

@@ -334,6 +334,7 @@ export class RunningMember implements PeerHandler {
       leader: this.leader,
       damageKeeper: this.damageKeeper,
       holders: parts.memory.holders,
+      save: () => this.#taker.takeNew(),
       clock,
       log: parts.log,
     });

@@ -29,6 +29,8 @@ export interface GiveUpParts {
   readonly leader: Leader;
   readonly damageKeeper: DamageKeeper;
   readonly holders: Holders;
+  /** Writes a new checkpoint. */
+  readonly save: () => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -63,6 +65,8 @@ export class GiveUp {
     const losses = this.#refusal ?? (await this.#find());
     if ('ok' in losses) return losses;
     if (damaged.size > knownCount) return refuse('more-damage');
+    // An undone write leaves a key readable that the last checkpoint has only in a damaged page. A replay couldn't keep that key.
+    await this.#parts.save();
     for (let leftMs = READY_MS_MAX; !leader.isReady && leftMs > 0; leftMs -= TICK_MS) await this.#pause(TICK_MS);
     if (!leader.isReady) return refuse('busy');
     return new Promise((resolve) =>

@@ -10,7 +10,7 @@ import { orderOf } from '../deadlines.ts';
 import { Key } from '../key.ts';
 import type { Listing, Loss } from './loss.ts';
 import type { Table } from '../../layers/table.ts';
-import { findCut, isLostIn } from '../../layers/cut.ts';
+import { findCut, fingerprintOf, isLostIn } from '../../layers/cut.ts';
 import { walkRecords } from './walk.ts';
 import { INTEGER_BYTES } from '../../pages/record.ts';
 import { intervalOf } from '../../layers/checked-sources.ts';
@@ -26,13 +26,14 @@ export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' |
   const ofKeys = yield* gapsOf(records, () => undefined);
   const keys = findCut(records, ofKeys.map(intervalOf));
   const [ranges, listings, unlistedKeys] = [new Array<Gap[]>(), new Array<Listing>(), new Array<Buffer>()];
-  let nameBytes = keys.kept.size * INTEGER_BYTES;
+  let nameBytes = keys.kept.size * 2 * INTEGER_BYTES;
   const fits = (keyLength: number): boolean => (nameBytes += keyLength + NAME_OVERHEAD_BYTES) <= NAME_BYTES_MAX;
   for (const { tree } of [deadlines, fieldDeadlines]) {
     ranges.push(
       yield* gapsOf(tree, (place) => {
         const listing = { isOfFields: tree !== deadlines.tree, order: place.order, key: place.key(tree.pages) };
-        if (isLostIn(keys, new Key(listing.key, number).position) && fits(listing.key.length)) listings.push(listing);
+        if (isLostIn(keys, new Key(listing.key, number).position, fingerprintOf(listing.key)) && fits(listing.key.length))
+          listings.push(listing);
       }),
     );
   }

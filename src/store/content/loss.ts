@@ -46,7 +46,7 @@ export function recordLoss(recorder: ChangeRecorder, { database, keys, ranges, d
   recorder.record(CHANGE.giveUp, database);
   for (const ofTree of ranges) list(ofTree, ({ rank, count }) => [rank, count]);
   list(keys.intervals, ({ first, last }) => [first, last]);
-  list([...keys.kept], (order) => [order]);
+  list([...keys.kept], ([order, fingerprints]) => [order, fingerprints.length, ...fingerprints]);
   out.number(present(dataBytes, 'a loss is tried before it is recorded'));
   list(listings, ({ isOfFields, order, key }) => [Number(isOfFields), order, key]);
   list(unlistedKeys, (key) => [key]);
@@ -59,7 +59,7 @@ export function readLoss(database: number, reader: ChangeReader): Loss {
     ranges: Array.from({ length: 2 }, () => list(() => ({ rank: reader.number(), count: reader.number() }))),
     keys: {
       intervals: list(() => ({ first: reader.number(), last: reader.number() })),
-      kept: new Set(list(() => reader.number())),
+      kept: new Map(list(() => [reader.number(), list(() => reader.number())] as const)),
     },
     dataBytes: reader.number(),
     listings: list(() => ({ isOfFields: reader.number() === 1, order: reader.number(), key: reader.bytes() })),

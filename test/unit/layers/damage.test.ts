@@ -16,10 +16,16 @@ import { isBare } from '../../../src/pages/layout.ts';
 import { assert } from '../../../src/base/assert.ts';
 import { applyLoss } from '../../../src/store/content/loss.ts';
 import { openCheckpoint } from '../../../src/store/checkpoint.ts';
+import { positionOf } from '../../../src/store/key.ts';
 import { PageStore } from '../../../src/pages/page-store.ts';
 
 const KEYS = 2400;
-const nameOf = (key: number): string => `${key % 4 === 0 ? '{tag}' : ''}k${key}`;
+/** These two have the same position. The first is in the oldest layer, and the second in the top. */
+const TWINS = new Map([
+  [1, '{t}6918'],
+  [11, '{t}175939'],
+]);
+const nameOf = (key: number): string => TWINS.get(key) ?? `${key % 4 === 0 ? '{tag}' : ''}k${key}`;
 const readAll = (state: StateMachine): string[] =>
   Array.from({ length: KEYS }, (_, key) => String(new Driver(state).read(`GET ${nameOf(key)}`)));
 
@@ -101,4 +107,23 @@ test('a member with other damage fails to give up the keys, and gets no old valu
   const [expected, follower] = [readAll(leader), openWithout(top?.[0]?.number ?? 0)];
   expect(() => applyLoss(follower.offlineKeyspace, { ...loss, dataBytes: leader.dataBytes })).toThrow('damaged');
   expect(readAll(follower).filter((reply, key) => reply !== expected[key] && reply !== '(nil)')).toEqual([]);
+});
+
+test('a lost key is given up on all members, although another one at its position is kept', async () => {
+  const { intact, openWithout } = await layered(2 ** 20);
+  const [lost = '', kept = ''] = TWINS.values();
+  expect(positionOf(Buffer.from(lost))).toBe(positionOf(Buffer.from(kept)));
+  const read = (state: StateMachine): unknown[] => [lost, kept].map((key) => new Driver(state).read(`GET ${key}`));
+  const [, value] = read(intact);
+  const leader = [...reachableFrom(intact.pages, intact.tables[0]?.trees ?? [])]
+    .filter(({ stamp }) => isBare(stamp))
+    .map(({ number }) => openWithout(number))
+    .find((state) => String(read(state)[0]).includes('damaged') && read(state)[1] === value);
+  assert(leader !== undefined, 'a page has only the first key');
+  const loss = readAtOnce(leader.pages, findLoss(leader.offlineKeyspace.databaseAt(0)));
+  assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+  for (const state of [leader, restore(snapshotOf(intact), 2 ** 20, memoryPages(2 ** 24))]) {
+    applyLoss(state.offlineKeyspace, loss);
+    expect(read(state)).toEqual(['(nil)', value]);
+  }
 });
