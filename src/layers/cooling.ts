@@ -21,6 +21,8 @@ import { readEach, readPatiently } from '../pages/attempts.ts';
 import { assert } from '../base/assert.ts';
 import { ranksOfUnchanged, removeUnchanged } from './leaving.ts';
 
+/** A range is far too large at this multiple of its limit. */
+const OVERSIZE_FACTOR = 2;
 /** Installing this many takes about 10 ms. */
 export const VISITED_RECORDS_MAX = 4096;
 
@@ -31,6 +33,8 @@ export interface CoolingLimits {
   readonly roundBytesMax?: number;
   /** A merge reads at most this much from the disk. */
   readonly mergedBytesMax: number;
+  /** The same for a range that is far too large. It must split in time, because a merge has it all in memory. */
+  readonly splitBytesMax?: number;
   /** A range with a higher share of outdated records becomes one layer. */
   readonly deadShareMax: number;
   /** Which records leave the top. With `none`, they only do so in a range that is merged anyway. */
@@ -63,9 +67,9 @@ export class Cooling {
   readonly #standIns = new Set<Place>();
   readonly #keptOrders: number[] = [];
   #recordBytes = 0;
+  #markBytes = 0;
   /** How many of the newest layers it replaces. */
   #mergedCount: number;
-  #hiddenBytes = 0;
   #built: readonly NewLayer[] | null = null;
 
   /** Plans the step. It changes nothing, so it can run as an attempt. @throws PageDamagedError */
@@ -131,6 +135,7 @@ export class Cooling {
     if (record.isCopy) return;
     this.#records.push(cold);
     this.#recordBytes += bytesInBlock(cold);
+    if (cold.tag === DELETED) this.#markBytes += bytesInBlock(cold);
   }
 
   #keep(record: Place): void {
@@ -144,11 +149,13 @@ export class Cooling {
   /** Ranges grow at the same rate. The thresholds differ between layers, so that not all large merges come at the same time. */
   #chooseMerged(isWasteful: boolean): number {
     const { layers } = this.#range;
-    const { rangeBytesMax, mergedBytesMax } = this.#limits;
+    const { rangeBytesMax, mergedBytesMax, splitBytesMax = mergedBytesMax } = this.#limits;
     const spread = (layer: Layer | undefined): number => mix(layer?.id ?? 0, 0) / 2 ** 30;
     let [rawBytes, readBytes, count] = [this.#recordBytes, 0, 0];
-    const isTooLarge = rawBytes > 0 && rawBytes + rawBytesOf(layers) > rangeBytesMax * (1 - spread(layers.at(-1)) / 4);
-    const takesAll = (isWasteful || isTooLarge) && layers.reduce((sum, { data }) => sum + data.length, 0) <= mergedBytesMax;
+    const fill = rawBytes > 0 ? (rawBytes + rawBytesOf(layers)) / rangeBytesMax : 0;
+    const isTooLarge = fill > 1 - spread(layers.at(-1)) / 4;
+    const storedBytes = layers.reduce((sum, { data }) => sum + data.length, 0);
+    const takesAll = (isWasteful || isTooLarge) && storedBytes <= (fill > OVERSIZE_FACTOR ? splitBytesMax : mergedBytesMax);
     for (const layer of layers) {
       readBytes += layer.data.length;
       const isSmall = rawBytes > 0 && layer.rawBytes <= Math.max(BLOCK_BYTES, rawBytes * (0.5 + 1.5 * spread(layer)));
@@ -186,7 +193,6 @@ export class Cooling {
       partBytes: parts > 1 ? this.rawBytes / parts : Infinity,
       deflate,
     });
-    this.#hiddenBytes = merge.hiddenBytes;
     for (const { data } of merged) freeMemory(data);
     await this.#read(() => {
       if (!this.#rangeNow() || this.#leaving.length === 0) return;
@@ -230,28 +236,29 @@ export class Cooling {
   }
 
   /**
-   * Changes no content. It does nothing if the step is outdated, wasn't built, or has no room.
+   * Changes no content. It does nothing, and returns false, if the step is outdated, wasn't built, or has no room.
    * @param roomBytes what further pages may take now
    * @throws PageDamagedError, and the table is intact; PagesUnwritableError, and it is unusable
    */
-  install(roomBytes: () => number): void {
+  install(roomBytes: () => number): boolean {
     const [table, built, range] = [this.#table, this.#built, this.#rangeNow()];
-    if (!built || !range) return;
+    if (!built || !range) return false;
     assert(table.pages.journal === null, 'records do not cool within an entry');
     const { changes } = table.top;
     let ranks = ranksOfUnchanged(table, this.#leaving);
     // A key that was deleted meanwhile may have got no mark, because no layer had it yet.
     for (const key of this.#leaving.filter((_, at) => ranks[at] === null).map(tableKeyOf)) {
       if (table.locateInTop(key)) continue;
-      if (roomBytes() <= 0) return;
+      if (roomBytes() <= 0) return false;
       table.mark(key, 0);
     }
     if (table.top.changes !== changes) ranks = ranksOfUnchanged(table, this.#leaving);
     if (roomBytes() < built.reduce((sum, { head, data }) => sum + blobPageBytes(head.length) + blobPageBytes(data.length), 0))
-      return;
+      return false;
     if (built.length > 0 || this.#mergedCount > 0) {
       const isClean = this.#mergedCount === range.layers.length && !this.isPartial;
-      const freedBytes = isClean ? (this.#range.layers[0]?.deadBytes ?? 0) : this.#hiddenBytes;
+      // A mark in a layer is as outdated as the record below it, and stays when that is dropped.
+      const freedBytes = isClean ? (this.#range.layers[0]?.deadBytes ?? 0) : this.rawBytes - rawBytesOf(built) - this.#markBytes;
       table.onLayersChanged();
       table.directory.replace(range, this.#mergedCount, built, Math.max(0, (range.layers[0]?.deadBytes ?? 0) - freedBytes));
     }
@@ -262,6 +269,7 @@ export class Cooling {
     removeUnchanged(table, this.#leaving, ranks, roomBytes);
     table.pages.looseness.releasedBytes = releasedBytes;
     for (const order of this.#keptOrders) table.warmth.forget(order);
+    return true;
   }
 }
 

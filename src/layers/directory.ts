@@ -27,7 +27,7 @@ const SHORT_HEAD_BYTES_MAX = 1900;
 export interface StoredLayer extends Layer<Blob> {
   /** How many older layers its range has. */
   readonly depth: number;
-  /** Only for the newest layer: about how much of its range has been overwritten or deleted. */
+  /** Only for the newest layer: about how much of its range has been overwritten or deleted, or is a mark. */
   readonly deadBytes: number;
 }
 

@@ -85,14 +85,15 @@ export class Hand {
       }),
     );
     await this.#writing;
+    let leftBytes = 0;
     await whenSettled(() =>
       pages.cache.uncounted(() => {
-        for (const step of planned) unlessDamaged(undefined, () => step.install(roomBytes));
+        for (const step of planned) if (unlessDamaged(false, () => step.install(roomBytes))) leftBytes += step.warmBytes;
         pages.garbage.free(VISITED_RECORDS_MAX, false);
       }),
     );
     this.#writing = pages.store.background.writePassing();
-    return planned.reduce((sum, { warmBytes }) => sum + warmBytes, 0);
+    return leftBytes;
   }
 
   /** It ends before a step whose pages aren't cached. @param mayBlock applies to the first step */

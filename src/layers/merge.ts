@@ -1,6 +1,6 @@
 /** Merges sorted sources of records. Of several records for one key, that of the newest source counts. */
 import { blockFor, firstOrderOf, missingInBlock, offsetOf, readBlock } from './layer.ts';
-import { BLOCK_BYTES, bytesInBlock, showInBlock } from './block.ts';
+import { BLOCK_BYTES, showInBlock } from './block.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { BLOB_PAGE_BYTES, expectPart, touchBlob } from '../pages/blob.ts';
 import type { Interval, Layer } from './layer.ts';
@@ -115,8 +115,6 @@ export class ListSource implements Source {
 }
 
 export class Merge {
-  /** The size of the records that newer ones have hidden so far. */
-  hiddenBytes = 0;
   readonly #pages: Pages;
   readonly #sources: readonly Source[];
   readonly #last: number;
@@ -135,9 +133,7 @@ export class Merge {
       if (source.order > this.#last) continue;
       const comparison: number = best ? source.order - best.order || this.#keyOf(source).compare(this.#keyOf(best)) : -1;
       if (comparison < 0) best = source;
-      if (comparison !== 0) continue;
-      this.hiddenBytes += bytesInBlock(source.place());
-      source.advance();
+      else if (comparison === 0) source.advance();
     }
     this.#current = best;
     return best?.place() ?? null;

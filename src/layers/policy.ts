@@ -55,6 +55,7 @@ export function nextWork(totals: Hand['totals'], room: Room): CoolingLimits | 'c
     rangeBytesMax,
     roundBytesMax: Math.max(RANGE_BYTES_MIN, Math.min(rangeBytesMax, freeBytes)),
     mergedBytesMax: Math.min(freeBytes, room.isHeld ? RANGE_BYTES_MAX / 32 : Infinity),
+    splitBytesMax: freeBytes,
     deadShareMax: deadShare,
     cools: fill > OVERFULL_FACTOR ? 'all' : fill > 1 ? 'unused' : 'none',
   };

@@ -33,19 +33,41 @@ test('the top leaves room in the cache for the filters', () => {
 
 test('large merges wait while a copy keeps the merged layers', () => {
   expect(nextWork(TOTALS, ROOM)).toMatchObject({ mergedBytesMax: ROOM.freeBytes });
-  expect(nextWork(TOTALS, { ...ROOM, isHeld: true })).toMatchObject({ mergedBytesMax: MIB / 4 });
+  expect(nextWork(TOTALS, { ...ROOM, isHeld: true })).toMatchObject({ mergedBytesMax: MIB / 4, splitBytesMax: ROOM.freeBytes });
 });
 
-test('ranges split even if all keys have one hash tag', async () => {
+test.each([
+  ['all keys have one hash tag', LIMITS, 1],
+  ['a copy holds other merges back', { ...LIMITS, mergedBytesMax: 0, splitBytesMax: Infinity }, 2],
+])('ranges split even if %s', async (_, limits, factor) => {
   const driver = new Driver(stateAt(5, memoryPages(2 ** 24)));
   for (let key = 0; key < 1000; key += 1) {
     driver.line(`SET {tag}${key} ${'v'.repeat(900)}`);
-    if (key % 25 === 0) await coolAll(driver.state);
+    if (key % 25 === 0) await coolAll(driver.state, limits);
   }
-  const { tree } = driver.state.offlineKeyspace.databaseAt(0).records.directory;
-  const sizes = Array.from(placesFrom(tree, 0), (place) => layerAt(place, false).rawBytes);
-  expect(sizes.length).toBeGreaterThan(9);
-  expect(Math.max(...sizes)).toBeLessThan(LIMITS.rangeBytesMax);
+  const sizes = new Map<number, number>();
+  for (const place of placesFrom(driver.state.offlineKeyspace.databaseAt(0).records.directory.tree, 0))
+    sizes.set(place.order, (sizes.get(place.order) ?? 0) + layerAt(place, false).rawBytes);
+  expect(sizes.size).toBeGreaterThan(9 / factor);
+  expect(Math.max(...sizes.values())).toBeLessThan(factor * LIMITS.rangeBytesMax);
+});
+
+test('the marks of short-lived keys count as outdated until a merge has dropped them', async () => {
+  const driver = new Driver(stateAt(5, memoryPages(2 ** 24)));
+  const limits = { ...LIMITS, rangeBytesMax: 8 * MIB, deadShareMax: Infinity };
+  const { totals } = driver.state.offlineKeyspace.databaseAt(0).records.directory;
+  for (let key = 0; key < 1000; key += 1) driver.line(`SET k${key} ${'v'.repeat(900)}`);
+  await coolAll(driver.state, limits);
+  const { rawBytes } = totals;
+  for (let round = 0; round < 10; round += 1) {
+    const keys = Array.from({ length: 200 }, (_, key) => `seen:${round}:${key}`);
+    for (const command of [`MSET ${keys.join(' 1 ')} 1`, `DEL ${keys.join(' ')}`]) {
+      driver.line(command);
+      await coolAll(driver.state, limits);
+    }
+  }
+  expect(totals.rawBytes).toBeGreaterThan(rawBytes + 2000 * 'seen:0:0'.length);
+  expect(totals.deadBytes).toBe(totals.rawBytes - rawBytes);
 });
 
 test('the tree of a checkpoint from feature level 4 cools in place, with the same content', async () => {
