@@ -44,7 +44,7 @@ export class PageKeeper {
   #waitingSinceMs = 0;
   #willClean = false;
   #isCollecting = false;
-  #isCounting = false;
+  #isScanning = false;
   #reportedWriteError: string | null = null;
 
   constructor(parts: PageKeeperParts) {
@@ -97,7 +97,7 @@ export class PageKeeper {
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
     store.freeEnded();
-    if (!this.#isCounting && replica.state.isCountingEvictable) void this.#countEvictable(replica.state);
+    if (!this.#isScanning && replica.state.isScanningEvictable) void this.#scanEvictable(replica.state);
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
   }
 
@@ -117,18 +117,18 @@ export class PageKeeper {
     }
   }
 
-  async #countEvictable(state: StateMachine): Promise<void> {
+  async #scanEvictable(state: StateMachine): Promise<void> {
     const { store, clock, replica } = this.#parts;
-    const isDue = (): boolean => !replica.isStopped && replica.state === state && state.isCountingEvictable;
-    const count = (): void => {
-      if (isDue()) store.cache.uncounted(() => state.countEvictable(Math.ceil(store.cache.expectedCountMax / 2)));
+    const isDue = (): boolean => !replica.isStopped && replica.state === state && state.isScanningEvictable;
+    const scan = (): void => {
+      if (isDue()) store.cache.uncounted(() => state.scanEvictable(Math.ceil(store.cache.expectedCountMax / 2)));
     };
-    this.#isCounting = true;
+    this.#isScanning = true;
     while (isDue()) {
-      await readPatiently(store, count, true, 'upkeep');
+      await readPatiently(store, scan, true, 'upkeep');
       await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
-    this.#isCounting = false;
+    this.#isScanning = false;
   }
 
   async #collect({ garbage }: Pages): Promise<void> {

@@ -112,12 +112,21 @@ export class Drafts {
     return this.#committed === null;
   }
 
+  get evictor(): Pick<LeaderExecutor['evictor'], 'isSearching' | 'search'> {
+    return this.#executor.evictor;
+  }
+
   get lookups(): Readonly<LeaderExecutor['lookups']> {
     return this.#executor.lookups;
   }
 
   get isOpen(): boolean {
     return this.#open !== null;
+  }
+
+  /** Whether the open entry has recorded nothing yet. */
+  get isBlank(): boolean {
+    return this.#open?.commands === null && this.#recorder.out.length === 0;
   }
 
   /** The memory that the open entry and its inverse need. */
@@ -250,10 +259,10 @@ export class Drafts {
       keyspace.primarySite = withBranch(record, keyspace.link, term, keyspace.nowMs + (keyspace.hash.first >>> 0));
   }
 
-  /** False unless the payload ends the oldest draft. */
+  /** False unless the payload ends the oldest draft. The log may have copied it. */
   commit(index: number, payload: Uint8Array): boolean {
     const draft = this.#sealed[0];
-    if (draft?.lastPayload !== payload) return false;
+    if (!draft?.lastPayload || (draft.lastPayload !== payload && !draft.lastPayload.equals(payload))) return false;
     this.#sealed.shift();
     this.#keyspace.pages.commit(draft.undo.journal);
     draft.undo.clear();

@@ -309,7 +309,7 @@ export class LeaderExecutor extends Executor {
   readonly lookups = { found: 0, missed: 0 };
   protected readonly budget = new CommandBudget(this.keyspace, false);
   readonly #scans = new ReadView(this.keyspace, this.budget);
-  readonly #evictor = new Evictor(this.keyspace, this.budget);
+  readonly evictor = new Evictor(this.keyspace, this.budget);
   readonly #reserve = new WorkerReserve(this.keyspace, this.budget);
   protected override readonly allowance = new WakeAllowance();
   #memberBytesMax = 0;
@@ -333,7 +333,7 @@ export class LeaderExecutor extends Executor {
       );
     if (!hasTick || keyspace.expiry.isPaused) return;
     sweepNext(keyspace);
-    if (keyspace.eviction.isEnabled) this.#evictor.onTick();
+    if (keyspace.eviction.isEnabled) this.evictor.onTick();
   }
 
   #limitOf(settings: EvictionSettings): number {
@@ -362,7 +362,7 @@ export class LeaderExecutor extends Executor {
     if (!this.keyspace.eviction.isEnabled || operation.type === 'eviction') return super.run(operation, isWanted);
     // A chunk of a move that finds no room ends the attempt.
     const neededBytes = operation.type === 'shard' && operation.step.type === 'chunk' ? operation.payload.length : 0;
-    const reply = this.#evictor.around(() => super.run(operation, isWanted), neededBytes);
+    const reply = this.evictor.around(() => super.run(operation, isWanted), neededBytes);
     this.serveWaiters();
     return reply;
   }
@@ -375,14 +375,14 @@ export class LeaderExecutor extends Executor {
     if (isPatient) this.serveWaiters();
     this.beginOperation(false);
     const evicts = this.keyspace.eviction.isEnabled;
-    if (evicts) this.#evictor.begin();
+    if (evicts) this.evictor.begin();
     const hasRun = isPatient
       ? keyspace.attempt(() => writeDirectly(keyspace, call, out, budget))
       : writeDirectly(keyspace, call, out, budget);
     if (hasRun !== true) return false;
     this.serveWaiters();
     if (!evicts) return true;
-    this.#evictor.repay();
+    this.evictor.repay();
     this.serveWaiters();
     return true;
   }
@@ -390,7 +390,7 @@ export class LeaderExecutor extends Executor {
   /** Like `run`, for a script that takes long. Nothing else may use the keyspace until it has ended, or the entry is undone. */
   start(script: Command): PausedScript {
     this.beginOperation(false);
-    this.#evictor.begin();
+    this.evictor.begin();
     const savepoint = this.keyspace.savepoint();
     const started: PausableRun[] = [];
     this.budget.onPausableRun = (run) => started.push(run);
@@ -404,7 +404,7 @@ export class LeaderExecutor extends Executor {
       const result = started[0]?.resume();
       if (result === null) return null;
       const reply = this.#end(savepoint, result ? this.budget.endScript(result) : early);
-      if (this.keyspace.eviction.isEnabled) this.#evictor.repay();
+      if (this.keyspace.eviction.isEnabled) this.evictor.repay();
       this.serveWaiters();
       return reply;
     };
@@ -457,23 +457,33 @@ export class LeaderExecutor extends Executor {
   }
 
   protected runQueued(commands: QueuedCommands): Reply {
-    const { budget } = this;
     const savepoint = this.keyspace.savepoint();
-    budget.hasHeadroom ||= budget.hasRoom(0);
+    this.budget.hasHeadroom ||= this.budget.hasRoom(0);
     const replies: Reply[] = [];
+    let reply: Reply | undefined;
+    try {
+      this.#runEach(commands, replies);
+      reply = this.#end(savepoint, arrayReply(replies));
+    } finally {
+      // A streamed reply holds a fork.
+      if (reply?.type !== 'array') releaseReply(arrayReply(replies));
+    }
+    return reply.type === 'error' ? errorReply(`EXECABORT Transaction discarded because of: ${reply.message}`) : reply;
+  }
+
+  #runEach(commands: QueuedCommands, replies: Reply[]): void {
+    const { budget } = this;
     for (const command of commands) {
       if (command.action.type === 'read')
         for (const key of command.keys) this.lookups[this.keyspace.find(key) ? 'found' : 'missed'] += 1;
       this.keyspace.mayStream = command.action.type === 'read' && !command.definition.isScript;
       const reply = this.runCommand(command);
       this.keyspace.mayStream = false;
-      if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
-      if (replies.length < commands.length - 1) budget.checkChanges();
-      if (budget.stop) break;
       replies.push(reply);
+      if (reply.type === 'error' && LIMIT_ERRORS.has(reply)) budget.stop ??= reply;
+      if (replies.length < commands.length) budget.checkChanges();
+      if (budget.stop) return;
     }
-    const reply = this.#end(savepoint, arrayReply(replies));
-    return reply.type === 'error' ? errorReply(`EXECABORT Transaction discarded because of: ${reply.message}`) : reply;
   }
 
   #end(savepoint: Savepoint, reply: Reply): Reply {

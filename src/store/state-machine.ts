@@ -364,12 +364,14 @@ export class StateMachine {
     return this.#keyspace.evictableBytes;
   }
 
-  get isCountingEvictable(): boolean {
-    return this.#keyspace.isCountingEvictable;
+  /** Whether the keys that may be evicted are being counted, or searched for. */
+  get isScanningEvictable(): boolean {
+    return this.#keyspace.isCountingEvictable || this.drafts.evictor.isSearching;
   }
 
-  /** See `Database.countMatching`. */
-  countEvictable(count: number): void {
+  /** Looks at about this many more keys for each of these. It can run as an attempt. */
+  scanEvictable(count: number): void {
+    this.drafts.evictor.search(count);
     this.#keyspace.countEvictable(count);
   }
 

@@ -260,8 +260,9 @@ export class Leader implements ReplicaComponent {
 
   /** Null, without any effect, if it has missed pages. Its keys are looked up first, so that a cold one opens no entry. */
   #patiently<Value>({ attempts, cannotWait }: WaitingOperation, request: Operation | DirectCall, run: () => Value): Value | null {
-    const { readAhead } = this.#replica.state;
+    const { readAhead, drafts } = this.#replica.state;
     if (cannotWait || !readAhead.isNeeded) return run();
+    const wasOpen = drafts.isOpen;
     const result = readAhead.patiently((this.#cursor?.done ?? 0) === 0 ? attempts : undefined, () => {
       const hasKeys =
         request instanceof DirectCall ? !request.command.isWrite || readAhead.hasKeyOf(request) : readAhead.hasKeys(request);
@@ -269,6 +270,8 @@ export class Leader implements ReplicaComponent {
     });
     if (!(result instanceof Attempts)) return result;
     this.#cold = result;
+    // Otherwise all members would sync an entry for each attempt.
+    if (!wasOpen && drafts.isBlank) this.#undo(0);
     return null;
   }
 

@@ -63,7 +63,22 @@ export class Evictor {
   }
 
   repay(): void {
-    if (this.#keyspace.dataBytes > this.#allowedBytes) this.#isInDebt = !this.#evictUntil(this.#allowedBytes);
+    if (this.#keyspace.dataBytes > this.#allowedBytes) this.#isInDebt = !this.#evictUntil(this.#allowedBytes) && !this.#mayWait;
+  }
+
+  /** Ticks repay a small loan once the search has found victims. */
+  get #mayWait(): boolean {
+    return this.isSearching && this.#keyspace.dataBytes <= (1 + HEADROOM_SHARE) * this.#budget.dataBytesMax;
+  }
+
+  /** Whether it needs calls of `search` to find the few keys that may be evicted. */
+  get isSearching(): boolean {
+    return this.#victims?.settings === this.#keyspace.eviction && this.#victims.isSearching;
+  }
+
+  /** Looks at about this many more keys. It can run as an attempt. */
+  search(count: number): void {
+    if (this.isSearching) this.#victims?.search(count);
   }
 
   onTick(): void {

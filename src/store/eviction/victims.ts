@@ -3,6 +3,9 @@ import type { Database } from '../database.ts';
 import { Entry, entryBytes } from '../entry.ts';
 import { drawFrom, Key, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
+import { LAST_ORDER } from '../../layers/layer.ts';
+import type { Interval } from '../../layers/layer.ts';
+import { KeyList } from './key-list.ts';
 import type { Use } from './key-usage.ts';
 import type { EvictionSettings } from './settings.ts';
 import { unlessDamaged } from '../../pages/page-file.ts';
@@ -23,8 +26,11 @@ const COLD_SAMPLE_RECORDS = 2048;
 const COLD_SAMPLE_KEYS_MIN = 8;
 /** With fewer victims left, the next ones are chosen in the background. */
 const PREPARED_VICTIMS_MIN = 64;
-/** If at most this many keys may be evicted, they are kept in a list. Sampling would hardly find them among many others. */
-const LISTED_KEYS_MAX = 4096;
+/** A command looks at no more records than this for a sample. If that finds too few keys, a search lists them. */
+const SAMPLED_RECORDS_MAX = 4 * COLD_SAMPLE_RECORDS;
+/** With more keys than this, a member searches in the background. */
+const SEARCHED_AT_ONCE_MAX = 4 * SAMPLED_RECORDS_MAX;
+const SEARCH_STEP_RECORDS = 2048;
 /** A key that was never used after its creation ages this much faster, so that a scan doesn't push out the keys that are in use. */
 const UNUSED_AGEING = 4;
 
@@ -51,14 +57,23 @@ interface Sample {
   seen: number;
 }
 
+interface Run extends Sample {
+  /** Including those that can't be evicted at the moment. */
+  readonly keys: Key[];
+  /** The position of the next record; null if there is none. */
+  readonly end: number | null;
+}
+
 export class Victims {
   readonly settings: EvictionSettings;
   readonly #keyspace: Keyspace;
   readonly #score: Score;
   /** The worst one is last. */
   #chosen: Candidate[] = [];
-  /** All keys that may be evicted, and some that are gone; null if there are many. */
-  #listed: Map<string, Key> | null = null;
+  /** Null while sampling finds enough keys. */
+  #list: KeyList | null = null;
+  /** What the search has found since it last chose victims. */
+  #found: Sample = { candidates: [], seen: 0 };
   #draws = 0;
   #isPreparing = false;
 
@@ -68,11 +83,16 @@ export class Victims {
     this.#score = SCORES[this.settings.policy.split('-')[1] ?? ''] ?? (() => 0);
   }
 
-  /** Null if no key may be evicted. */
+  /** Its owner must then call `search` between commands. */
+  get isSearching(): boolean {
+    return this.#list?.next !== undefined;
+  }
+
+  /** Null if no key may be evicted, or if it `isSearching` for one. */
   next(): Key | null {
     const { expiry, pages } = this.#keyspace;
-    if (expiry.isSliced && !pages.isCached && !this.#listed && !this.#isPreparing && this.#chosen.length < PREPARED_VICTIMS_MIN)
-      void this.#prepare();
+    const isLow = this.#chosen.length < Math.min(PREPARED_VICTIMS_MIN, ((this.#list?.size ?? Infinity) * VICTIMS_SHARE) / 2);
+    if (expiry.isSliced && !pages.isCached && isLow && !this.#isPreparing && !this.isSearching) void this.#prepare();
     for (let chosen = this.#chosen.pop(); chosen; chosen = this.#chosen.pop()) {
       const now = this.#candidate(chosen.key);
       const isUnchanged = now?.revision === chosen.revision;
@@ -99,20 +119,49 @@ export class Victims {
     this.#isPreparing = true;
     // The current command has to end first.
     await Promise.resolve();
-    while (keyspace.pages.isOpen && !this.#isEnough(sample) && sample.seen < 2 * COLD_SAMPLE_RECORDS) {
+    const listed = this.#list?.keys;
+    if (listed) await this.#load(listed);
+    while (!listed && keyspace.pages.isOpen && !this.#isEnough(sample) && sample.seen < 2 * COLD_SAMPLE_RECORDS) {
       const draw = this.#draw(2 ** 32);
       await readPatiently(keyspace.pages.store, () => keyspace.pages.isOpen && this.#addRun(sample, draw), true);
     }
     const chosen = this.#isEnough(sample) ? this.#worstOf(sample) : [];
-    await keyspace.readAhead.load(() => chosen.forEach(({ key }) => keyspace.readAhead.has(() => readRemoved(keyspace, key))));
+    await this.#load(chosen.map(({ key }) => key));
     this.#chosen.unshift(...chosen);
     this.#isPreparing = false;
   }
 
+  async #load(keys: readonly Key[]): Promise<void> {
+    const keyspace = this.#keyspace;
+    await keyspace.readAhead.load(() => keys.forEach((key) => keyspace.readAhead.has(() => readRemoved(keyspace, key))));
+  }
+
+  /** One step of the search, which chooses victims as it finds keys. It can run as an attempt. */
+  search(recordsMax: number): void {
+    const [found, run] = [this.#found, this.#searchNext(recordsMax)];
+    found.candidates.push(...run.candidates);
+    found.seen += run.seen;
+    if (this.isSearching && (found.candidates.length < COLD_SAMPLE_KEYS_MIN || found.seen < COLD_SAMPLE_RECORDS)) return;
+    this.#chosen.unshift(...this.#worstOf(found));
+    this.#found = { candidates: [], seen: 0 };
+  }
+
+  #searchNext(recordsMax: number): Sample {
+    const list = this.#list;
+    if (!list?.next) return { candidates: [], seen: 0 };
+    const run = this.#collect(this.#keyspace.databaseAt(list.next.database), list.next, recordsMax, Infinity);
+    list.advanceTo(run.end);
+    for (const key of run.keys) this.#note(key);
+    return run;
+  }
+
   stored(key: Key, hasDeadline: boolean): void {
-    if (!this.#listed || !this.#covers(key, hasDeadline)) return;
-    this.#listed.set(nameOf(key), new Key(Buffer.from(key.bytes), key.database, key.position));
-    if (this.#listed.size > LISTED_KEYS_MAX) this.#listed = null;
+    if (this.#list && this.#covers(key, hasDeadline)) this.#note(key);
+  }
+
+  #note(key: Key): void {
+    this.#list?.add(key);
+    if (this.#list?.isFull) this.#list = null;
   }
 
   #covers(key: Key, hasDeadline: boolean): boolean {
@@ -129,9 +178,20 @@ export class Victims {
   }
 
   #sample(): Sample {
+    if (this.#list?.next) return { candidates: [], seen: 0 };
     const listed = this.#stillListed();
-    if (listed) return { candidates: listed.flatMap((key) => this.#candidate(key) ?? []), seen: 0 };
-    return this.#randomKeys() ?? this.#allKeys();
+    if (listed) return listed;
+    const total = this.#databases.reduce((sum, { records }) => sum + records.size, 0);
+    const sample: Sample = { candidates: [], seen: 0 };
+    while (!this.#isEnough(sample) && sample.seen < Math.min(SAMPLED_RECORDS_MAX, total / 4))
+      this.#addRun(sample, this.#draw(2 ** 32));
+    if (this.#isEnough(sample)) return sample;
+    const numbers = this.#databases.map(({ number }) => number);
+    this.#list = new KeyList(numbers, Math.floor((this.#draw(2 ** 32) / 2 ** 32) * LAST_ORDER));
+    if (this.#keyspace.expiry.isSliced && total > SEARCHED_AT_ONCE_MAX) return sample;
+    const all: Sample = { candidates: [], seen: 0 };
+    while (this.isSearching) all.candidates.push(...this.#searchNext(SEARCH_STEP_RECORDS).candidates);
+    return all;
   }
 
   get #databases(): readonly Database[] {
@@ -141,27 +201,20 @@ export class Victims {
   }
 
   /** Keys can also arrive without being stored, as with SWAPDB. Their size gives that away. */
-  #stillListed(): Key[] | null {
-    if (!this.#listed) return null;
+  #stillListed(): Sample | null {
+    const [list, candidates] = [this.#list, new Array<Candidate>()];
+    if (!list) return null;
     let bytes = 0;
-    for (const [name, key] of this.#listed) {
+    for (const key of list.keys) {
       const entry = unlessDamaged(undefined, () => this.#keyspace.held(key));
       const hasDeadline = entry?.deadlineMs !== null;
       if (entry && this.#covers(key, hasDeadline)) bytes += entryBytes(key.bytes.length, entry.length, hasDeadline);
-      else this.#listed.delete(name);
+      else list.delete(key);
+      const candidate = entry && this.#candidate(key, entry);
+      if (candidate) candidates.push(candidate);
     }
-    if (bytes < this.#keyspace.evictableBytes) this.#listed = null;
-    return this.#listed && [...this.#listed.values()];
-  }
-
-  /** Null if it would be cheaper to look at all keys. */
-  #randomKeys(): Sample | null {
-    const total = this.#databases.reduce((sum, { records }) => sum + records.size, 0);
-    for (const sample: Sample = { candidates: [], seen: 0 }; sample.seen < total / 4;) {
-      this.#addRun(sample, this.#draw(2 ** 32));
-      if (this.#isEnough(sample)) return sample;
-    }
-    return null;
+    if (bytes < this.#keyspace.evictableBytes) this.#list = null;
+    return this.#list && { candidates, seen: 0 };
   }
 
   #isEnough({ candidates, seen }: Sample): boolean {
@@ -184,7 +237,7 @@ export class Victims {
       database &&
       this.#collect(
         database,
-        position,
+        { first: position, last: LAST_ORDER },
         factor > 1 ? COLD_SAMPLE_RECORDS - (sample.seen % COLD_SAMPLE_RECORDS) : RUN_RECORDS_MAX,
         factor * RUN_KEYS,
       );
@@ -192,36 +245,24 @@ export class Victims {
     sample.seen += 1 + (run?.seen ?? RUN_RECORDS_MAX);
   }
 
-  #allKeys(): Sample {
-    const [keys, candidates] = [new Array<Key>(), new Array<Candidate>()];
-    for (const database of this.#databases)
-      candidates.push(...this.#collect(database, 0, Infinity, LISTED_KEYS_MAX, keys).candidates);
-    if (keys.length < LISTED_KEYS_MAX) this.#listed = new Map(keys.map((key) => [nameOf(key), key]));
-    return { candidates, seen: 0 };
-  }
-
-  /** Adds the matching keys from a position on to `keys`, until there are `keysMax`. */
-  #collect({ records, number }: Database, position: number, recordsMax: number, keysMax: number, keys: Key[] = []): Sample {
-    const sample: Sample = { candidates: [], seen: 0 };
-    for (const place of skippingDamage(position, (order) => placesIn(records, order))) {
-      if (keys.length >= keysMax || sample.seen++ >= recordsMax) break;
-      if (sample.seen % 16 === 1) this.#keyspace.pace.count(2);
+  /** The matching keys in an interval, until there are `keysMax`. */
+  #collect({ records, number }: Database, { first, last }: Interval, recordsMax: number, keysMax: number): Run {
+    const run: Run = { candidates: [], seen: 0, keys: [], end: null };
+    for (const place of skippingDamage(first, (order) => placesIn(records, order, last))) {
+      if ((run.keys.length >= keysMax || run.seen >= recordsMax) && place.order > first) return { ...run, end: place.order };
+      if (run.seen++ % 16 === 0) this.#keyspace.pace.count(2);
       const entry = new Entry(place, records.pages);
       const name = unlessDamaged(null, () => (this.settings.filter.matches(entry, entry.deadlineMs !== null) ? entry.key : null));
       if (!name) continue;
       const key = new Key(Buffer.from(name), number, entry.position);
       const candidate = this.#candidate(key, entry);
-      keys.push(key);
-      if (candidate) sample.candidates.push(candidate);
+      run.keys.push(key);
+      if (candidate) run.candidates.push(candidate);
     }
-    return sample;
+    return run;
   }
 
   #draw(count: number): number {
     return drawFrom(count, this.#keyspace.index, (this.#draws = (this.#draws + 1) | 0));
   }
-}
-
-function nameOf({ database, bytes }: Key): string {
-  return `${database} ${bytes.toString('latin1')}`;
 }

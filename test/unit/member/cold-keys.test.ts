@@ -249,3 +249,50 @@ test('the reads of a pipeline on a large collection wait for the disk together',
   await group.time.advance(1000);
   expect(client.take()).toEqual(new Array(12).fill(VALUE));
 });
+
+test('the attempts of a write add no entries to the log', async () => {
+  const { group, leader, run } = await withColdData(1, list);
+  evictAll(group, leader);
+  const { replica } = group.servingOf(leader);
+  const { lastIndex } = replica;
+  expect(await run(['LINSERT l BEFORE absent x'])).toEqual([':-1']);
+  expect(replica.lastIndex).toBe(lastIndex + 1);
+});
+
+test('S30: the abandoned attempts of a transaction leave no fork behind', async () => {
+  const { group, leader, run } = await withColdData(1, list);
+  await run([`SET long ${noiseOf(1, 100_000)}`]);
+  await group.time.advance(3000);
+  evictAll(group, leader);
+  const { pages } = group.servingOf(leader).replica.state;
+  const { pins } = pages.counts;
+  const client = await new MemberClient(group, leader).send('MULTI', 'GET long', 'LINDEX l 600', 'EXEC');
+  await group.until('it is answered', () => client.takeOutput().endsWith(`${VALUE}\r\n`));
+  await group.time.advance(1000);
+  expect(pages.counts.pins).toBe(pins);
+});
+
+test.each([
+  ['until its cache is filled', 2000, 10_000],
+  ['for at most 30 s', 600_000, 31_000],
+])('S21: after a start, a follower is not ready %s', async (_, readMs, readyMs) => {
+  const { group } = await withColdData(3, strings);
+  const follower = present(group.followers()[0], 'of three');
+  void group.servingOf(follower).takeSnapshot();
+  await group.time.advance(3000);
+  await group.stop(follower);
+  const openPages = follower.disk.openPages.bind(follower.disk);
+  follower.disk.openPages = async (path) => {
+    const file = await openPages(path);
+    const readLater = file.readLater.bind(file);
+    file.readLater = (...read) => {
+      file.readLater = readLater;
+      return new Promise((resolve) => group.time.schedule(readMs, () => resolve(readLater(...read))));
+    };
+    return file;
+  };
+  void group.start(follower);
+  await group.time.advance(1500);
+  expect(follower.node?.readiness()).toEqual({ ready: false, reason: 'filling its cache' });
+  await group.until('it is ready', () => follower.node?.readiness().ready === true, readyMs);
+});

@@ -158,6 +158,26 @@ describe('keys that may not be evicted', () => {
     expect(driver.state.work - work).toBeLessThan(5000);
     expect(driver.state.keys).toBeGreaterThan(50_000);
   });
+
+  test.each([3, 100])('a member searches for %i evictable keys between commands, and then repays its loan', (count) => {
+    const driver = cache({ policy: 'allkeys-lru', prefixes: ['cache:'] }, Infinity);
+    const { state } = driver;
+    for (let part = 0; part < 4; part += 1) driver.run('MSET', ...names(`job${part}-`, 50_000).flatMap((key) => [key, 'x']));
+    setAll(driver, names('cache:', count));
+    const scan = (): void => {
+      while (state.isScanningEvictable) state.scanEvictable(1000);
+    };
+    scan();
+    state.workInBackground();
+    driver.dataBytesMax = state.dataBytes;
+    const { work } = state;
+    expect(setAll(driver, ['cache:x', 'durable'])).toEqual(['+OK']);
+    expect(state.work - work).toBeLessThan(2000);
+    scan();
+    driver.apply({ type: 'tick' });
+    expect(state.dataBytes).toBeLessThanOrEqual(driver.dataBytesMax);
+    expect([existing(driver, names('cache:', count)), existing(driver, ['cache:x', 'durable'])]).toEqual([count - 2, 2]);
+  });
 });
 
 describe('a full cache', () => {

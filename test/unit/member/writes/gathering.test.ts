@@ -52,3 +52,20 @@ test.each([
   expect(replica.status.lastIndex).toBe(lastIndex + entries);
   expect(outcomes.map((outcome) => outcome()?.type)).toEqual(outcomes.map(() => 'replied'));
 });
+
+test('a leader recognizes its entries although its log has packed them before their commit', async () => {
+  const group = await NodeGroup.create(3);
+  const leader = present(group.leader(), 'elected');
+  const { replica } = group.servingOf(leader);
+  const { lastIndex } = replica;
+  group.passes = ({ to }) => to !== leader.name;
+  const outcomes = [];
+  for (let write = 0; write < 270; write += 1) {
+    outcomes.push(group.begin(leader, 'INCR', 'counter'));
+    await group.time.advance(1);
+  }
+  expect([replica.lastIndex - lastIndex, replica.status.commitIndex]).toEqual([270, lastIndex]);
+  group.passes = () => true;
+  await group.time.advance(1000);
+  expect([leader.fatal, await group.run(leader, 'GET', 'counter')]).toEqual([[], '270']);
+});
