@@ -1,9 +1,30 @@
-/** Compresses the blocks of layers in the thread pool. */
-import { deflateRaw } from 'node:zlib';
+/** Compresses the blocks of layers in the thread pool. A new stream for each block would cost almost as much as the compression. */
+import { constants, createDeflateRaw } from 'node:zlib';
+import type { DeflateRaw } from 'node:zlib';
 import type { Deflate } from '../layers/block.ts';
 import { DEFLATE_OPTIONS } from '../layers/block.ts';
 
+/** Each takes about 160 KiB. */
+const IDLE_STREAMS_MAX = 32;
+/** Each write is a whole block, and must not wait for a reader. */
+const STREAM_OPTIONS = { ...DEFLATE_OPTIONS, flush: constants.Z_FINISH, chunkSize: 32 * 1024, readableHighWaterMark: 2 ** 30 };
+
+const idle: DeflateRaw[] = [];
+
 export const deflateInPool: Deflate = (bytes) =>
   new Promise((resolve, reject) => {
-    deflateRaw(bytes, DEFLATE_OPTIONS, (error, deflated) => (error ? reject(error) : resolve(deflated)));
+    const stream = idle.pop() ?? createDeflateRaw(STREAM_OPTIONS);
+    stream.on('error', reject).write(bytes, (error) => {
+      if (error) return;
+      resolve(outputOf(stream));
+      stream.off('error', reject).reset();
+      if (idle.length < IDLE_STREAMS_MAX) idle.push(stream);
+      else stream.close();
+    });
   });
+
+function outputOf(stream: DeflateRaw): Buffer {
+  const pieces: Buffer[] = [];
+  for (let piece: unknown = stream.read(); Buffer.isBuffer(piece); piece = stream.read()) pieces.push(piece);
+  return pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
+}

@@ -98,7 +98,10 @@ export class Tidier {
 
   get #churnBytes(): number {
     const perSecond = (((this.#samples.at(-1) ?? 0) - (this.#samples[0] ?? 0)) * PAGE_BYTES) / SAMPLED_SECONDS;
-    return Math.min(this.#parts.account.liveBytes, CHURN_SECONDS * perSecond);
+    const { account, replica } = this.#parts;
+    // While a checkpoint is written, the previous one may hold as many pages as the data has, and this one those that were cached.
+    const mostBytes = account.liveBytes + Math.min(account.liveBytes, replica.state.pages.cache.bytesMax);
+    return Math.min(mostBytes, CHURN_SECONDS * perSecond);
   }
 
   get #wantedFileBytes(): number {
@@ -166,6 +169,8 @@ export class Tidier {
       const startedMs = clock.monotonicMs();
       await this.#readAhead(stepNow);
       const result = await leader.whenDrained(() => this.#step(stepNow()));
+      // Otherwise the next reads would have to evict the moved pages with the thread blocked.
+      await state.pages.store.background.writePassing();
       slackBytes += result?.slackBytes ?? 0;
       from = result?.next ?? null;
       if (!from) break;
