@@ -26,9 +26,10 @@ const PAUSE_FACTOR = 2;
 const SLACK_SHARE = 0.3;
 /** A pass reads nearly all pages, so it has to gain at least this share of them. */
 const GAIN_SHARE = 1 / 16;
-/** The file keeps room for the pages that clients replace in this time, at their rate in the last seconds. */
+/** The file keeps room for the pages that clients replace in this time, at their recent rate. */
 const CHURN_SECONDS = 120;
-const SAMPLED_SECONDS = 5;
+/** A page is only replaced once after each checkpoint. So steady writes soon seem to have ended, and then cause the next checkpoint. */
+const SAMPLED_SECONDS = 30;
 const LONG_SECONDS_MIN = 10;
 /** After a pass that has gained nothing, the pause before the next one doubles, up to this length. */
 const REST_MS_MIN = 1000;
