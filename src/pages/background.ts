@@ -17,8 +17,6 @@ const WRITING_PAGES_MAX = 256;
 /** Changed pages are written this far ahead of the search for victims. */
 const CLEANED_SHARE = 1 / 8;
 const CLEANED_FRAMES_MAX = 4096;
-/** A page that was used within this many steps will probably change again. */
-const RECENT_STEPS = 256;
 /** A command that needs more reads than this at once must not delay the others. */
 const SHORT_LOAD_RUNS_MAX = 4;
 
@@ -124,7 +122,7 @@ export class Background {
     if (this.#isCleaning) return;
     this.#isCleaning = true;
     const { frames } = cache;
-    const isOld = (frame: number): boolean => frames.usedAt(frame) < cache.step - RECENT_STEPS || cache.writeError !== null;
+    const isOld = (frame: number): boolean => frames.usedAt(frame) < cache.restedStep || cache.writeError !== null;
     while (this.isCleaningDue && !cache.isClosed) {
       const count = cache.writeError ? frames.count : this.#cleanedFrames;
       const ahead: number[] = [];

@@ -17,6 +17,12 @@ export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
 /** A victim is the best of this many frames. */
 const SAMPLE_FRAMES = 8;
+/** While at most this share of the frames has changed, none of them is a victim. A write is only worthwhile once a page has rested. */
+const SPARED_DIRTY_SHARE = 1 / 2;
+/** A page that was used within this many steps will probably change again. */
+const RECENT_STEPS = 256;
+/** The age of victims is an average of about this many. */
+const AVERAGED_VICTIMS = 64;
 /** A page is stale if it wasn't used for this many steps times the number of frames. */
 const STALE_STEPS_PER_FRAME = 16;
 /** The pages of scans, long values and blocks are evicted first, except for this many of the newest, or an eighth of a small cache. */
@@ -96,6 +102,7 @@ export class Cache {
   /** Whether the running attempt has missed a page. Its work may have caught that error. */
   isAbandoned = false;
   #missedAtStep = -Infinity;
+  #victimAgeSteps = 0;
   #isCounting = true;
   #framesMax: number;
   readonly #poisonsFrames: boolean;
@@ -125,6 +132,15 @@ export class Cache {
 
   get hasMissedRecently(): boolean {
     return this.step - this.#missedAtStep < RECENT_MISS_STEPS;
+  }
+
+  /** Changed pages that were last used before this step should be written, because eviction will want their frames. */
+  get restedStep(): number {
+    return this.step - Math.max(RECENT_STEPS, this.#sparesDirty ? 2 * this.#victimAgeSteps : 0);
+  }
+
+  get #sparesDirty(): boolean {
+    return this.dirtyFrames <= SPARED_DIRTY_SHARE * this.frames.count;
   }
 
   /** Whether it still has to shrink. */
@@ -404,9 +420,12 @@ export class Cache {
     }
     this.events.crowded();
     if (this.#evictPassing()) return;
-    for (let looked = 0; looked < frames.count + SAMPLE_FRAMES; looked += SAMPLE_FRAMES) {
-      const victim = this.#nextVictim();
-      if (victim !== NO_FRAME && this.#evict(victim)) return;
+    for (let looked = 0; looked < 2 * frames.count + SAMPLE_FRAMES; looked += SAMPLE_FRAMES) {
+      const victim = this.#nextVictim(this.writeError !== null || (this.#sparesDirty && looked < frames.count));
+      const ageSteps = this.step - frames.usedAt(victim);
+      if (victim === NO_FRAME || !this.#evict(victim)) continue;
+      this.#victimAgeSteps += (ageSteps - this.#victimAgeSteps) / AVERAGED_VICTIMS;
+      return;
     }
     if (frames.count >= this.#framesMax * (1 + OVERDRAFT_SHARE) + OVERDRAFT_FRAMES)
       throw new PagesUnwritableError(`failed to write pages: ${errorMessage(this.writeError)}`, { cause: this.writeError });
@@ -423,7 +442,7 @@ export class Cache {
   }
 
   /** Prefers a page that needs no write. */
-  #nextVictim(): number {
+  #nextVictim(skipsDirty: boolean): number {
     const { frames } = this;
     let victim = NO_FRAME;
     let least = Infinity;
@@ -432,7 +451,7 @@ export class Cache {
       const frame = (this.hand = this.hand + 1 < frames.count ? this.hand + 1 : 0);
       const usedAt = frames.usedAt(frame);
       const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
-      if (usedAt === this.step || (isDirty && this.writeError !== null)) continue;
+      if (usedAt === this.step || (isDirty && skipsDirty)) continue;
       // A changed page counts as half as old. Retired pages have to be written soon anyway, so only stale pages go before them.
       const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? staleStep : isDirty ? (usedAt + this.step) / 2 : usedAt;
       if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
