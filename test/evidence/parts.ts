@@ -16,6 +16,7 @@ export interface Part {
 export const PARTS: readonly Part[] = [
   { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
   { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true, runnerLacks: 'disk space' },
+  { name: 'slow-disk', kind: 'benchmark', command: 'bench NAME=slow-disk', needsRoot: true, runnerLacks: 'disk space' },
   {
     name: 'failover',
     kind: 'benchmark',
@@ -27,8 +28,14 @@ export const PARTS: readonly Part[] = [
   { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory KEYS=1000000 LOAD_SECONDS=5' },
   { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
   { name: 'restore', kind: 'benchmark', command: 'bench NAME=restore MIB=50 VALUE_BYTES=1000' },
-  { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=512' },
-  { name: 'large-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=5120', runnerLacks: 'disk space' },
+  { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=100', needsRoot: true },
+  {
+    name: 'large-copies',
+    kind: 'benchmark',
+    command: 'suite NAME=large-copies DATA_MIB=1000 ONLY=update,members,backup',
+    needsRoot: true,
+    runnerLacks: 'disk space',
+  },
   { name: 'standby', kind: 'benchmark', command: 'bench NAME=standby ROUNDS=3' },
   { name: 'operator', kind: 'benchmark', command: 'bench NAME=operator SIZES=1,30,100x1' },
   { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed,memory', needsRoot: true },

@@ -54,7 +54,7 @@ const JOBS: Readonly<Record<string, Job>> = {
   },
   'large-copies': {
     about:
-      'new members, a standby, a restore, an export and an import on local processes: DATA_MIB=512 ONLY=members,standby,backup,files',
+      'an update and copies on simulated disks; needs root: DATA_MIB=512 CACHE_MIB=32 ONLY=update,outage,members,standby,backup,files',
     load: () => import('./large-data/local.ts'),
   },
   'full-volumes': {

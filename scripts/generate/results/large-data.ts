@@ -4,33 +4,35 @@ import type { Published } from './published.ts';
 import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
 
-const GIB = 1024;
-const EXTRAPOLATED_MIB = 500 * GIB;
-/** Its time doesn't depend on the data. */
-const RETURN = 'a member returns';
+const GAP = 'longest gap in writes, ms';
 
-const mibOf = (report: Report): number => numberIn(report.match(/^(\d+) MiB in values/m)[0] ?? '');
+function sizeOf(report: Report): string {
+  return report.match(/^(\d+ MiB) in \d+ sessions/m)[0] ?? '';
+}
 
-/** Assumes the slower rate: that of the larger run, or that between the two. Each is its MiB and its seconds. */
-function extrapolated(small: readonly [number, number], large: readonly [number, number]): string {
-  const perMib = Math.max((large[1] - small[1]) / (large[0] - small[0]), large[1] / large[0]);
-  return `${((large[1] + perMib * (EXTRAPOLATED_MIB - large[0])) / 3600).toFixed(1)} h`;
+/** The larger run leaves out some steps. */
+function figuresOfStep(report: Report, step: string): readonly string[] {
+  const cells = report.rows('step').find((each) => each('step') === step);
+  return cells ? [`${cells('seconds')} s`, cells(GAP) && `${cells(GAP)} ms`, cells('peak memory, MiB')] : ['', '', ''];
 }
 
 function copies(small: Report, large: Report): string {
-  const [smallMib, largeMib] = [mibOf(small), mibOf(large)];
-  const rows = large.rows('step').map((cells) => {
-    const step = cells('step');
-    const both = [small.row('step', step), cells];
-    const [few = NaN, many = NaN] = both.map((each) => numberIn(each('seconds')));
-    return [
-      step.replace(/^./, (first) => first.toUpperCase()),
-      ...both.flatMap((each) => [`${each('seconds')} s`, each('peak memory, MiB')]),
-      step.startsWith(RETURN) ? '' : extrapolated([smallMib, few], [largeMib, many]),
-    ];
-  });
-  const head = [smallMib, largeMib].flatMap((mib) => [`${mib / GIB} GiB`, 'Peak memory, MiB']);
-  return table(['Step', ...head, `${EXTRAPOLATED_MIB / GIB} GiB, extrapolated`], rows);
+  const rows = small
+    .rows('step')
+    .map((cells) => [
+      cells('step').replace(/^./, (first) => first.toUpperCase()),
+      ...[small, large].flatMap((report) => figuresOfStep(report, cells('step'))),
+    ]);
+  const head = [small, large].flatMap((report) => [sizeOf(report), 'Longest gap', 'Peak memory, MiB']);
+  return `${table(['Step', ...head], rows)}\n\n${large.match(/^(Each member has a cache .*)/m)[0]}`;
+}
+
+export function copiesSummary(report: Report): string {
+  const [update, member, restore] = ['a rolling update', 'a new member', 'a restore'].map(
+    (step) => `${Math.round(numberIn(report.row('step', step)('seconds')))} s`,
+  );
+  const gap = report.row('step', 'a rolling update')(GAP);
+  return `On such disks, with ${sizeOf(report)} of sessions, a rolling update took ${update} and paused writes for at most ${gap} ms. A new member took ${member}, and a restore ${restore}.\n`;
 }
 
 export function copiesFigures(published: Published): string {

@@ -4,6 +4,7 @@ import { copiesFigures, etcdCapacity } from './large-data.ts';
 import type { Published } from './published.ts';
 import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
+import { slowDiskTables } from './slow-disk.ts';
 import { diskTable, protocolTable, speedTables } from './speed.ts';
 
 const EVENTS = {
@@ -142,6 +143,7 @@ export function performanceFigures(published: Published): Readonly<Record<string
   return {
     speed: published.section('speed', speedTables),
     disk: published.section('disk', diskTable),
+    'slow disk': published.section('slow-disk', slowDiskTables),
     failovers: published.section('failover', (report) => `${gaps(report)}\n${losses(report)}`),
     'hit ratio': published.section('hit-ratio', hitRatio),
     protocols: published.section('protocols', protocolTable),
