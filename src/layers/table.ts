@@ -266,6 +266,7 @@ export class Table {
     if (place && !place.isCopy) return place.tag !== DELETED;
     const cold = place ?? this.#locateCold(key.position, key.keyBytes, key.keyStart, key.keyEnd);
     if (!cold) return false;
+    this.warmth.coldChanges += 1;
     const bytes = bytesInBlock(cold) + (this.#pageBytesOf(cold) ?? 0);
     unlessDamaged(undefined, () => this.directory.addDead(key.position, bytes));
     return true;

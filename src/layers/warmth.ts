@@ -12,6 +12,8 @@ const warmths = new WeakMap<Pages, Warmth>();
 export class Warmth {
   /** Whether records that are found in layers may be copied into the top. That takes disk space, and never happens in a fork. */
   mayCopy = false;
+  /** The changes that have needed a record from the layers. Its user resets it. */
+  coldChanges = 0;
   /** For each hash of an order: the moment of its last use, and whether it was also used at an earlier one. */
   #uses = new Uint8Array(0);
   #moment = 1;

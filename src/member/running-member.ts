@@ -512,6 +512,14 @@ export class RunningMember implements PeerHandler {
     await this.#taker.take();
   }
 
+  /** Call this before a planned stop. Without a quorum, the checkpoint may never be committed, so it waits for at most `graceMs`. */
+  saveForRestart(graceMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.#parts.ports.clock.schedule(graceMs, resolve);
+      void this.#taker.takeIfWorthwhile().then(cancel).then(resolve);
+    });
+  }
+
   /** Takes a snapshot or checkpoint unless the newest one has this index. False if that fails. */
   saveThrough(index: number): Promise<boolean> {
     return this.#taker.saveThrough(index);

@@ -45,6 +45,7 @@ import { deflateInPool } from '../disk/node-deflate.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
+const SAVE_MS_MAX = 3000;
 
 export interface RunningNode {
   readonly node: StorageNode;
@@ -162,7 +163,9 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const stop = async (): Promise<void> => {
     log.info({ event: 'stopping' }, 'stopping');
     await node.prepareStop();
+    const saving = node.serving?.saveForRestart(SAVE_MS_MAX);
     if (config.stopDelayMs > 0) await new Promise<void>((resolve) => systemClock.schedule(config.stopDelayMs, resolve));
+    await saving;
     await Promise.all(interfaces.map(async (each) => each.close(CLIENT_DRAIN_MS_MAX)));
     users?.stop();
     await node.stop();

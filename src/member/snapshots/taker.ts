@@ -31,6 +31,9 @@ export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
 export const REPLAY_MS_MAX = 3000;
 /** With a checkpoint, whose cost doesn't depend on the data. */
 const CHECKPOINT_REPLAY_MS_MAX = 1500;
+/** A planned stop writes a checkpoint if that spares the next start this much, and if a cloud's disk takes its pages in two seconds. */
+const STOP_REPLAY_MS_MIN = 150;
+const STOP_PAGE_BYTES_MAX = 256 * 1024 * 1024;
 /** With more data, the limit for snapshots rises, so that they take a small part of the time. */
 const REPLAY_MS_PER_BYTE = 1000 / (16 * 1024 * 1024);
 
@@ -211,6 +214,13 @@ export class SnapshotTaker implements ReplicaComponent {
 
   async take(): Promise<void> {
     await (this.#running ??= this.#take().finally(() => (this.#running = null)));
+  }
+
+  /** For a planned stop, so that the next start replays little. */
+  async takeIfWorthwhile(): Promise<void> {
+    const { applyingMs, state } = this.#parts.replica;
+    const isQuick = this.#keepsCheckpoints && state.pages.cache.dirtyFrames * PAGE_BYTES <= STOP_PAGE_BYTES_MAX;
+    if (isQuick && this.mayRetry && applyingMs - this.#lastApplyingMs >= STOP_REPLAY_MS_MIN) await this.takeNew();
   }
 
   /** Takes a snapshot that starts now. One that is already running may be older than the data that it must replace. */

@@ -22,6 +22,12 @@ const COPYING_FILL_MAX = 1.7;
 const WRITE_BYTES_PER_SECOND_MIN = 256 * 1024;
 /** After whole laps that have gained nothing, for example because of damage. */
 const REST_MS = 2000;
+/**
+ * A replay has to cool again, and to read each cold key that was changed. That counts less than it takes, because checkpoints compete
+ * with it for the disk. With 3,000 operations a second, a replay then takes about ten seconds at most.
+ */
+const REPLAYED_COOLING_SHARE = 1 / 4;
+const REPLAYED_COLD_CHANGE_MS = 0.05;
 /** The notes on the use of records take one byte for this much of the cache. */
 const CACHE_BYTES_PER_USE = 128;
 const USE_SLOTS_MAX = 2 ** 24;
@@ -58,6 +64,8 @@ export class Cooler {
     this.writeBytesPerSecondMax = Infinity;
     if (state.featureLevel < LAYERS_LEVEL) return;
     const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
+    this.#parts.replica.applyingMs += REPLAYED_COLD_CHANGE_MS * warmth.coldChanges;
+    warmth.coldChanges = 0;
     const warmBytesMax = warmBytesMaxOf(totals, room);
     const fill = totals.warmBytes / warmBytesMax;
     if (warmBytesMax === Infinity) return;
@@ -149,8 +157,10 @@ export class Cooler {
         const bytes = work === 'count' ? 0 : await hand.round(work);
         if (bytes > 0 || hand.totals.deadBytes < totals.deadBytes) usefulLap = hand.laps;
         await new Promise<void>((resolve) => clock.schedule(0, resolve));
+        const ms = clock.monotonicMs() - startedMs;
+        this.#parts.replica.applyingMs += REPLAYED_COOLING_SHARE * ms;
         this.#recent.bytes = 0.9 * this.#recent.bytes + bytes;
-        this.#recent.ms = 0.9 * this.#recent.ms + Math.max(1, clock.monotonicMs() - startedMs);
+        this.#recent.ms = 0.9 * this.#recent.ms + Math.max(1, ms);
       }
     } catch (error) {
       if (!isPageError(error)) throw error;

@@ -296,3 +296,16 @@ test.each([
   expect(follower.node?.readiness()).toEqual({ ready: false, reason: 'filling its cache' });
   await group.until('it is ready', () => follower.node?.readiness().ready === true, readyMs);
 });
+
+test('changes of cold keys count towards the time of a replay, and reads do not', async () => {
+  const { group, leader, run } = await withColdData(1, strings);
+  await group.time.advance(3000);
+  const { replica } = group.servingOf(leader);
+  const msOf = async (commands: readonly string[]): Promise<number> => {
+    const { applyingMs } = replica;
+    await run(commands);
+    return replica.applyingMs - applyingMs;
+  };
+  expect(await msOf([`EXISTS ${some(20, (key) => `k${key}`).join(' ')}`])).toBeLessThan(0.25);
+  expect(await msOf([`DEL ${some(20, (key) => `k${key}`).join(' ')}`])).toBeGreaterThan(0.5);
+});

@@ -16,3 +16,16 @@ test('S31: the pages of the newest checkpoint stay as they are while later write
   await group.until('it leads', () => group.leader() !== null);
   for (const key of keys) expect(await group.run(member, 'GETRANGE', key, '-2', '-1')).toBe('ab');
 });
+
+test.each([
+  ['writes a checkpoint if the log would take long to replay', 80, 1],
+  ['writes no checkpoint for a short log', 1, 0],
+])('before a planned stop, a member %s', async (_, writes, checkpoints) => {
+  const group = await NodeGroup.create(1, { segmentBytes: 1024 * 1024, snapshotLogBytes: 2 ** 30 });
+  const leader = present(group.leader(), 'elected');
+  for (let write = 0; write < writes; write += 1) await group.run(leader, 'SET', 'k', 'v'.repeat(100_000));
+  const count = (): number => leader.logged.filter((event) => event === 'snapshot-taken').length;
+  const before = count();
+  await Promise.all([group.servingOf(leader).saveForRestart(3000), group.time.advance(500)]);
+  expect(count() - before).toBe(checkpoints);
+});
