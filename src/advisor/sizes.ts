@@ -16,6 +16,7 @@ const COPY_SHARE_OF_DISK = 0.5;
 const FILL_WANTED = 0.75;
 /** A new member, if the CPU is the limit (docs/how-it-works/performance.md#copies-of-large-data). */
 const COPIED_BYTES_PER_MS = 62_000;
+const COPIED_KEYS_PER_MS = 115;
 /** A copy reads layers in pieces of about this size. */
 const LAYER_READ_BYTES = 64 * 1024;
 /** As in layers/policy.ts: once the pages take the first share of the volume, hot keys only get the second one. */
@@ -76,6 +77,7 @@ export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workl
   // Leaves are scattered over the file, and the pages of a value follow each other.
   const coldShare = Math.max(0, 1 - cacheBytesOf(memoryBytes) / PAGE_BYTES / pages);
   const copyReads = coldShare * (isLayered ? footprint.pageBytes / LAYER_READ_BYTES : layout.leaves + 2 * layout.keys);
+  const copyCpuMs = bytes / COPIED_BYTES_PER_MS + layout.keys / COPIED_KEYS_PER_MS;
   return {
     memoryBytes,
     volumeBytes: Math.ceil(volumeBytes / GIB) * GIB,
@@ -85,6 +87,6 @@ export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workl
     missesPerRequest: footprint.missesPerRequest,
     iops: Math.ceil(iopsWith(memoryBytes)),
     isDiskTooSlow: !isEnough(memoryBytes),
-    copyMs: Math.ceil(Math.max(bytes / COPIED_BYTES_PER_MS, (1000 * copyReads) / (COPY_SHARE_OF_DISK * diskIops))),
+    copyMs: Math.ceil(Math.max(copyCpuMs, (1000 * copyReads) / (COPY_SHARE_OF_DISK * diskIops))),
   };
 }
