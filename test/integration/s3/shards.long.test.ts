@@ -69,9 +69,10 @@ afterAll(() => cluster.stop());
 test('objects spread over all shards, and each is stored in only one', async () => {
   // Uploads avoid a shard that answers slowly, as it can on a busy machine if they all open their connections at once.
   for (let first = 0; first < 45; first += 3) await Promise.all([0, 1, 2].map((at) => put(`small-${first + at}`)));
-  const chunks = [0, 1, 2].map((shard) => new Set(filesIn(shard).map((file) => basename(file))).size);
-  expect(Math.min(...chunks)).toBeGreaterThan(0);
-  expect(chunks.reduce((sum, count) => sum + count)).toBe(45);
+  const chunks = (): number[] => [0, 1, 2].map((shard) => new Set(filesIn(shard).map((file) => basename(file))).size);
+  expect(Math.min(...chunks())).toBeGreaterThan(0);
+  await Promise.all(Array.from({ length: 45 }, (_, count) => put(`at-once-${count}`)));
+  expect(chunks().reduce((sum, count) => sum + count)).toBe(90);
   await expectAll();
   expect(new Set((await client.ask('GET /files')).all('StorageClass'))).toEqual(new Set(['STANDARD']));
 });
