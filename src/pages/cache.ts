@@ -17,8 +17,11 @@ export const CACHE_BYTES_MIN = 16 * PAGE_BYTES;
 
 /** A victim is the best of this many frames. */
 const SAMPLE_FRAMES = 8;
-/** While at most this share of the frames has changed, none of them is a victim. A write is only worthwhile once a page has rested. */
+/** While at most this share of the frames has changed, those stay until they are much older than other victims. */
 const SPARED_DIRTY_SHARE = 1 / 2;
+/** From this multiple of the victims' age on, such a page is written in the background. From the second one on, it may be a victim. */
+const RESTED_AGE_FACTOR = 2;
+const SPARED_AGE_FACTOR = 3;
 /** A page that was used within this many steps will probably change again. */
 const RECENT_STEPS = 256;
 /** The age of victims is an average of about this many. */
@@ -136,7 +139,7 @@ export class Cache {
 
   /** Changed pages that were last used before this step should be written, because eviction will want their frames. */
   get restedStep(): number {
-    return this.step - Math.max(RECENT_STEPS, this.#sparesDirty ? 2 * this.#victimAgeSteps : 0);
+    return this.step - Math.max(RECENT_STEPS, this.#sparesDirty ? RESTED_AGE_FACTOR * this.#victimAgeSteps : 0);
   }
 
   get #sparesDirty(): boolean {
@@ -421,7 +424,8 @@ export class Cache {
     this.events.crowded();
     if (this.#evictPassing()) return;
     for (let looked = 0; looked < 2 * frames.count + SAMPLE_FRAMES; looked += SAMPLE_FRAMES) {
-      const victim = this.#nextVictim(this.writeError !== null || (this.#sparesDirty && looked < frames.count));
+      const sparedSteps = this.#sparesDirty && looked < frames.count ? SPARED_AGE_FACTOR * this.#victimAgeSteps : 0;
+      const victim = this.#nextVictim(this.writeError ? Infinity : sparedSteps);
       const ageSteps = this.step - frames.usedAt(victim);
       if (victim === NO_FRAME || !this.#evict(victim)) continue;
       this.#victimAgeSteps += (ageSteps - this.#victimAgeSteps) / AVERAGED_VICTIMS;
@@ -441,8 +445,8 @@ export class Cache {
     return false;
   }
 
-  /** Prefers a page that needs no write. */
-  #nextVictim(skipsDirty: boolean): number {
+  /** Prefers a page that needs no write. @param sparedSteps changed pages that are younger stay */
+  #nextVictim(sparedSteps: number): number {
     const { frames } = this;
     let victim = NO_FRAME;
     let least = Infinity;
@@ -451,7 +455,7 @@ export class Cache {
       const frame = (this.hand = this.hand + 1 < frames.count ? this.hand + 1 : 0);
       const usedAt = frames.usedAt(frame);
       const isDirty = (frames.flagsOf(frame) & DIRTY) !== 0;
-      if (usedAt === this.step || (isDirty && skipsDirty)) continue;
+      if (usedAt === this.step || (isDirty && this.step - usedAt < sparedSteps)) continue;
       // A changed page counts as half as old. Retired pages have to be written soon anyway, so only stale pages go before them.
       const worth = (frames.flagsOf(frame) & RETIRED) !== 0 ? staleStep : isDirty ? (usedAt + this.step) / 2 : usedAt;
       if (worth >= least || this.writing.has(frames.numberOf(frame))) continue;
