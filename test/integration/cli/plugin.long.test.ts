@@ -499,7 +499,7 @@ test('the Role in docs/reference/kubectl-plugin.md allows everything that the pl
   ];
   for (const words of others) await run(words.split(' '));
   const page = readFileSync('docs/reference/kubectl-plugin.md', 'utf8');
-  const { rules } = load(/^```yaml\n(.*?kind: Role\n.*?)```/ms.exec(page)?.[1] ?? '') as {
+  const { rules } = load(/^```yaml\n([^`]*?kind: Role\n.*?)```/ms.exec(page)?.[1] ?? '') as {
     rules: readonly Required<V1PolicyRule>[];
   };
   const granted = new Set(
