@@ -1,27 +1,31 @@
 /** Compresses the blocks of layers in the thread pool. A new stream for each block would cost almost as much as the compression. */
 import { constants, createDeflateRaw } from 'node:zlib';
 import type { DeflateRaw } from 'node:zlib';
+import { Semaphore } from '../base/semaphore.ts';
 import type { Deflate } from '../layers/block.ts';
 import { DEFLATE_OPTIONS } from '../layers/block.ts';
 
-/** Each takes about 160 KiB. */
-const IDLE_STREAMS_MAX = 32;
+/** Each takes about 160 KiB, and stays for the next block. */
+const STREAMS_MAX = 16;
 /** Each write is a whole block, and must not wait for a reader. */
 const STREAM_OPTIONS = { ...DEFLATE_OPTIONS, flush: constants.Z_FINISH, chunkSize: 32 * 1024, readableHighWaterMark: 2 ** 30 };
 
 const idle: DeflateRaw[] = [];
+const turns = new Semaphore(STREAMS_MAX);
 
 export const deflateInPool: Deflate = (bytes) =>
-  new Promise((resolve, reject) => {
-    const stream = idle.pop() ?? createDeflateRaw(STREAM_OPTIONS);
+  turns.run(() => deflateWith(idle.pop() ?? createDeflateRaw(STREAM_OPTIONS), bytes));
+
+function deflateWith(stream: DeflateRaw, bytes: Buffer): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
     stream.on('error', reject).write(bytes, (error) => {
       if (error) return;
       resolve(outputOf(stream));
       stream.off('error', reject).reset();
-      if (idle.length < IDLE_STREAMS_MAX) idle.push(stream);
-      else stream.close();
+      idle.push(stream);
     });
   });
+}
 
 function outputOf(stream: DeflateRaw): Buffer {
   const pieces: Buffer[] = [];

@@ -97,4 +97,4 @@ test('full volumes of 0.5.0 survive a rollback, convert under load, and then hol
   await volumes.fill(await cluster.leader(), (number) => valueOf(number + 1));
   expect(volumes.share).toBeGreaterThan(Math.max(0.5, 1.25 * shareBefore));
   for (const member of cluster.members) await volumes.expectAllKeys(member);
-}, 600_000);
+});
