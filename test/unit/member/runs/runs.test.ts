@@ -128,3 +128,16 @@ test.each([2, 3] as const)('the end of every kind of reply is found in RESP%i', 
   const ends = encoded.map((_, at) => Buffer.concat(encoded.slice(0, at + 1)).length);
   expect(ends.map((_, at) => endOfReplies(Buffer.concat(encoded), 0, at + 1))).toEqual(ends);
 });
+
+test('a follower forwards the reads of a run that arrives while an earlier write is open', async () => {
+  const { group, onFollower } = await start();
+  let forwarded = 0;
+  group.passes = ({ frame }) => {
+    if (frame.type === 'forward-request') forwarded += decodeForwardRequests(frame.bytes, CATALOG).requests.length;
+    return true;
+  };
+  onFollower.write('SET a new');
+  await group.time.advance(0);
+  await onFollower.send('GET a', 'GET a');
+  expect([onFollower.take(), forwarded]).toEqual([['+OK', 'new', 'new'], 2]);
+});
