@@ -431,9 +431,14 @@ export class Cache {
       this.#victimAgeSteps += (ageSteps - this.#victimAgeSteps) / AVERAGED_VICTIMS;
       return;
     }
-    if (frames.count >= this.#framesMax * (1 + OVERDRAFT_SHARE) + OVERDRAFT_FRAMES)
+    if (frames.count < this.#framesMax * (1 + OVERDRAFT_SHARE) + OVERDRAFT_FRAMES) {
+      frames.addArena();
+      return;
+    }
+    // The fault may have passed since the last write.
+    const victim = this.#nextVictim(0);
+    if (victim === NO_FRAME || !this.#evict(victim))
       throw new PagesUnwritableError(`failed to write pages: ${errorMessage(this.writeError)}`, { cause: this.writeError });
-    frames.addArena();
   }
 
   #evictPassing(): boolean {
