@@ -1,4 +1,4 @@
-/** The keys that may be evicted, if sampling hardly finds them among the others. A search goes once through all keys, from a random position on. */
+/** The keys that may be evicted, if sampling hardly finds them among the others. A search visits all keys once, starting at a random position. */
 import { LAST_ORDER } from '../../layers/layer.ts';
 import type { Interval } from '../../layers/layer.ts';
 import { Key } from '../key.ts';
