@@ -21,6 +21,8 @@ export interface Ran {
 
 export interface RunOptions extends Partial<Pick<CommandContext, 'env' | 'clock' | 'signal'>> {
   readonly input?: string;
+  /** To read it while the command runs. */
+  readonly stderr?: Collected;
 }
 
 /** Runs `quorate` with these arguments. */
@@ -39,9 +41,9 @@ export function runQuorateDev(words: readonly string[], options: RunOptions = {}
 export async function runProgram(
   create: (context: CommandContext) => CommandUnknownOpts,
   words: readonly string[],
-  { env = {}, input = '', ...more }: RunOptions = {},
+  { env = {}, input = '', stderr = new Collected(), ...more }: RunOptions = {},
 ): Promise<Ran> {
-  const [stdin, stdout, stderr] = [new PassThrough(), new Collected(), new Collected()];
+  const [stdin, stdout] = [new PassThrough(), new Collected()];
   stdin.end(input);
   const context = { env, stdin, stdout, stderr, ...more };
   const code = await runCommandLine(create(context), words, context);

@@ -1,7 +1,7 @@
 /** `quorate import` into real members with two shards. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
-import { runQuorate } from '../../support/command-line.ts';
+import { Collected, runQuorate } from '../../support/command-line.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { useShards } from '../../support/local-shards.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -109,11 +109,14 @@ test('each write is applied once if connections break in the middle of a batch',
 test('each write is applied once if the other shard is killed during the copy', async () => {
   const source = await startRedis();
   await source.run('EVAL for\tn=1,30000\tdo\tredis.call("RPUSH","list-"..n,n)end 0');
-  const running = runQuorate(['import', source.address, '--to', target.address, '--once', '--verify', '2000'], { env });
+  const stderr = new Collected();
+  const running = runQuorate(['import', source.address, '--to', target.address, '--once', '--verify', '2000'], { env, stderr });
   await eventually('the copy has begun', async () => Number(await target.run('DBSIZE')) > 100, 30_000);
   await cluster.kill(cluster.members[1]!);
+  // The member holds requests for a while, so the import might not notice a quick restart.
+  await eventually('a write has failed', () => stderr.text.includes('retrying'), 60_000);
   await cluster.start(cluster.members[1]!);
-  expect(await running).toMatchObject({ code: 0, err: expect.stringContaining('retrying') });
+  expect(await running).toMatchObject({ code: 0 });
   const lengths = await Promise.all(Array.from({ length: 30_000 }, (_, at) => target.run(`LLEN list-${at + 1}`)));
   expect([new Set(lengths), await target.run('DBSIZE')]).toEqual([new Set(['1']), '30000']);
 }, 240_000);
