@@ -265,6 +265,8 @@ const nodeStatus = z.object({
   damage: damageReport.optional(),
   /** Set while a damaged log is restored from other members; until then, the member does not vote (S11). */
   healing: printableText.nullable().optional(),
+  /** Set while a command has blocked the member with the disk for this long. The other fields are from before that (S18). */
+  blockedMs: z.int().min(0).optional(),
   /** It rejects the writes of clients, and all earlier ones have ended (S29). */
   isFrozen: z.boolean().optional(),
   /** Only while it is frozen, and absent up to 0.4.0. No write has a later time. */

@@ -4,6 +4,7 @@ export type Log = StructuredLog<LogEvent>;
 export type LogFields = EventFields<LogEvent>;
 
 export type LogEvent =
+  | 'blocked-by-disk'
   | 'chunk-damaged'
   | 'chunk-upkeep-failed'
   | 'client-disconnected'
@@ -59,6 +60,7 @@ export type LogEvent =
   | 'snapshot-not-received'
   | 'snapshot-received'
   | 'snapshot-taken'
+  | 'stand-in-failed'
   | 'state-differs'
   | 'stopped'
   | 'stopping'

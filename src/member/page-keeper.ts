@@ -77,9 +77,13 @@ export class PageKeeper {
   #onBlocking(isWaiting: boolean): void {
     const { clock, watchdog } = this.#parts;
     const nowMs = clock.monotonicMs();
-    if (isWaiting) this.#waitingSinceMs = nowMs;
-    else this.#waitedMs += nowMs - this.#waitingSinceMs;
-    watchdog.onWork(0);
+    if (isWaiting) {
+      this.#waitingSinceMs = nowMs;
+      watchdog.onWork(0);
+    } else {
+      this.#waitedMs += nowMs - this.#waitingSinceMs;
+      watchdog.onDiskAnswer(nowMs);
+    }
   }
 
   #cleanSoon(): void {

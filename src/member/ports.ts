@@ -25,6 +25,8 @@ export interface NodePorts {
   readonly announcedGeneration?: ((clusterId: ClusterId) => number) | undefined;
   /** Without it, blocks are compressed on the main thread, which keeps a simulation deterministic. */
   readonly deflate?: Deflate | undefined;
+  /** Called after each call to the disk that blocks the thread, with the time since the event loop last ran. It must not use pages. */
+  readonly whileBlocked?: ((blockedMs: number) => void) | undefined;
   /** See `CacheOptions`. */
   readonly poisonsFrames?: boolean;
   /** Opens the network for this member. @throws if it cannot be opened */

@@ -231,6 +231,7 @@ export class RunningMember implements PeerHandler {
     this.replica = new Replica({ ...opened, clock, limits, events: replicaEvents });
     const numbers = new RequestNumbers(parts.ports.random.split());
     this.watchdog = new Watchdog(this.replica, clock, limits.scriptMsMax, parts.memory);
+    this.watchdog.whileBlocked = parts.ports.whileBlocked;
     this.#adopt(opened.state);
     const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
     const checkpointer = new Checkpointer(replica);
@@ -576,6 +577,10 @@ export class RunningMember implements PeerHandler {
   onInboundClosed(id: MemberId): void {
     this.commands.forwarder.onUnreachable(id);
     this.#failedWaiters.onUnreachable(id);
+  }
+
+  onSignOfLife(id: MemberId): void {
+    this.watchdog.onSignOfLife(id);
   }
 
   onExited(id: MemberId): void {

@@ -11,7 +11,8 @@ import { errorMessage } from '../base/error-message.ts';
 import type { MemberId } from '../base/ids.ts';
 import { errorReply } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
-import { BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS } from './limits.ts';
+import { BLOCKED_MS_MAX, BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS, SIGN_OF_LIFE_MS } from './limits.ts';
+import type { NodePorts } from './ports.ts';
 import type { Replica } from './replica.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
@@ -33,6 +34,7 @@ const STOPPING = errorReply('LOADING this member is stopping; nothing was change
 
 export class Watchdog implements Supervisor {
   subscribersOf: Supervisor['subscribersOf'] = () => 0;
+  whileBlocked: NodePorts['whileBlocked'];
   readonly #replica: Replica;
   readonly #clock: Clock;
   readonly #scriptMsMax: number;
@@ -170,6 +172,13 @@ export class Watchdog implements Supervisor {
     if (ms >= BUSY_NOTICE_MS) this.onWork(ms);
   }
 
+  /** Call this after the thread has waited for the disk. */
+  onDiskAnswer(nowMs: number): void {
+    this.#noteWork(nowMs, 0);
+    const blockedMs = nowMs - (this.#busySinceMs ?? nowMs);
+    if (blockedMs <= BLOCKED_MS_MAX) this.whileBlocked?.(blockedMs);
+  }
+
   #noteWork(nowMs: number, expectedMs: number): void {
     if (this.#busySinceMs === null) {
       this.#busySinceMs = nowMs;
@@ -197,6 +206,10 @@ export class Watchdog implements Supervisor {
   onBusy(peer: MemberId, forMs: number): void {
     if (forMs === 0) this.#busyPeers.delete(peer);
     else this.#busyPeers.set(peer, this.#clock.monotonicMs() + Math.min(forMs, BUSY_MS_MAX));
+  }
+
+  onSignOfLife(peer: MemberId): void {
+    this.#busyPeers.set(peer, Math.max(this.#busyPeers.get(peer) ?? 0, this.#clock.monotonicMs() + SIGN_OF_LIFE_MS));
   }
 
   isBusy(peer: MemberId | undefined): boolean {

@@ -43,6 +43,7 @@ export const REDIS_METRICS: Metrics<ClientRegistry> = {
 export class RedisInterface implements Interface {
   readonly registry: ClientRegistry;
   readonly #node: StorageNode;
+  readonly #service: NodeService;
   readonly #server: ClientServer;
   readonly #copies: Copies;
   readonly #sentinel: { readonly server: SentinelServer; readonly address: Address } | null;
@@ -53,6 +54,7 @@ export class RedisInterface implements Interface {
     const { clock, random } = node.ports;
     const service = new NodeService(node, process.pid);
     this.#node = node;
+    this.#service = service;
     this.#passwords = config.clientPasswordFile ? clientPasswords(config.clientPasswordFile, clock) : () => null;
     this.#copies = new Copies(node, log, () => service.connectLocally());
     const views = new SentinelViews(node, addresses);
@@ -110,6 +112,12 @@ export class RedisInterface implements Interface {
     this.#copies.replicas.close();
     this.#sentinel?.server.close();
     await this.#server.close(drainMsMax);
+  }
+
+  /** Returns a function that answers INFO and PING with the facts of this moment (early-answers.ts). */
+  prepareEarlyAnswers(): () => void {
+    const facts = this.#service.facts();
+    return () => this.#server.answerEarly(facts);
   }
 
   describe(): Partial<NodeStatus> {

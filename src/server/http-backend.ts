@@ -139,6 +139,11 @@ export class NodeHttpBackend implements HttpBackend {
     const askedAtMs = clock.monotonicMs();
     const confirmed = confirm && admin ? await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmLeadership(), false) : false;
     if (confirmed) this.#confirmations.add(clock.monotonicMs() - askedAtMs);
+    return this.describe(confirmed);
+  }
+
+  describe(confirmed: boolean): NodeStatus {
+    const { node } = this.#parts;
     const interfaces = configuredInterfaces(node.config);
     return {
       ...describeNode(node, confirmed),

@@ -66,6 +66,7 @@ import { MalformedBytesError } from '../base/bytes.ts';
 import { freeMemory } from '../base/free-memory.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
+import { descriptorOf } from '../system/descriptor.ts';
 import { createHttpServer, trustedConnections } from '../system/http-server.ts';
 import { OpenConnections } from '../net/open-connections.ts';
 import type { TlsGate } from '../net/tls/gate.ts';
@@ -168,6 +169,11 @@ export class NodeHttpServer {
     });
     const address = this.#server.address();
     return typeof address === 'object' && address ? address.port : port;
+  }
+
+  /** Null unless it listens. */
+  get descriptor(): number | null {
+    return descriptorOf(this.#server);
   }
 
   async close(): Promise<void> {

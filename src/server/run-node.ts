@@ -31,6 +31,7 @@ import { MemoryMeter } from '../system/memory-meter.ts';
 import { processHeap } from '../system/garbage.ts';
 import { systemRandom } from '../system/random.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
+import { StandIn } from './stand-in.ts';
 import { UsersWatch } from './users-watch.ts';
 import { interfaceProblem } from './configured-interfaces.ts';
 import { CATALOG } from '../catalog.ts';
@@ -105,13 +106,16 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await lock.value.release();
     return refuse(`the data folder ${config.dataFolder} cannot be opened: ${opened.reason.file}: ${opened.reason.message}`);
   }
+  let standIn: StandIn | null = null;
+  let network: MemberNetwork | null = null;
   const ports: NodePorts = {
     disk,
     clock: systemClock,
     random: systemRandom,
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
     deflate: deflateInPool,
-    openNetwork: (handler) => openNetwork(parts, addresses, tls, handler),
+    whileBlocked: (blockedMs) => standIn?.whileBlocked(blockedMs),
+    openNetwork: async (handler) => (network = await openNetwork(parts, addresses, tls, handler)),
   };
   const { totalBytes } = await disk.space();
   if (totalBytes > FILE_BYTES_MAX)
@@ -139,24 +143,32 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const interfaces: readonly Interface[] = [redis, s3, new EtcdInterface(shared)];
   const adminToken = secretReader(config.adminTokenFile, log, readSecret);
   const chunks = (): ChunkClient | null => s3.chunkClient;
-  const http = new NodeHttpServer(
-    new NodeHttpBackend({
-      node,
-      tls,
-      metrics,
-      interfaces,
-      users,
-      adminToken,
-      chunks,
-      siteFiles: () => s3.siteFiles,
-      stop: stopRequested,
-    }),
-  );
+  const backend = new NodeHttpBackend({
+    node,
+    tls,
+    metrics,
+    interfaces,
+    users,
+    adminToken,
+    chunks,
+    siteFiles: () => s3.siteFiles,
+    stop: stopRequested,
+  });
+  const http = new NodeHttpServer(backend);
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
   await node.start();
   tls?.watch();
   users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
   for (const each of interfaces) await each.listen();
+  standIn = new StandIn({
+    clock: systemClock,
+    log,
+    tls,
+    descriptor: () => http.descriptor,
+    signsOfLife: () => network?.signsOfLife() ?? [],
+    prepare: () => ({ status: backend.describe(false), answerClients: redis.prepareEarlyAnswers() }),
+  });
+  standIn.start();
   const clientPort = redis.port;
   log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
   let stopping: Promise<void> | null = null;
@@ -168,6 +180,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await saving;
     await Promise.all(interfaces.map(async (each) => each.close(CLIENT_DRAIN_MS_MAX)));
     users?.stop();
+    standIn.stop();
     await node.stop();
     await http.close();
     tls?.close();

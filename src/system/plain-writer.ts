@@ -1,16 +1,12 @@
 /**
  * Writes to a socket with a plain system call while nothing is waiting. Node's stream creates a request, passes several layers and
- * schedules a callback for each write, which takes longer than a short command.
- *
- * The descriptor comes from a private field. If a release of Node.js lacks it, as on Windows, nothing is written here.
+ * schedules a callback for each write, which takes longer than a short command. Without a descriptor, nothing is written here.
  */
 import { writeSync, writevSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-
-interface WithHandle {
-  readonly _handle?: { readonly fd?: number } | null;
-}
+import { descriptorOf } from './descriptor.ts';
+import type { WithHandle } from './descriptor.ts';
 
 export class PlainWriter {
   /** They are missing in `socket.bytesWritten`. */
@@ -54,6 +50,6 @@ export class PlainWriter {
     const socket = this.#socket;
     if (this.#descriptor === -1 || !socket._handle || !socket.writable || socket.connecting || socket.writableLength > 0)
       return -1;
-    return (this.#descriptor ??= Math.max(-1, socket._handle.fd ?? -1));
+    return (this.#descriptor ??= descriptorOf(socket) ?? -1);
   }
 }

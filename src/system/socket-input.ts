@@ -5,8 +5,11 @@
  * Node.js offers a buffer of our own (`onread`), but only for sockets that we create, not for accepted ones. So this module sets the
  * fields that the option would set. If a release of Node.js lacks them, `data` events are used.
  */
+import { readSync } from 'node:fs';
 import { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
 import { BufferView } from '../base/bytes.ts';
+import { descriptorOf } from './descriptor.ts';
 
 export const PIECE_BYTES_MAX = 64 * 1024;
 
@@ -60,6 +63,19 @@ function useSharedBuffer(socket: Socket, onData: (bytes: Buffer) => void, isMemo
     return !socket.isPaused();
   });
   useUserBuffer.call(handle, piece);
+}
+
+/** Reads without the event loop. Null if nothing has arrived, or if the socket uses TLS. Its end and its errors still cause their events. */
+export function readNow(socket: Socket, bytesMax: number): Buffer | null {
+  const descriptor = socket instanceof TLSSocket || socket.readableLength > 0 ? null : descriptorOf(socket);
+  if (descriptor === null) return null;
+  const bytes = Buffer.allocUnsafeSlow(bytesMax);
+  try {
+    const length = readSync(descriptor, bytes);
+    return length === 0 ? null : bytes.subarray(0, length);
+  } catch {
+    return null;
+  }
 }
 
 const NO_MEMORY = new ArrayBuffer(0);

@@ -22,6 +22,7 @@ import type { MemberNetworkOptions } from './network.ts';
 import type { PeerAddress, PeerHandler } from './peer-network.ts';
 import { acceptShard, SHARD_HELLO } from './shard-link.ts';
 import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
+import { SIGN_OF_LIFE } from './sign-of-life.ts';
 
 /** A connection that does not complete the handshake is closed after this time. */
 export const HANDSHAKE_TIMEOUT_MS = 3000;
@@ -41,9 +42,10 @@ export function acceptPeer(
   options: MemberNetworkOptions,
   events: PeerHandler,
   /** The dialer has proved its identity. */
-  accepted: (identity: PeerIdentity, lane: Lane) => void,
+  accepted: (identity: PeerIdentity, lane: Lane, proof: Uint8Array) => void,
   /** The same for a member of another shard. */
   acceptedShard: (link: ShardLink) => ShardLinkEvents,
+  onSignOfLife: (proof: Uint8Array) => void,
 ): LinkEvents {
   let splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
   let pending: Pending | null = null;
@@ -98,7 +100,7 @@ export function acceptPeer(
     const rest = splitter;
     splitter = new FrameSplitter(hello.lane === 'bulk' ? LONG_FRAME_BYTES_MAX : FRAME_BYTES_MAX);
     splitter.push(rest.rest());
-    accepted(hello.identity, hello.lane);
+    accepted(hello.identity, hello.lane, Buffer.from(proof));
     link.write(lengthPrefixed(encodeProof(events.remembered(peer.id), Buffer.alloc(0))));
     events.onAcknowledgedPosition(peer, remembered);
   };
@@ -111,7 +113,10 @@ export function acceptPeer(
           const { frame, sentAtMs } = decodeFrame(unit);
           events.onFrame(peer, frame, sentAtMs);
         } else if (pending) onProof(unit, pending);
-        else if (unit[0] !== SHARD_HELLO) onHello(unit);
+        else if (unit[0] === SIGN_OF_LIFE) {
+          onSignOfLife(unit.subarray(1));
+          link.destroy();
+        } else if (unit[0] !== SHARD_HELLO) onHello(unit);
         else {
           shard = acceptShard(link, unit, options, events.identity().name, (opened) => {
             cancelTimeout();

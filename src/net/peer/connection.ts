@@ -22,6 +22,8 @@ import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { OutgoingFrame, PeerAddress, PeerHandler } from './peer-network.ts';
+import { SIGN_OF_LIFE_LEVEL, signOfLifeFor } from './sign-of-life.ts';
+import type { SignOfLife } from './sign-of-life.ts';
 
 export const DIAL_TIMEOUT_MS = 2000;
 export const REDIAL_DELAY_MS_MIN = 50;
@@ -71,6 +73,7 @@ export class PeerConnection {
   #link: PeerLink | null = null;
   #splitter = new FrameSplitter(HANDSHAKE_BYTES_MAX);
   #hello: Buffer = Buffer.alloc(0);
+  #proof: Buffer = Buffer.alloc(0);
   #identity: PeerIdentity | null = null;
   #redialDelayMs = REDIAL_DELAY_MS_MIN;
   #openedAtMs = 0;
@@ -99,6 +102,12 @@ export class PeerConnection {
   /** True if the peer's address refused the last connection. */
   get isRefused(): boolean {
     return this.#isRefused;
+  }
+
+  /** Null unless the connection is open, and the peer understands it. */
+  get signOfLife(): SignOfLife | null {
+    const endpoint = this.isOpen && (this.#identity?.featureLevelMax ?? 0) >= SIGN_OF_LIFE_LEVEL ? this.#link?.endpoint : null;
+    return endpoint ? signOfLifeFor(endpoint, this.#proof) : null;
   }
 
   /** @param share the part of the lane's queue that may be in use */
@@ -235,6 +244,7 @@ export class PeerConnection {
       return;
     }
     this.#identity = answer.identity;
+    this.#proof = proof;
     this.#state = 'proof-sent';
     link.write(lengthPrefixed(encodeProof(this.#events.remembered(answer.identity.id), proof)));
   }

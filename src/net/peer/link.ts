@@ -2,6 +2,7 @@
  * An ordered byte stream between two members. Production uses TCP (`tcp-transport.ts`), and the simulator provides its own links.
  * Handshake, frames and reconnections are the same code on both.
  */
+import type { LinkEndpoint } from './sign-of-life.ts';
 
 export interface PeerLink {
   /** The link may free the memory of `bytes` once they are sent, unless they are shared. Bytes written after the end are silently lost. */
@@ -21,6 +22,8 @@ export interface PeerLink {
   readonly sentBytes: number;
   /** Address of the other end, for logs. */
   readonly remoteAddress: string;
+  /** Where a link that this member has opened leads to; null while it isn't connected. */
+  readonly endpoint?: LinkEndpoint | null;
   /** False if the other end has presented a certificate that is not valid for this member. */
   mayBe?(member: string): boolean;
 }

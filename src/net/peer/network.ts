@@ -5,6 +5,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Random } from '../../base/random.ts';
+import { equalsInConstantTime } from '../../system/constant-time.ts';
 import { acceptPeer } from './accept.ts';
 import { PeerConnection } from './connection.ts';
 import type { Lane } from './frame.ts';
@@ -13,6 +14,7 @@ import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 import type { OutgoingFrame, PeerAddress, PeerHandler, PeerNetwork } from './peer-network.ts';
 import { dialShard } from './shard-link.ts';
 import type { ShardLink, ShardLinkEvents } from './shard-link.ts';
+import type { SignOfLife } from './sign-of-life.ts';
 
 export interface MemberNetworkOptions {
   readonly transport: PeerTransport;
@@ -45,6 +47,8 @@ export class MemberNetwork implements PeerNetwork {
   readonly #shardLinks = new Set<PeerLink>();
   /** The newest connection of each member and lane. */
   readonly #latestInbound = new Map<string, PeerLink>();
+  /** Of the incoming control connections. */
+  readonly #proofs = new Map<Uint8Array, MemberId>();
   readonly #outbound: Record<Lane, Map<MemberId, PeerConnection>> = { control: new Map(), bulk: new Map() };
   readonly #levels = new Map<MemberId, { readonly min: number; readonly max: number }>();
   #closed = false;
@@ -74,6 +78,15 @@ export class MemberNetwork implements PeerNetwork {
   isFlushed(): boolean {
     for (const connection of this.#outbound.control.values()) if (connection.hasWaitingBytes) return false;
     return true;
+  }
+
+  /** What another process has to send to the peers while this one is blocked. */
+  signsOfLife(): readonly SignOfLife[] {
+    return [...this.#outbound.control.values()].flatMap(({ signOfLife }) => signOfLife ?? []);
+  }
+
+  #onSignOfLife(proof: Uint8Array): void {
+    for (const [known, id] of this.#proofs) if (equalsInConstantTime(proof, known)) this.#events.onSignOfLife?.(id);
   }
 
   #connection(to: PeerAddress, lane: Lane): PeerConnection {
@@ -171,24 +184,29 @@ export class MemberNetwork implements PeerNetwork {
     }
     this.#addUnauthenticated(link);
     let forget = (): void => undefined;
-    const accepted = (identity: PeerIdentity, lane: Lane): void => {
+    const accepted = (identity: PeerIdentity, lane: Lane, proof: Uint8Array): void => {
       this.#unauthenticated.delete(link);
       this.#authenticated.add(link);
       this.#supersede(identity.id, lane, link);
       this.#recordLevels(identity);
-      if (lane === 'control') this.#renew(identity.id);
+      if (lane === 'control') {
+        this.#proofs.set(proof, identity.id);
+        this.#renew(identity.id);
+      }
       forget = () => {
+        this.#proofs.delete(proof);
         this.#authenticated.delete(link);
         this.#forgetInbound(identity.id, lane, link);
         this.#reportIfGone(identity.id);
       };
     };
-    const events = acceptPeer(link, this.#options, this.#events, accepted, (opened) => {
+    const acceptedShard = (opened: ShardLink): ShardLinkEvents => {
       this.#unauthenticated.delete(link);
       this.#shardLinks.add(link);
       forget = () => this.#shardLinks.delete(link);
       return this.#events.onShardLink(opened);
-    });
+    };
+    const events = acceptPeer(link, this.#options, this.#events, accepted, acceptedShard, (proof) => this.#onSignOfLife(proof));
     return {
       ...events,
       onClosed: (refused) => {

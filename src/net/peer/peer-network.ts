@@ -63,6 +63,8 @@ export interface PeerHandler {
    * member is back.
    */
   onExited(id: MemberId): void;
+  /** The member is blocked by its disk, but makes progress (sign-of-life.ts). */
+  onSignOfLife?(id: MemberId): void;
   /** A member of another shard has connected. */
   onShardLink(link: ShardLink): ShardLinkEvents;
   /** A connection was rejected by the peer or by us. */

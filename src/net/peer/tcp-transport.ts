@@ -11,6 +11,7 @@ import type { LinkEvents, PeerLink, PeerTransport } from './link.ts';
 import { MemberNetwork } from './network.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { PeerHandler } from './peer-network.ts';
+import type { LinkEndpoint } from './sign-of-life.ts';
 import { PlainWriter } from '../../system/plain-writer.ts';
 
 interface TcpNetworkOptions extends TcpTransportOptions, Omit<MemberNetworkOptions, 'transport'> {}
@@ -84,6 +85,11 @@ class TcpLink implements PeerLink {
 
   get remoteAddress(): string {
     return this.#socket.remoteAddress ?? 'unknown';
+  }
+
+  get endpoint(): LinkEndpoint | null {
+    const { remoteAddress: host, remotePort: port } = this.#socket;
+    return host === undefined || port === undefined ? null : { host, port, usesTls: this.#socket instanceof TLSSocket };
   }
 
   /** Everything sent in one turn of the event loop leaves in one system call. */

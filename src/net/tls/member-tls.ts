@@ -10,7 +10,7 @@ import { connect as connectPlainText } from 'node:net';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect, createSecureContext, TLSSocket } from 'node:tls';
-import type { SecureContext } from 'node:tls';
+import type { SecureContext, SecureContextOptions } from 'node:tls';
 import type { NodeTls, TlsModes } from '../../api/tls.ts';
 import type { Address } from '../../base/address-book.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -79,6 +79,10 @@ export class MemberTls {
     if (authorities && !authorities.ok) return authorities;
     const loaded = load(options.folder, null);
     return loaded.ok ? succeed(new MemberTls(options, loaded.value)) : loaded;
+  }
+
+  get contextOptions(): SecureContextOptions {
+    return contextOptionsOf(this.#loaded);
   }
 
   get status(): NodeTls {

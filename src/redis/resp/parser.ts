@@ -119,6 +119,11 @@ export class RespParser {
     return this.#waitingBytes + (this.#chunk.length - this.#at) + this.#carried + this.#frameBytes;
   }
 
+  /** Whether it has any part of a further command. */
+  get hasInput(): boolean {
+    return this.heldBytes > 0 || this.#missing > 0;
+  }
+
   push(chunk: Buffer): void {
     if (chunk.length === 0 || this.#refusal !== null) return;
     if (this.#at === this.#chunk.length && this.#chunks.length === 0) this.#begin(chunk);

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { totalmem } from 'node:os';
 import { awaitedKeys } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
+import type { Command, CommandArguments } from '../../store/command.ts';
 import { keyId } from '../../store/waiting-by-key.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
@@ -279,11 +279,10 @@ const sections = new Map([
 ]);
 
 /** INFO [section ...]. As in Redis, unknown sections are ignored. */
-const info: Handler = ({ environment }, words): Reply => {
+export function infoOf(environment: SessionEnvironment, facts: NodeFacts | null, words: CommandArguments): Reply {
   const wanted = new Set(words.slice(1).map((word) => word.toString('latin1', 0, 32).toLowerCase()));
   const isAll = wanted.has('all') || wanted.has('everything');
   const hasDefault = wanted.size === 0 || wanted.has('default');
-  const facts = environment.service.facts();
   const texts: string[] = [];
   for (const [name, { title, fields, isDefault }] of sections) {
     if (!isAll && !wanted.has(name) && !(hasDefault && isDefault)) continue;
@@ -291,7 +290,9 @@ const info: Handler = ({ environment }, words): Reply => {
     texts.push(`# ${title}\r\n${lines.join('')}`);
   }
   return { type: 'verbatim', text: texts.join('\r\n') };
-};
+}
+
+const info: Handler = ({ environment }, words) => infoOf(environment, environment.service.facts(), words);
 
 // prettier-ignore
 export const infoCommand = localCommand('server', {

@@ -10,12 +10,13 @@ import type { Address } from '../../base/address-book.ts';
 import { assert } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { localAddressOf, localHostOf, remoteAddressOf } from '../../system/socket-addresses.ts';
-import { KeptInput, PIECE_BYTES_MAX, readBorrowed } from '../../system/socket-input.ts';
+import { KeptInput, PIECE_BYTES_MAX, readBorrowed, readNow } from '../../system/socket-input.ts';
 import { CROWDED_STALLED_CLIENT_MS, STALLED_CLIENT_BYTES, STALLED_CLIENT_MS } from '../../member/limits.ts';
-import type { CommandService } from '../../member/calls/command-service.ts';
+import type { CommandService, NodeFacts } from '../../member/calls/command-service.ts';
 import { logInByCertificate } from './authentication.ts';
 import { admit } from './certificates.ts';
 import { ClientRegistry } from './client-state.ts';
+import { EARLY_REQUEST_BYTES_MAX, earlyAnswer } from './early-answers.ts';
 import { InputTurns } from './input-turns.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { ClientSession } from './session.ts';
@@ -42,6 +43,8 @@ const LINGER_MS = 1000;
 const OPEN_TRANSACTION_MS_MAX = 1000;
 /** Maximum number of rejected connections that are still being sent the error; further ones are closed without it. */
 const REJECTED_CONNECTIONS_MAX = 128;
+/** `answerEarly` looks at this many connections each time, which takes a few milliseconds. */
+const EARLY_CONNECTIONS_MAX = 256;
 /** Its callbacks cost less than `queueMicrotask`. */
 const RESOLVED = Promise.resolve();
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
@@ -90,6 +93,7 @@ export class ClientServer {
   readonly #stopHolding: () => void;
   #cancelCheck: () => void = () => undefined;
   #unflushed: Connection[] = [];
+  #nextToAnswer = this.#connections.values();
   #rejected = 0;
   #closing = false;
   #whenEmpty: (() => void) | null = null;
@@ -175,6 +179,14 @@ export class ClientServer {
     this.#cancelCheck();
     this.#stopHolding();
     await stopped;
+  }
+
+  /** See early-answers.ts. */
+  answerEarly(facts: NodeFacts | null): void {
+    for (let left = Math.min(EARLY_CONNECTIONS_MAX, this.#connections.size); left > 0; left -= 1) {
+      const connection = this.#nextToAnswer.next().value ?? (this.#nextToAnswer = this.#connections.values()).next().value;
+      connection?.answerEarly(facts);
+    }
   }
 
   #checkUnread(): void {
@@ -287,6 +299,7 @@ interface ConnectionEvents {
 class Connection implements UnauthenticatedClient, Holder {
   readonly #socket: Socket;
   readonly #events: ConnectionEvents;
+  readonly #environment: SessionEnvironment;
   readonly #registry: ClientRegistry;
   readonly #output: SocketOutput;
   readonly #session: ClientSession;
@@ -327,6 +340,7 @@ class Connection implements UnauthenticatedClient, Holder {
     this.#clock = clock;
     this.#turns = turns;
     const { registry } = environment;
+    this.#environment = environment;
     this.#registry = registry;
     const client = registry.open(remoteAddressOf(socket), localAddressOf(socket), environment.passwords() === null);
     if (certificateName !== null) logInByCertificate({ client, environment }, certificateName);
@@ -453,6 +467,21 @@ class Connection implements UnauthenticatedClient, Holder {
       this.#pipeline.stop();
       this.#output.finish(() => closeGracefully(this.#socket, this.#clock));
     } else this.#updateFlowControl();
+  }
+
+  /** Other input is kept until the command that blocks has ended, which is before Node.js reads the socket again. */
+  answerEarly(facts: NodeFacts | null): void {
+    if (this.#ended || this.#waitingPieces.length > 0 || this.#output.unreadBytes > 0 || !this.#session.isIdle) return;
+    const input = readNow(this.#socket, EARLY_REQUEST_BYTES_MAX);
+    if (!input) return;
+    this.#receivedBytes += input.length;
+    const answer = earlyAnswer({ client: this.#session.client, environment: this.#environment }, input, facts);
+    if (answer) this.#output.send(answer);
+    else {
+      this.#waitingPieces.push(input);
+      this.#countWaiting(input.length);
+      void RESOLVED.then(() => this.#turns.run(() => this.#takeWaiting()));
+    }
   }
 
   #receive(piece: Buffer): void {

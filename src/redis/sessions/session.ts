@@ -210,6 +210,14 @@ export class ClientSession {
     return this.#isPaused || this.#waits.isWaiting || this.#reads.isBehind || this.#output.replies.isFull;
   }
 
+  /** Whether every command has been answered, and the next one would simply run. */
+  get isIdle(): boolean {
+    const { replies } = this.#output;
+    if (this.#advancing || this.#ending || this.#draining || this.#held !== null || this.#isStopped) return false;
+    const hasWork = this.#parser.hasInput || !this.#window.isEmpty || replies.isWaiting || replies.encodedBytes > 0;
+    return !hasWork && this.#dispatch.allowsRuns;
+  }
+
   /** True if all replies were taken and no more will follow: the connection can be closed. */
   get isOver(): boolean {
     return this.#ending && !this.#output.replies.isWaiting && this.#output.replies.encodedBytes === 0;

@@ -39,6 +39,7 @@ class TestPeer implements PeerHandler {
   readonly unreachable: MemberId[] = [];
   readonly inboundClosed: MemberId[] = [];
   readonly gone: MemberId[] = [];
+  readonly alive: MemberId[] = [];
   readonly self: PeerIdentity;
   network: MemberNetwork | null = null;
 
@@ -75,6 +76,9 @@ class TestPeer implements PeerHandler {
   }
   onInboundClosed(id: MemberId): void {
     this.inboundClosed.push(id);
+  }
+  onSignOfLife(id: MemberId): void {
+    this.alive.push(id);
   }
   onExited(id: MemberId): void {
     this.gone.push(id);
@@ -170,6 +174,30 @@ describe('the network between members', () => {
     // This discards whatever hasn't left.
     network.setPeers([]);
     await eventually('both frames arrived', () => b.frames.length === 2);
+  });
+
+  test('S18: a sign of life counts only while the connection that it names is open, and old releases get none', async () => {
+    const [a, b, old] = [new TestPeer('a'), new TestPeer('b', { featureLevelMax: 5 }), new TestPeer('c', { featureLevelMax: 4 })];
+    const network = await listen(a);
+    for (const peer of [b, old]) {
+      await listen(peer);
+      await sendUntilTaken(a, peer, protocol('first'));
+    }
+    const signs = network.signsOfLife();
+    expect(signs).toMatchObject([{ host: '127.0.0.1', port: ports.get('member-b'), usesTls: false }]);
+    const { hex, port } = signs[0]!;
+    const send = (text: string) => new Promise((done) => connect(port, '127.0.0.1').on('close', done).write(text, 'hex'));
+    await send(`${hex.slice(0, -1)}${hex.endsWith('0') ? 1 : 0}`);
+    expect(b.alive).toEqual([]);
+    await send(hex);
+    expect(b.alive).toEqual([a.self.id]);
+    network.setPeers([]);
+    await eventually('it no longer counts', async () => {
+      const { length } = b.alive;
+      await send(hex);
+      return b.alive.length === length;
+    });
+    expect(b.refusals).toEqual([]);
   });
 
   test('S12: before the first frame, both sides learn what the other remembers of them', async () => {
