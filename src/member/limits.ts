@@ -132,7 +132,7 @@ export const SCRIPT_SLICE_MS = 10;
 /** A member that works this long without a pause tells the others. They then wait for it, but no longer than BUSY_MS_MAX (rule S18). */
 export const BUSY_NOTICE_MS = 120;
 export const BUSY_MS_MAX = 20_000;
-/** A member that is blocked by a working disk sends signs of life, and the others wait this long after each. */
+/** A member that is blocked by a working disk sends signs of life. Its followers wait this long after each. */
 export const SIGN_OF_LIFE_MS = 5000;
 /** A longer block counts as a failure: the others elect a leader, and probes get no answer. */
 export const BLOCKED_MS_MAX = 10 * 60_000;

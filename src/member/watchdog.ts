@@ -208,7 +208,9 @@ export class Watchdog implements Supervisor {
     else this.#busyPeers.set(peer, this.#clock.monotonicMs() + Math.min(forMs, BUSY_MS_MAX));
   }
 
+  /** Only a leader is worth a long wait. Without a follower, the others can continue. */
   onSignOfLife(peer: MemberId): void {
+    if (peer !== this.#replica.status.leader?.id) return;
     this.#busyPeers.set(peer, Math.max(this.#busyPeers.get(peer) ?? 0, this.#clock.monotonicMs() + SIGN_OF_LIFE_MS));
   }
 

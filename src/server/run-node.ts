@@ -156,10 +156,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   });
   const http = new NodeHttpServer(backend);
   const httpPort = await http.listen(httpAddress.host, httpAddress.port);
-  await node.start();
-  tls?.watch();
-  users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
-  for (const each of interfaces) await each.listen();
   standIn = new StandIn({
     clock: systemClock,
     log,
@@ -169,6 +165,10 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     prepare: () => ({ status: backend.describe(false), answerClients: redis.prepareEarlyAnswers() }),
   });
   standIn.start();
+  await node.start();
+  tls?.watch();
+  users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
+  for (const each of interfaces) await each.listen();
   const clientPort = redis.port;
   log.info({ event: 'listening', clientPort, peerPort: config.peerPort, httpPort }, 'listening');
   let stopping: Promise<void> | null = null;

@@ -4,12 +4,10 @@ import type { SecureContextOptions } from 'node:tls';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { SignOfLife } from '../net/peer/sign-of-life.ts';
 
-/** The first line of its input. Each further one has the time for which the member has been blocked, and the input ends with the block. */
+/** What the process needs to know, as the first line of its input. Each further line has the time for which the member has been blocked, and the input ends with the block. */
 export interface StandInOrder {
   readonly status: NodeStatus;
   readonly tls: SecureContextOptions | undefined;
-  /** The member's listening socket. */
-  readonly descriptor: number;
   readonly signsOfLife: readonly SignOfLife[];
   /** After this time, the member is no longer ready. */
   readonly readyMs: number;
@@ -24,13 +22,17 @@ export interface StandInOrder {
 export function standInProgram(): void {
   const net = process.getBuiltinModule('node:net');
   const tls = process.getBuiltinModule('node:tls');
-  const CONNECTIONS_MAX = 256;
+  const LISTENING_DESCRIPTOR = 3;
+  /** Each can hold 128 KiB. Above this, the oldest is closed, so that nobody can lock out the kubelet (rule S19). */
+  const CONNECTIONS_MAX = 64;
   const REQUEST_MS_MAX = 10_000;
   const SIGN_EVERY_MS = 500;
   const TLS_HANDSHAKE = 0x16;
-  const PROBE = /^GET (\/healthz|\/readyz|\/status)(?:\?\S*)? HTTP\/1\.[01]\r\n/;
+  /** A request with `?confirm=true` needs the other members, so it waits. */
+  const PROBE = /^GET (\/healthz|\/readyz|\/status)(?:\?(?!\S*confirm=true)\S*)? HTTP\/1\.[01]\r\n/;
   let [blockedMs, reportedAtMs, hasResumed] = [0, performance.now(), false];
-  const held: (() => void)[] = [];
+  const open = new Set<Socket>();
+  const held = new Map<Socket, string>();
 
   const answerOf = (path: string, { status, readyMs }: StandInOrder): readonly [string, string, string] => {
     const ready = status.ready && blockedMs < readyMs;
@@ -65,7 +67,10 @@ export function standInProgram(): void {
         receive(new tls.TLSSocket(client, { isServer: true, ...order.tls }), order);
       } else if (hasResumed) forward(client, request);
       else if (path === undefined || performance.now() - reportedAtMs > order.silenceMsMax)
-        held.push(() => forward(client, request));
+        held.set(
+          client.on('close', () => held.delete(client)),
+          request,
+        );
       else {
         const [code, type, body] = answerOf(path, order);
         const headers = `Content-Type: ${type}; charset=utf-8\r\nContent-Length: ${Buffer.byteLength(body)}\r\nConnection: close`;
@@ -83,12 +88,14 @@ export function standInProgram(): void {
     peer.unref().resume().write(hex, 'hex');
   };
 
-  const server = net.createServer();
-  server.maxConnections = CONNECTIONS_MAX;
+  const server = net.createServer((client) => {
+    const [oldest] = open.add(client.on('close', () => open.delete(client)));
+    if (oldest && open.size > CONNECTIONS_MAX) open.delete(oldest.destroy());
+  });
   const input = process.getBuiltinModule('node:readline').createInterface({ input: process.stdin });
   input.once('line', (first) => {
     const order = JSON.parse(first) as StandInOrder;
-    server.on('connection', (client) => receive(client, order)).listen({ fd: order.descriptor });
+    server.on('connection', (client) => receive(client, order)).listen({ fd: LISTENING_DESCRIPTOR });
     let signedAtMs = -Infinity;
     input.on('line', (line) => {
       [blockedMs, reportedAtMs] = [Number(line), performance.now()];
@@ -100,6 +107,6 @@ export function standInProgram(): void {
   input.on('close', () => {
     hasResumed = true;
     server.close();
-    for (const pass of held) pass();
+    for (const [client, request] of held) forward(client, request);
   });
 }

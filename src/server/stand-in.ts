@@ -45,11 +45,15 @@ export class StandIn {
   }
 
   start(): void {
-    this.#cancelRefresh = this.#parts.clock.schedule(REFRESH_MS, () => this.start());
+    this.#refresh();
+  }
+
+  #refresh(): void {
+    this.#cancelRefresh = this.#parts.clock.schedule(REFRESH_MS, () => this.#refresh());
     try {
       this.#prepared = this.#parts.prepare();
-    } catch {
-      // `/status` fails likewise, and reports the cause.
+    } catch (error) {
+      if (this.#prepared) this.#onError(error);
       this.#prepared = null;
     }
   }
@@ -69,10 +73,16 @@ export class StandIn {
     this.#prepared.answerClients();
   }
 
+  #onError(error: unknown): void {
+    this.#parts.log.warn(
+      { event: 'stand-in-failed', error: errorMessage(error) },
+      'probes get no answer while a command waits for the disk',
+    );
+  }
+
   #takeOver(status: NodeStatus): Writable | null {
     const { clock, log, tls } = this.#parts;
-    const onError = (error: unknown): void =>
-      log.warn({ event: 'stand-in-failed', error: errorMessage(error) }, 'failed to answer probes while waiting for the disk');
+    const onError = (error: unknown): void => this.#onError(error);
     let input: Writable | null = null;
     clock.schedule(0, () => {
       const ms = Math.round(this.#block?.reportedMs ?? 0);
@@ -85,7 +95,6 @@ export class StandIn {
     const order: StandInOrder = {
       status,
       tls: tls?.contextOptions,
-      descriptor: 3,
       signsOfLife: this.#parts.signsOfLife(),
       readyMs: LEADERLESS_READY_MS,
       silenceMsMax: SILENCE_MS_MAX,

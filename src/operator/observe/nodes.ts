@@ -15,6 +15,10 @@ import type { ConfirmedLeader, NodeObservation } from '../plan/observation.ts';
  */
 export const LEADER_CANDIDATES_MAX = 2;
 
+/** A member that is blocked by its disk for this long counts as silent, as if its status had timed out. */
+const BLOCKED_MS_MIN = 1000;
+const BLOCKED: NodeObservation = { kind: 'silent', reason: 'a command is waiting for its disk' };
+
 /** Everything needed to query the members. */
 export type StatusClient = Pick<NodeClient, 'status'>;
 
@@ -45,10 +49,11 @@ export async function queryNodes(
     )
     .sort((left, right) => compareLeaders(right.status, left.status))
     .slice(0, LEADER_CANDIDATES_MAX);
-  for (const { name } of candidates) {
+  for (const { name, status: first } of candidates) {
     const pod = pods.find(({ metadata }) => metadata.name === name);
     const address = pod === undefined ? null : addressOfPod(pod, ca);
     const status = address === null ? null : await confirm(client, name, address, token, signal);
+    if (status === null && first.blockedMs !== undefined) nodes.set(name, BLOCKED);
     if (status === null) continue;
     // The confirmed leader answered twice; use the newer response.
     nodes.set(name, { kind: 'answered', status });
@@ -86,7 +91,7 @@ function reasonOf(message: string): string {
 /** The address may belong to another pod now, so a response from another member is discarded. */
 function checkName(name: string, status: NodeStatus): NodeObservation {
   if (status.name !== name) return { kind: 'silent', reason: `its address belongs to ${status.name}` };
-  return { kind: 'answered', status };
+  return (status.blockedMs ?? 0) >= BLOCKED_MS_MIN ? BLOCKED : { kind: 'answered', status };
 }
 
 async function confirm(

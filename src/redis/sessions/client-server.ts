@@ -93,7 +93,8 @@ export class ClientServer {
   readonly #stopHolding: () => void;
   #cancelCheck: () => void = () => undefined;
   #unflushed: Connection[] = [];
-  #nextToAnswer = this.#connections.values();
+  /** The position of the connection with which `answerEarly` continues. */
+  #nextToAnswer = 0;
   #rejected = 0;
   #closing = false;
   #whenEmpty: (() => void) | null = null;
@@ -183,10 +184,9 @@ export class ClientServer {
 
   /** See early-answers.ts. */
   answerEarly(facts: NodeFacts | null): void {
-    for (let left = Math.min(EARLY_CONNECTIONS_MAX, this.#connections.size); left > 0; left -= 1) {
-      const connection = this.#nextToAnswer.next().value ?? (this.#nextToAnswer = this.#connections.values()).next().value;
-      connection?.answerEarly(facts);
-    }
+    const first = this.#nextToAnswer < this.#connections.size ? this.#nextToAnswer : 0;
+    this.#nextToAnswer = first + EARLY_CONNECTIONS_MAX;
+    for (const connection of [...this.#connections].slice(first, this.#nextToAnswer)) connection.answerEarly(facts);
   }
 
   #checkUnread(): void {
@@ -469,7 +469,7 @@ class Connection implements UnauthenticatedClient, Holder {
     } else this.#updateFlowControl();
   }
 
-  /** Other input is kept until the command that blocks has ended, which is before Node.js reads the socket again. */
+  /** Answers INFO or PING. It keeps other input until the command that blocks has ended, which is before Node.js reads the socket again. */
   answerEarly(facts: NodeFacts | null): void {
     if (this.#ended || this.#waitingPieces.length > 0 || this.#output.unreadBytes > 0 || !this.#session.isIdle) return;
     const input = readNow(this.#socket, EARLY_REQUEST_BYTES_MAX);

@@ -28,10 +28,16 @@ export function earlyAnswer({ client, environment }: LocalContext, input: Buffer
   const name = words[0]?.toString('latin1').toLowerCase() ?? '';
   const command = name === 'info' || (name === 'ping' && words.length === 1) ? catalogue.get(name) : undefined;
   if (!command || (client.user && denialOf(client.user, command, words))) return null;
+  let reply: Reply;
+  try {
+    reply = name === 'info' ? infoOf(environment, facts, words) : PONG;
+  } catch {
+    // Such as a lack of file descriptors. It must not fail the other client's command.
+    return null;
+  }
   const reporter = new CommandReporter(client, registry);
   registry.bytesReceived += input.length;
   reporter.arrived(name, words, input.length);
-  const reply = name === 'info' ? infoOf(environment, facts, words) : PONG;
   reporter.ran(reply);
   const output = encodeReply(reply, client.protocol);
   registry.bytesSent += output.length;

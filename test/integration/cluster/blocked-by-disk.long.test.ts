@@ -84,7 +84,11 @@ test('probes, the status, INFO and PING are answered, and nobody is elected', as
   const term = (await statusOverTls()).replication?.term;
   const { outcome } = await block();
   expect(await get('/readyz')).toEqual([200, `${leader.name} is the leader\n`]);
+  const crowd = Array.from({ length: 300 }, () => get('/metrics', { ms: 120_000 }).catch(() => null));
+  await Promise.all(crowd.slice(0, 100));
+  await get('/healthz');
   const waiting = Promise.all([
+    get('/status?confirm=true', { ms: 120_000 }),
     get('/metrics', { ms: 120_000 }),
     get('/admin/snapshot', { usesTls: true, ms: 120_000 }),
     stranger.call('INFO').then(describeOutcome),
@@ -104,6 +108,7 @@ test('probes, the status, INFO and PING are answered, and nobody is elected', as
   rmSync(`${leader.folder}.delay`);
   expect(await outcome).toBe('0');
   expect(await waiting).toEqual([
+    [200, expect.stringContaining('"confirmed":true')],
     [200, expect.stringContaining('quorate_clients')],
     [401, expect.stringContaining('unauthorized')],
     expect.stringContaining('NOAUTH'),

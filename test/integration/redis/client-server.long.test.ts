@@ -3,6 +3,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { INPUT_MS_BETWEEN_PAUSES } from '../../../src/member/limits.ts';
 import { systemClock } from '../../../src/system/clock.ts';
+import { processHeap } from '../../../src/system/garbage.ts';
 import { eventually } from '../../support/system.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
@@ -342,4 +343,19 @@ test('a long pipeline runs to its end although its client wants no replies', asy
   const writes = Array.from({ length: 60 }, (_, at) => encodeCommand(['SADD', `set-${at}`, ...members]));
   connection.send(Buffer.concat([encodeCommand(['CLIENT', 'REPLY', 'OFF']), ...writes]));
   await eventually('all writes are applied', () => server.service.state.keys === writes.length);
+});
+
+test('S17: nothing keeps closed connections in memory', async () => {
+  const server = await start();
+  const clients: WeakRef<object>[] = [];
+  for (let round = 0; round < 20; round += 1) {
+    const opened = await Promise.all(Array.from({ length: 10 }, () => RespConnection.open(server.port)));
+    for (const connection of opened) await call(connection, 'PING');
+    clients.push(...server.server.registry.all().map((client) => new WeakRef(client)));
+    for (const connection of opened) await connection.close();
+    await eventually('they are closed', () => server.server.count === 0);
+  }
+  processHeap().collect('major');
+  expect(clients).toHaveLength(200);
+  expect(clients.filter((client) => client.deref()).length).toBeLessThanOrEqual(10);
 });

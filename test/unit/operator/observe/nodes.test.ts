@@ -60,3 +60,21 @@ test('a refused connection is reported as a process that starts or stops, withou
   expect(await reasons('dial tcp 10.0.0.1:8080: connect: connection refused')).toEqual(starting);
   expect(await reasons('no route to host')).toEqual({ kind: 'silent', reason: 'no route to host' });
 });
+
+test('S18: a leader that is blocked by its disk counts as silent, not as one without a quorum', async () => {
+  const observed = async (blockedMs: number, confirms: boolean) => {
+    const client: StatusClient = {
+      status: async (_, { confirm }) => {
+        if (!confirm) return succeed({ ...leading(0, 1, 1), blockedMs });
+        return confirms
+          ? succeed({ ...leading(0, 1, 1), confirmed: true })
+          : refuse({ kind: 'unreachable', code: 'connection', message: 'timeout' });
+      },
+    };
+    const { nodes, leader } = await queryNodes(client, pods.slice(0, 1), 'token', signal);
+    return [nodes.get(nameOf(0))?.kind, leader !== null];
+  };
+  expect(await observed(5000, true)).toEqual(['silent', false]);
+  expect(await observed(300, false)).toEqual(['silent', false]);
+  expect(await observed(300, true)).toEqual(['answered', true]);
+});
