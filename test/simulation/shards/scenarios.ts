@@ -1,4 +1,5 @@
 /** What happens in a run, and what must be true at its end. */
+import { EPOCH_MS } from '../machine-clock.ts';
 import { SlotWrites } from '../../../src/store/shard/slot-writes.ts';
 import { keysIn } from '../../../src/store/shard/steps.ts';
 import type { ShardStep } from '../../../src/store/shard/steps.ts';
@@ -97,7 +98,18 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
   await Promise.all([cluster.addShard(0), cluster.addShard(1)]);
   await load.writeStock();
   await reach(cluster, goal);
-  const progress = { fault: fault ? 'waiting' : 'repaired', isCancelled: false };
+  const progress = {
+    fault: fault ? 'waiting' : 'repaired',
+    isCancelled: false,
+    cancelledAtMs: Infinity,
+    handedOverAtMs: Infinity,
+  };
+  cluster.stepListeners.push((step, moment) => {
+    if (moment !== 'committed') return;
+    if (step.type === 'take-over') progress.handedOverAtMs = step.timeMs - EPOCH_MS;
+    else if (step.type === 'phase' && step.phase === 'cancelling')
+      progress.cancelledAtMs = Math.min(progress.cancelledAtMs, cluster.nowMs);
+  });
   onSteps(cluster, (name, moment) => {
     if (name === cancelAt && moment === 'proposed' && !progress.isCancelled) {
       progress.isCancelled = true;
@@ -129,7 +141,8 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
   await finish(cluster, load, isErrorFree === true);
   const moved = slotsText(ownership.stateOf(1)?.owned ?? []);
   hold(moved === slotsText(UPPER_HALF) || (moved === '' && cancelAt !== undefined), `the target owns slots "${moved}"`);
-  const isUndone = (cluster.counts['step cancel-before-seal'] ?? 0) + (cluster.counts['step cancel-after-seal'] ?? 0) > 0;
+  // A request to take over that has left before the cancellation was committed can't be called back.
+  const isUndone = progress.cancelledAtMs < progress.handedOverAtMs;
   hold(!isUndone || moved === '', 'the slots have moved although the move was cancelled in time');
   cluster.count(moved === '' ? 'rolled back' : 'completed');
 }
