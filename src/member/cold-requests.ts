@@ -1,14 +1,17 @@
 /** Requests that wait for their pages. The later requests of the same connection wait behind them, and all others continue (rule S14). */
 import type { Attempts } from '../pages/attempts.ts';
 import type { Replica } from './replica.ts';
+import type { Trials } from '../store/read-ahead.ts';
 import { Run } from '../store/run.ts';
 import { commandsOf } from '../store/operation.ts';
 import type { Operation } from '../store/operation.ts';
 
 /** The pages of this many commands of a connection are loaded together. */
 const EXPECTED_COMMANDS_MAX = 256;
+/** The trial reads of all connections that wait for the same page run without a pause, so each gets only about a millisecond. */
+const TRIED_ELEMENTS_MAX = 1024;
 
-interface Line<Request> {
+interface Line<Request> extends Trials {
   readonly requests: Request[];
   loads: number;
   commandsLeft: number;
@@ -37,7 +40,7 @@ export class ColdRequests<Request> {
   /** For a request that has just missed pages. */
   add(connection: unknown, request: Request, attempts: Attempts): void {
     const commandsLeft = Math.min(EXPECTED_COMMANDS_MAX, this.#replica.state.pages.cache.expectedCountMax);
-    const line = { requests: [request], loads: 0, commandsLeft };
+    const line = { requests: [request], loads: 0, commandsLeft, elementsLeft: TRIED_ELEMENTS_MAX };
     this.#lines.set(connection, line);
     const [{ readAhead }, work] = [this.#replica.state, this.#workOf(request)];
     if (work instanceof Run) this.#expected.add(work.first);
@@ -91,10 +94,10 @@ export class ColdRequests<Request> {
       line.commandsLeft -= 1;
       if (this.#expected.has(part)) continue;
       this.#expected.add(part);
-      if (work instanceof Run) this.#replica.state.readAhead.expectInRun(work, place);
+      if (work instanceof Run) this.#replica.state.readAhead.expectInRun(work, place, line);
       for (const command of work && !(work instanceof Run) ? commandsOf(work) : []) {
         line.commandsLeft -= Math.max(0, command.keys.length - 1);
-        this.#replica.state.readAhead.expect(command);
+        this.#replica.state.readAhead.expect(command, line);
       }
     }
   }

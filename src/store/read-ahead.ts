@@ -27,6 +27,11 @@ const LOOKUPS_MAX = 32_768;
 /** That is enough for a few elements of any collection. */
 const TRIED_READS_MAX = 6;
 
+/** The work that trial reads may still do for one connection, in elements. */
+export interface Trials {
+  elementsLeft: number;
+}
+
 export class ReadAhead {
   /** Whether the current request can wait for pages. If not, it reads them with the thread blocked. */
   isPatient = false;
@@ -128,24 +133,31 @@ export class ReadAhead {
   }
 
   /** Looks up what a command will probably need, for one that can't be attempted yet. */
-  expect(command: Command): void {
-    for (const key of command.keys) this.has(this.#likelyFor(command, key));
+  expect(command: Command, trials: Trials): void {
+    for (const key of command.keys) this.has(this.#likelyFor(command, key, trials));
   }
 
   /** Like `expect`. Most values are in their key's record, and then the command needn't be parsed. */
-  expectInRun(run: Run, place: number): void {
+  expectInRun(run: Run, place: number, trials: Trials): void {
     const key = run.keyAt(place);
     let likely: Lookup | undefined;
     this.has(() => {
       const record = readKey(this.#keyspace, key, run.at(place).definition.isWrite);
-      if (record?.exists && !record.isInRecord) (likely ??= this.#likelyFor(run.commandAt(place), key))();
+      if (record?.exists && !record.isInRecord) (likely ??= this.#likelyFor(run.commandAt(place), key, trials))();
     });
   }
 
-  #likelyFor(command: Command, key: Key): Lookup {
+  #likelyFor(command: Command, key: Key, trials: Trials): Lookup {
     let triesLeft = command.keys.length === 1 ? TRIED_READS_MAX : 0;
     const tryRead = (): void => {
-      if (triesLeft-- > 0) this.tryRead(command);
+      if (triesLeft-- <= 0 || trials.elementsLeft <= 0) return;
+      const { pace } = this.#keyspace;
+      const { total } = pace;
+      try {
+        this.tryRead(command);
+      } finally {
+        trials.elementsLeft -= pace.total - total;
+      }
     };
     return () => readLikely(this.#keyspace, command, key, tryRead);
   }

@@ -12,7 +12,7 @@ import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
 import type { ReplySink } from '../base/words.ts';
-import { DIRECT_BYTES_MAX, readDirectly } from './direct.ts';
+import { readDirectly } from './direct.ts';
 import type { DirectCall } from './direct.ts';
 import { PageDamagedError } from '../pages/page-file.ts';
 import { COLD } from './read-ahead.ts';
@@ -20,6 +20,9 @@ import { LAZY_PIECE_BYTES, replyBytes } from '../base/reply-size.ts';
 import { SHARED_BYTES_MIN } from '../base/bytes.ts';
 
 const NOT_A_READ = errorReply('ERR this command changes the keyspace');
+
+/** A few pages of elements. */
+const TRIED_REPLY_BYTES_MAX = 16 * 1024;
 
 export class Reader {
   readonly budget: CommandBudget;
@@ -78,7 +81,7 @@ export class Reader {
 
   /** Runs a read only to find its pages. It ends once its reply is long. */
   tryRead(command: Command): void {
-    this.#read(command, this.#keyspace.nowMs, DIRECT_BYTES_MAX);
+    this.#read(command, this.#keyspace.nowMs, TRIED_REPLY_BYTES_MAX);
   }
 
   #read(command: Command, nowMs: number, replyBytesMax: number): Reply {

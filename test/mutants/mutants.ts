@@ -533,4 +533,5 @@ export const MUTANTS: readonly Mutant[] = [
   one('M132', 'src/layers/cooling.ts', 'parts > 1 ? this.rawBytes / parts : Infinity', 'Infinity'),
   one('M133', 'src/layers/policy.ts', 'WARM_SHARE * cacheBytes - headBytes', 'WARM_SHARE * cacheBytes'),
   one('M134', 'src/member/volume/cooler.ts', 'fill <= SLOWED_FILL || ', 'true || '),
+  one('M135', 'src/member/writes/request-numbers.ts', 'random.uint32() * SPACING', '0 * random.uint32() * SPACING'),
 ];

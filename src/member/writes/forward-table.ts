@@ -49,6 +49,11 @@ export class ForwardTable {
     return this.#bytes;
   }
 
+  /** Their number. */
+  get count(): number {
+    return this.#open.size;
+  }
+
   begin(operation: OrderedOperation, leader: MemberId, term: number, nowMs: number, done: OutcomeCallback): ForwardedRequest {
     const request = this.#numbers.next();
     const command = operation.type === 'read-after-write' ? operation.command : operation;

@@ -1,6 +1,6 @@
 /** A follower's side of forwarding: it sends each write to the leader once, and learns the outcome from an answer or from the log (rule S14). */
 import { AnswerAssembler, forwardRequestFrame } from './forwarding.ts';
-import { shortFirst } from './short-first.ts';
+import { isShort, shortFirst } from './short-first.ts';
 import type { WaitingOperation } from './operations.ts';
 import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
 import type { LeaderParts } from './leader.ts';
@@ -18,6 +18,8 @@ import type { ReplicaComponent } from '../replica-component.ts';
 
 /** From this feature level on, every member knows runs and tickets. */
 const RUNS_LEVEL = 4;
+/** While fewer requests are open, short writes don't wait for the share that long ones have used up. They then take 1 MiB at most. */
+const SHORT_REQUESTS_MAX = 1024;
 
 export class Forwarder implements ReplicaComponent {
   readonly #parts: LeaderParts;
@@ -55,8 +57,9 @@ export class Forwarder implements ReplicaComponent {
       bytes = 0;
     };
     let sent = 0;
-    for (const { operation, done, ticket } of waiting) {
-      if (this.#forwards.bytes >= shareBytes) break;
+    for (const write of waiting) {
+      if (this.#forwards.bytes >= shareBytes && !(isShort(write) && this.#forwards.count < SHORT_REQUESTS_MAX)) break;
+      const { operation, done, ticket } = write;
       sent += 1;
       const { request } = this.#forwards.begin(operation, leader.id, term, nowMs, done);
       requests.push({ request, operation, ticket: isOld ? undefined : ticket });

@@ -21,14 +21,14 @@ export function shortFirst(writes: WaitingOperation[]): WaitingOperation[] {
   return [...writes.slice(0, firstLong), ...passing, ...writes.slice(firstLong).filter((write) => !passing.has(write))];
 }
 
-function isShort({ operation }: WaitingOperation): boolean {
+export function isShort({ operation }: WaitingOperation): boolean {
   if (operation.type === 'run') return operation.run.isFast && operation.run.bytes <= SHORT_BYTES_MAX;
   return operation.type === 'command' && operation.definition.isFast && operationBytes(operation) <= SHORT_BYTES_MAX;
 }
 
 /** Later writes rely on the others: they could serve a blocked command that has ended, or abort an earlier EXEC. */
 function mayBePassed({ operation, ticket }: WaitingOperation): boolean {
-  if (!ticket) return false;
+  if (!ticket) return operation.type === 'tick';
   if (operation.type === 'transaction') return operation.watches.length === 0;
   return operation.type === 'run' || operation.type === 'command' || operation.type === 'read-after-write';
 }

@@ -9,6 +9,8 @@ import { Operation } from '../../../src/etcd/store/machine.ts';
 import { encode } from '../../../src/etcd/messages/protobuf.ts';
 import { SpaceService } from '../../../src/member/spaces/space-service.ts';
 import { commandOf } from '../../support/commands.ts';
+import { contentsOf } from '../../support/state-contents.ts';
+import { stateProblems } from '../../support/state-problems.ts';
 import { noiseOf } from '../../support/noise.ts';
 
 const [KEYS, VALUE] = [1200, 'v'.repeat(1800)];
@@ -212,6 +214,50 @@ test('a cold write through a follower holds up no other connection of that follo
   expect(waiting.take()).toEqual([':1801', ':3']);
 });
 
+test('S14: a late answer to the previous process of a follower is not taken for an answer to the new one', async () => {
+  const { group, leader, run } = await withColdData(3, strings);
+  await run(['SET k6 short']);
+  await run(some(KEYS, (key) => strings(KEYS + key)));
+  evictAll(group, leader);
+  const [follower, { file }] = [present(group.followers()[0], 'of three'), group.servingOf(leader).replica.state.pages.cache];
+  const [readLater, held] = [file.readLater.bind(file), [] as (() => void)[]];
+  file.readLater = (...read) => new Promise((resolve) => held.push(() => resolve(readLater(...read))));
+  const inNewProcess = async (command: string): Promise<MemberClient> => {
+    await group.kill(follower);
+    await group.start(follower);
+    await group.until('it is ready', () => follower.node?.readiness().ready === true);
+    const client = await new MemberClient(group, follower).send(command);
+    await group.time.advance(100);
+    return client;
+  };
+  await inNewProcess('APPEND k5 x');
+  const client = await inNewProcess('APPEND k6 x');
+  file.readLater = readLater;
+  for (const release of held) release();
+  await group.time.advance(1000);
+  expect([client.take(), await run(['STRLEN k5'])]).toEqual([[':6'], [':1801']]);
+});
+
+test('a leader that is cut off while it cools keys undoes its uncommitted writes', async () => {
+  const { group, leader } = await withColdData(3, strings);
+  const { state } = group.servingOf(leader).replica;
+  group.isolate(leader);
+  const pairs = some(KEYS, (key) => `k${key} ${noiseOf(KEYS + key, 1800)}`);
+  for (let client = 0; client < 8; client += 1)
+    await new MemberClient(group, leader).send(`MSET ${pairs.splice(0, 40).join(' ')}`);
+  await group.until('the writes have run', () => !state.drafts.isEmpty);
+  await group.until('another member leads', () =>
+    group.running().some((each) => each !== leader && group.servingOf(each).replica.status.role === 'leader'),
+  );
+  const other = present(
+    group.running().find((each) => each !== leader),
+    'of three',
+  );
+  await group.time.advance(10_000);
+  expect(contentsOf(state)).toEqual(contentsOf(group.servingOf(other).replica.state));
+  expect(stateProblems(state)).toEqual([]);
+});
+
 test('a blocking command whose client leaves while it waits for the disk takes no later element', async () => {
   const { group, leader, run } = await withColdData(1, strings);
   evictAll(group, leader);
@@ -248,6 +294,23 @@ test('the reads of a pipeline on a large collection wait for the disk together',
   const client = await new MemberClient(group, leader).send(...some(12, (key) => `LINDEX l ${key}`));
   await group.time.advance(1000);
   expect(client.take()).toEqual(new Array(12).fill(VALUE));
+});
+
+test('S18: looking ahead in a pipeline of long reads takes little work', async () => {
+  const { group, leader, run } = await withColdData(1, strings);
+  for (let first = 0; first < 4000; first += 500)
+    await run([`ZADD ranking ${Array.from({ length: 500 }, (_, at) => `${first + at} member:${first + at}`).join(' ')}`]);
+  evictAll(group, leader);
+  const { readAhead } = group.servingOf(leader).replica.state;
+  const { tryRead } = readAhead;
+  let trials = 0;
+  readAhead.tryRead = (command) => {
+    trials += 1;
+    tryRead(command);
+  };
+  expect(await run(new Array(50).fill('ZRANGE ranking 0 500'))).toHaveLength(50);
+  expect(trials).toBeGreaterThan(0);
+  expect(trials).toBeLessThan(40);
 });
 
 test('the attempts of a write add no entries to the log', async () => {

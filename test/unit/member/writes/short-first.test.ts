@@ -11,6 +11,7 @@ const OPERATIONS: Readonly<Record<string, OrderedOperation>> = {
   exec: { type: 'transaction', watches: [], commands: [short] },
   watching: { type: 'transaction', watches: short.keys.map((key) => ({ key, modRevision: 1 })), commands: [short] },
   tick: { type: 'tick' },
+  level: { type: 'raise-feature-level', level: 5 },
 };
 
 /** Each word is an operation, its connection, and possibly the member that has forwarded it. Connection 0 is unknown. */
@@ -33,7 +34,8 @@ test.each([
   ['stays behind a long one of its own connection', 'long/1 short/1 short/2', 'short/2 long/1 short/1'],
   ['passes a connection with its number on another member', 'long/1/a short/1/b short/1/a', 'short/1/b long/1/a short/1/a'],
   ['stays behind an EXEC that it could abort', 'long/1 watching/2 short/3', 'long/1 watching/2 short/3'],
-  ["stays behind the leader's own operations", 'long/1 tick/2 short/3', 'long/1 tick/2 short/3'],
+  ["stays behind the leader's own operations", 'long/1 level/0 short/3', 'long/1 level/0 short/3'],
+  ['passes the upkeep of the leader', 'long/1 tick/0 short/3', 'short/3 long/1 tick/0'],
   ['stays behind a write of an unknown connection', 'long/0 short/3', 'long/0 short/3'],
   ['stays in its place if its connection is unknown', 'long/1 short/0', 'long/1 short/0'],
 ])('S14: a short write %s', (_, arrived, expected) => {
