@@ -183,7 +183,8 @@ export class Watchdog implements Supervisor {
     if (this.#busySinceMs === null) {
       this.#busySinceMs = nowMs;
       this.#clock.schedule(0, () => {
-        if (this.#hasAnnounced) this.#announce(0);
+        // Long work is followed by more, such as sending its entry. With TLS, a notice for that would be stuck behind this one.
+        if (this.#hasAnnounced) this.#announce(Math.min(SIGN_OF_LIFE_MS, Math.floor((this.#clock.monotonicMs() - nowMs) / 2)));
         [this.#busySinceMs, this.#hasAnnounced] = [null, false];
       });
     }

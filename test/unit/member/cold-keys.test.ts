@@ -308,7 +308,7 @@ test('S18: looking ahead in a pipeline of long reads takes little work', async (
     trials += 1;
     tryRead(command);
   };
-  expect(await run(new Array(50).fill('ZRANGE ranking 0 500'))).toHaveLength(50);
+  expect(await run(new Array(50).fill('ZRANGE ranking 0 500'))).toHaveLength(50 * 501);
   expect(trials).toBeGreaterThan(0);
   expect(trials).toBeLessThan(40);
 });

@@ -68,6 +68,17 @@ describe('S14: a forwarded write', () => {
     expect(await group.run(from, 'SET', 'key', 'short')).toBe('OK');
   });
 
+  test('that is short does not wait for the share that long ones have used up', async () => {
+    const group = await NodeGroup.create(3, { requestBytesMax: 90_000 });
+    const from = present(group.followers()[0], 'a follower');
+    group.passes = ({ frame }) => frame.type !== 'forward-request' || frame.bytes.length < 10_000;
+    const long = Array.from({ length: 5 }, () => group.begin(from, 'SET', 'key', 'x'.repeat(20_000)));
+    await group.time.advance(100);
+    const short = group.begin(from, 'INCR', 'counter');
+    await group.time.advance(100);
+    expect([short()?.type, ...long.map((outcome) => outcome())]).toEqual(['replied', null, null, null, null, null]);
+  });
+
   test('is not forwarded again by a member that does not lead', async () => {
     const group = await NodeGroup.create(3);
     const [follower, other] = group.followers();
