@@ -242,10 +242,10 @@ test('a leader that is cut off while it cools keys undoes its uncommitted writes
   const { group, leader } = await withColdData(3, strings);
   const { state } = group.servingOf(leader).replica;
   group.isolate(leader);
-  const pairs = some(KEYS, (key) => `k${key} ${noiseOf(KEYS + key, 1800)}`);
-  for (let client = 0; client < 8; client += 1)
-    await new MemberClient(group, leader).send(`MSET ${pairs.splice(0, 40).join(' ')}`);
-  await group.until('the writes have run', () => !state.drafts.isEmpty);
+  // They exceed the cache, so they would have to cool at once.
+  const pairs = some(KEYS, (key) => `new${key} ${noiseOf(KEYS + key, 1800)}`);
+  await new MemberClient(group, leader).send(`MSET ${pairs.join(' ')}`);
+  await group.until('the write has run', () => !state.drafts.isEmpty);
   await group.until('another member leads', () =>
     group.running().some((each) => each !== leader && group.servingOf(each).replica.status.role === 'leader'),
   );

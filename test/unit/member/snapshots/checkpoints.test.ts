@@ -29,3 +29,20 @@ test.each([
   await Promise.all([group.servingOf(leader).saveForRestart(3000), group.time.advance(500)]);
   expect(count() - before).toBe(checkpoints);
 });
+
+test('the log keeps its entries if the checkpoint that would replace them fails', async () => {
+  let fails = false;
+  const group = await NodeGroup.create(1, { segmentBytes: 64 * 1024, snapshotLogBytes: 2 ** 30 }, () => ({
+    fault: ({ kind, path }) => (fails && kind === 'create' && path.includes('snapshots/') ? 'EIO' : null),
+  }));
+  const member = present(group.members[0], 'of one');
+  for (let key = 0; key < 20; key += 1) await group.run(member, 'SET', `k${key}`, 'v'.repeat(20_000));
+  fails = true;
+  void group.servingOf(member).takeSnapshot();
+  await group.until('the checkpoint has failed', () => member.logged.includes('snapshot-failed'));
+  fails = false;
+  await group.kill(member);
+  await group.start(member);
+  await group.until('it leads', () => group.leader() !== null);
+  expect(await group.run(member, 'DBSIZE')).toBe('20');
+});
