@@ -17,8 +17,9 @@ import type { StateMachine } from '../store/state-machine.ts';
 const FREED_PAGES_PER_TURN = 4096;
 /** This many pages of garbage are read at once. */
 const GARBAGE_READS_MAX = 64;
-/** A small free end of the file isn't worth a call to the file system. */
+/** A small free end of the file isn't worth a call to the file system, unless it is this share of a small file. */
 const TRIMMED_BYTES_MIN = 1024 * 1024;
+const TRIMMED_SHARE = 1 / 16;
 
 export interface PageKeeperParts {
   readonly replica: Replica;
@@ -115,7 +116,7 @@ export class PageKeeper {
     this.#reportedWriteError = error;
     if (error !== null) this.#cleanSoon();
     try {
-      store.trimFile(TRIMMED_BYTES_MIN);
+      store.trimFile(Math.max(PAGE_BYTES, Math.min(TRIMMED_BYTES_MIN, TRIMMED_SHARE * store.fileBytes)));
     } catch (failure) {
       log.warn({ event: 'pages-not-trimmed', error: errorMessage(failure) }, 'failed to shorten the file of pages');
     }

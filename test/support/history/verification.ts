@@ -58,6 +58,6 @@ export function checkValue({ key, value, outcome }: WrittenValue, found: string 
 
 /** Summarizes the report on one line. */
 export function summarize(report: WorkloadReport): string {
-  const { name, acknowledged, refused, unknown, longestWriteGapMs, durationMs, operations } = report;
-  return `${name}: ${acknowledged} writes acknowledged, ${refused} refused, ${unknown} unknown in ${(durationMs / 1000).toFixed(1)} s; longest gap ${longestWriteGapMs} ms; ${operations.length} operations recorded`;
+  const { name, acknowledged, refused, unknown, longestWriteGapMs, failuresInGap, durationMs, operations } = report;
+  return `${name}: ${acknowledged} writes acknowledged, ${refused} refused, ${unknown} unknown in ${(durationMs / 1000).toFixed(1)} s; longest gap ${longestWriteGapMs} ms (${failuresInGap.join(', ') || 'no failures'}); ${operations.length} operations recorded`;
 }

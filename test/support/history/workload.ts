@@ -56,6 +56,8 @@ export interface WorkloadReport {
   readonly unknown: number;
   /** The longest time in which no write of any writer was acknowledged. */
   readonly longestWriteGapMs: number;
+  /** What the writers got during that time. Without any failure, the cluster has held their commands. */
+  readonly failuresInGap: readonly string[];
   readonly durationMs: number;
   readonly operations: readonly RecordedOperation[];
   readonly counters: readonly CounterTally[];
@@ -74,6 +76,7 @@ const SHARED_VALUE_STEP = 1_000_000;
 const SAFE_REFUSALS = /^(OOM|LOADING)\b/;
 const UNKNOWN_OUTCOME = /^UNKNOWNOUTCOME\b/;
 const SURPRISES_MAX = 20;
+const FAILURES_MAX = 12;
 
 export class Workload {
   readonly #options: WorkloadOptions;
@@ -86,6 +89,9 @@ export class Workload {
   #acknowledged = 0;
   #lastAcknowledgedAtMs = this.#startedAtMs;
   #longestWriteGapMs = 0;
+  #failuresInGap: readonly string[] = [];
+  /** Since the last acknowledged write. */
+  #failures: string[] = [];
   #nextSharedValue = SHARED_VALUE_STEP;
   #isStopping = false;
 
@@ -141,6 +147,7 @@ export class Workload {
       refused: count('refused'),
       unknown: count('unknown'),
       longestWriteGapMs: Math.round(this.#longestWriteGapMs),
+      failuresInGap: this.#failuresInGap,
       durationMs: Math.round(performance.now() - this.#startedAtMs),
       operations: readsMayBeStale
         ? operations.filter(({ call }) => call.type !== 'command' || call.words[0] !== 'GET')
@@ -169,7 +176,10 @@ export class Workload {
       if (kind === 'acknowledged') {
         this.#acknowledged += 1;
         this.#measureGap();
-      }
+      } else if (this.#failures.length < FAILURES_MAX)
+        this.#failures.push(
+          `writer ${writer} after ${Math.round(performance.now() - startedAtMs)} ms: ${describeOutcome(outcome)}`,
+        );
       await pace(startedAtMs, kind === 'refused' || kind === 'unsent' ? REFUSED_PAUSE_MS : intervalMs);
     }
     connection.close();
@@ -177,6 +187,8 @@ export class Workload {
 
   #measureGap(): void {
     const nowMs = performance.now();
+    if (nowMs - this.#lastAcknowledgedAtMs > this.#longestWriteGapMs) this.#failuresInGap = this.#failures;
+    this.#failures = [];
     this.#longestWriteGapMs = Math.max(this.#longestWriteGapMs, nowMs - this.#lastAcknowledgedAtMs);
     this.#lastAcknowledgedAtMs = nowMs;
   }

@@ -12,6 +12,7 @@ import { NodeService } from '../../../../src/member/calls/node-service.ts';
 import type { Outcome } from '../../../../src/member/calls/command-service.ts';
 import { bulkReply } from '../../../../src/base/reply.ts';
 import { present } from '../../../../src/base/assert.ts';
+import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup, textOf } from '../../../support/node-group.ts';
 import type { GroupMember, SentFrame } from '../../../support/node-group.ts';
 import { commandOf } from '../../../support/commands.ts';
@@ -72,11 +73,12 @@ describe('S14: a forwarded write', () => {
     const group = await NodeGroup.create(3, { requestBytesMax: 90_000 });
     const from = present(group.followers()[0], 'a follower');
     group.passes = ({ frame }) => frame.type !== 'forward-request' || frame.bytes.length < 10_000;
-    const long = Array.from({ length: 5 }, () => group.begin(from, 'SET', 'key', 'x'.repeat(20_000)));
+    const long: MemberClient[] = [];
+    while (long.length < 5) long.push(await new MemberClient(group, from).send(`SET key ${'x'.repeat(20_000)}`));
     await group.time.advance(100);
-    const short = group.begin(from, 'INCR', 'counter');
+    const short = await new MemberClient(group, from).send('INCR counter');
     await group.time.advance(100);
-    expect([short()?.type, ...long.map((outcome) => outcome())]).toEqual(['replied', null, null, null, null, null]);
+    expect([short.take(), long.flatMap((client) => client.take())]).toEqual([[':1'], []]);
   });
 
   test('is not forwarded again by a member that does not lead', async () => {
