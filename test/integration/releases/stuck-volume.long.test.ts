@@ -64,7 +64,8 @@ test('a folder that 0.5.0 left stuck opens with all its data, and takes writes o
 
   const program = buildProgram();
   await cluster.start(member, program);
-  await eventually('it reports that it cannot write', async () => Boolean((await cluster.status(member))?.writesStopped));
+  const isStopped = async () => Boolean((await cluster.status(member))?.writesStopped);
+  await eventually('it has replayed its log, and reports that it cannot write', isStopped, 300_000);
   execFileSync('mount', ['-o', 'remount,size=2g', member.folder]);
   await untilAccepted(member, 'SET', 'later', '1');
   await untilAccepted(member, 'SAVE');
@@ -79,4 +80,4 @@ test('a folder that 0.5.0 left stuck opens with all its data, and takes writes o
         keys.map((key) => ['GET', key]),
       ),
     ).toEqual(keys.map(valueOf));
-}, 600_000);
+}, 900_000);
