@@ -15,17 +15,24 @@ const lists = callLists().map((list) => [list.name, list] as const);
 let real: ApiServerOfCluster;
 let model: ModelServer;
 
-/** Scales the operator. The recorded calls need it stopped, because its own writes would change the answers. */
-async function operators(count: number): Promise<void> {
-  await kubectl('--namespace', OPERATOR_NAMESPACE, 'scale', 'deployment/quorate', `--replicas=${count}`);
-  const condition = count === 0 ? '--for=delete' : '--for=condition=Ready';
-  const selector = '--selector=app.kubernetes.io/component=operator';
-  await kubectl('--namespace', OPERATOR_NAMESPACE, 'wait', 'pod', selector, condition, '--timeout=120s');
+const inOperatorNamespace = (...words: readonly string[]): Promise<string> =>
+  kubectl('--namespace', OPERATOR_NAMESPACE, ...words);
+
+/** The recorded calls need the operator stopped, because its own writes would change the answers. */
+async function stopOperator(): Promise<void> {
+  await inOperatorNamespace('scale', 'deployment/quorate', '--replicas=0');
+  await inOperatorNamespace('wait', 'pod', '--selector=app.kubernetes.io/component=operator', '--for=delete', '--timeout=120s');
+}
+
+/** It waits for the Deployment, because waiting for a pod fails while that has not been created yet. */
+async function startOperator(): Promise<void> {
+  await inOperatorNamespace('scale', 'deployment/quorate', '--replicas=1');
+  await inOperatorNamespace('rollout', 'status', 'deployment/quorate', '--timeout=120s');
 }
 
 beforeAll(async () => {
   await installOperator();
-  await operators(0);
+  await stopOperator();
   real = await ApiServerOfCluster.reach(present(process.env['KUBECONFIG'], 'KUBECONFIG names the cluster'));
   model = await ModelServer.start();
 });
@@ -33,7 +40,7 @@ beforeAll(async () => {
 afterAll(async () => {
   model.stop();
   await real.close();
-  await operators(1);
+  await startOperator();
 });
 
 describe.each(lists)('%s', (name, list) => {
