@@ -1,7 +1,7 @@
 /**
  * Follows docs/guides/install.md on kind, in a folder that has only the files of a release. First they upgrade earlier releases with
- * a cluster that has data, then they are installed from scratch. It removes the operator and its CRDs, so the kind cluster must have no
- * other user.
+ * a cluster that has data and a write load, then they are installed from scratch. It removes the operator and its CRDs, so the kind
+ * cluster must have no other user.
  */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
@@ -10,7 +10,9 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:
 import { homedir, tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { FEATURE_LEVEL_MAX } from '../../../src/base/build.ts';
 import { blocksOfSession, SESSIONS } from '../../docs/sessions.ts';
+import { TestCluster } from '../../e2e/support/kubernetes.ts';
 import { buildRelease, RELEASES } from '../../releases/releases.ts';
 import type { Release } from '../../releases/releases.ts';
 import { freePorts } from '../../support/ports.ts';
@@ -19,10 +21,12 @@ import { chosen } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
+import { underLoad } from './load.ts';
 
 /** The oldest release with a rolling update, and the newest. */
 const UPGRADED: readonly Release[] = ['0.2.0', '0.5.0'];
 const KEYS = 2000;
+const MEMBERS = ['orders-shard-0-0', 'orders-shard-0-1', 'orders-shard-0-2'];
 const CLUSTER = process.env['CLUSTER'] || 'quorate-release';
 const CACHE = process.env['KIND_NODE_CACHE'] || join(homedir(), '.cache/kind-node');
 const BASE_IMAGE = /^ARG NODE_IMAGE=(.*)$/m.exec(readFileSync('Dockerfile', 'utf8'))?.[1] ?? '';
@@ -42,6 +46,10 @@ export async function main(run: Run): Promise<void> {
     PATH: [join(work, 'npm/bin'), join(CACHE, 'bin'), resolve('.cache/release-tools'), process.env['PATH']].join(':'),
     npm_config_prefix: join(work, 'npm'),
   };
+  // `TestCluster` runs kubectl in the environment of this process.
+  Object.assign(process.env, { KUBECONFIG: env.KUBECONFIG, PATH: env.PATH });
+  const orders = new TestCluster('default', 'orders');
+  const loads: string[] = [];
   const shell: Shell = async (script, cwd = work) =>
     (await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], { cwd, env, signal: run.signal })).stdout.trim();
   const rows: (string | number)[][] = [];
@@ -64,8 +72,8 @@ export async function main(run: Run): Promise<void> {
     shell(`kubectl get pods -l quorate.io/cluster=orders -o jsonpath='{.items[*].metadata.uid}'`);
   const data = Array.from({ length: KEYS }, (_, index) => `value-${index}`);
   const checkData = async (): Promise<void> => {
-    for (const ordinal of [0, 1, 2]) {
-      const read = `kubectl quorate connect --member orders-shard-0-${ordinal} orders MGET key-{0..${KEYS - 1}}`;
+    for (const member of MEMBERS) {
+      const read = `kubectl quorate connect --member ${member} orders MGET key-{0..${KEYS - 1}}`;
       // On a busy machine, port forwarding can time out.
       assert.deepEqual((await shell(`${read} || ${read} || ${read}`)).split('\n'), data);
     }
@@ -92,9 +100,13 @@ export async function main(run: Run): Promise<void> {
       assert.equal(await shell(`kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].restartCount}'`), '0 0 0');
       await checkData();
     });
-    await step(`The members are updated to ${VERSION}, and each has all keys`, async () => {
-      await follow('Upgrade to this release');
-      await untilReady(shell);
+    await step(`Under load, the members are updated to ${VERSION} and its feature level, and each has all keys`, async () => {
+      const summary = await underLoad(orders, `from-${old}`, async () => {
+        await follow('Upgrade to this release');
+        await raiseFeatureLevel(orders);
+        await untilReady(shell);
+      });
+      loads.push(summary);
       await checkData();
     });
   }
@@ -107,6 +119,15 @@ export async function main(run: Run): Promise<void> {
   });
   await step('The checksums, the SBOM and the notices cover everything', () => checkInventory(shell, files));
   run.report(table(['passed', 'seconds'], rows));
+  run.report(loads.map((summary) => `- ${summary}`).join('\n'));
+}
+
+async function raiseFeatureLevel(orders: TestCluster): Promise<void> {
+  await orders.patch({ update: { featureLevel: { soakSeconds: 0 } } });
+  for (const member of MEMBERS) {
+    const isRaised = async (): Promise<boolean> => (await orders.nodeStatus(member)).featureLevel === FEATURE_LEVEL_MAX;
+    await eventually(`${member} is at feature level ${FEATURE_LEVEL_MAX}`, isRaised, 300_000);
+  }
 }
 
 /** crane reads the base image from a registry, so a local one is served on loopback. */
@@ -152,6 +173,7 @@ function untilReady(shell: Shell): Promise<string> {
 function uninstall(shell: Shell): Promise<string> {
   return shell(`kubectl delete stc orders --ignore-not-found 2>/dev/null || :
     kubectl delete pods,pvc,secrets -l quorate.io/cluster=orders
+    kubectl delete service orders-outside --ignore-not-found
     helm uninstall quorate --namespace quorate-system --ignore-not-found --wait
     kubectl delete --ignore-not-found crd {storageclusters,storageshards,backups,scheduledbackups}.quorate.io`);
 }
