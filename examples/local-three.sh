@@ -55,12 +55,12 @@ const token = require('fs').readFileSync(tokenFile, 'utf8').trim();
 const url = (number, path) => `http://127.0.0.1:${base + number * 10 + 2}${path}`;
 const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const until = async (what, act) => {
-  for (let attempt = 0; attempt < 150; attempt += 1) {
+  for (let attempt = 0; attempt < 600; attempt += 1) {
     const value = await act().catch(() => null);
     if (value) return value;
     await wait(100);
   }
-  throw new Error(`timed out after 15 s waiting for ${what}; see the logs`);
+  throw new Error(`timed out after 60 s waiting for ${what}; see the logs`);
 };
 (async () => {
   const status = (number) => until(`member-${number}`, () => fetch(url(number, '/status')).then((answer) => answer.json()));
