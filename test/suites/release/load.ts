@@ -6,10 +6,12 @@ import { Workload } from '../../support/history/workload.ts';
 import type { WorkloadReport } from '../../support/history/workload.ts';
 
 const WRITES_BEFORE_AND_AFTER = 200;
+/** Old members restart too, so this only rules out an outage. The endurance test has the strict limit. */
+const WRITE_GAP_MS_MAX = 5000;
 
 /**
  * Returns a summary of the load.
- * @throws if an acknowledged write is lost, or the history is not linearizable
+ * @throws if an acknowledged write is lost, the history is not linearizable, or writes pause for too long
  */
 export async function underLoad(cluster: TestCluster, name: string, change: () => Promise<void>): Promise<string> {
   const access = { addresses: await cluster.expose(), password: await cluster.password() };
@@ -23,5 +25,6 @@ export async function underLoad(cluster: TestCluster, name: string, change: () =
     report = await load.stop();
   }
   assert.deepEqual(await verifyWorkload(report, access), []);
+  assert.ok(report.longestWriteGapMs <= WRITE_GAP_MS_MAX, summarize(report));
   return summarize(report);
 }

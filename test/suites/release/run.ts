@@ -19,6 +19,7 @@ import { freePorts } from '../../support/ports.ts';
 import { table } from '../../support/report.ts';
 import { chosen } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
+import { askStore, ServedStore } from '../../support/served-store.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
 import { underLoad } from './load.ts';
@@ -117,9 +118,25 @@ export async function main(run: Run): Promise<void> {
     await shell('helm test quorate --namespace quorate-system && quorate-dev --help');
     await uninstall(shell);
   });
+  await step('The installed package serves, and keeps a key across a restart', () => checkServing(work, env.PATH));
   await step('The checksums, the SBOM and the notices cover everything', () => checkInventory(shell, files));
   run.report(table(['passed', 'seconds'], rows));
   run.report(loads.map((summary) => `- ${summary}`).join('\n'));
+}
+
+async function checkServing(work: string, PATH: string): Promise<void> {
+  const [port = 0] = await freePorts(1);
+  const ask = async (...words: string[]): Promise<string> => {
+    const store = new ServedStore([join(work, 'npm/bin/quorate'), 'serve', '--port', String(port)], work, { PATH });
+    try {
+      await store.ready();
+      return await askStore({ port }, ...words);
+    } finally {
+      await store.stop();
+    }
+  };
+  assert.equal(await ask('SET', 'greeting', 'hello'), 'OK');
+  assert.equal(await ask('GET', 'greeting'), 'hello');
 }
 
 async function raiseFeatureLevel(orders: TestCluster): Promise<void> {
@@ -189,7 +206,7 @@ async function checkInventory(shell: Shell, files: string): Promise<void> {
   }
   // esbuild names the source of each module in a comment.
   const installed = await shell(
-    `grep -ohP '^// .*node_modules/\\K(@[^/]+/)?[^/]+' npm/lib/node_modules/quorate/dist/*.cjs | sort -u`,
+    `grep -ohP '^// \\S*node_modules/\\K(@[^/]+/)?[^/]+' npm/lib/node_modules/quorate/dist/*.cjs | sort -u`,
   );
   for (const name of installed.split('\n'))
     assert.ok(names.includes(name) && notices.includes(`\n${name} `), `the SBOM and the notices have ${name}`);
