@@ -13,7 +13,8 @@ export interface Figure {
 type Direction = 'higher' | 'lower';
 
 /** A number and its unit. Digits in names and versions, as in p99.9 and 1.7.0, don't match. */
-const NUMBER = /(?<![\w.,])(\d+(?:,\d{3})*(?:\.\d+)?)(?!\w|[.,]\d) ?(\w*\/s\b|(?:\w+ )?per second|(?:[µm]?s|[KMG]?i?B|keys)\b)?/g;
+const NUMBER =
+  /(?<![\w.,])(\d+(?:,\d{3})*(?:\.\d+)?)(?!\w|[.,]\d) ?(\w*\/s\b|(?:\w+ )?per second|(?:[µm]?s|[KMG]?i?B|keys|(?:tests )?passed|failed|skipped)\b)?/g;
 /** The spread of the rounds, and etcd's half of a shared cell. */
 const ASIDES = /±\d+%|\([\d.,]+–[\d.,]+\)|, etcd \d.*/g;
 /** Reports choose the unit to suit the value. */
@@ -21,9 +22,9 @@ const SCALES: Readonly<Record<string, number>> = { ms: 1e3, s: 1e6, KiB: 2 ** 10
 const COMPETITOR = /^(Valkey|Redis|Kvrocks|SeaweedFS|etcd)\b|with Redis$/;
 /** Tables and columns that describe the machine, the load, planted faults or how long a test ran. */
 const SETUP = /^(Machine|Setup|Simulated disk|System|file|id|event|Errors|Keys|Reason|without the fix|limit, MiB)$|meanwhile/;
-const RATE = /\/s\b|per (CPU )?second|hit ratio|relative to|^Quorate \/|^(passed|detected|keys)$/i;
+const RATE = /\/s\b|per (CPU )?second|hit ratio|relative to|^Quorate \/|^((tests )?passed|detected|keys)$/i;
 const COST =
-  /(?<!\w)([µm]?s|[KMG]iB|B|bytes|seconds|p50|p99|CPU|ratio|wait|pause|lost|failed|twice|stale|exceptions|calls|reconciles)\b/i;
+  /(?<!\w)([µm]?s|[KMG]iB|B|bytes|seconds|p50|p99|CPU|ratio|wait|pause|lost|failed|skipped|twice|stale|exceptions|calls|reconciles)\b/i;
 
 /** The first hint that names a rate or a cost decides. */
 function directionOf(hints: readonly string[]): Direction | null {

@@ -27,7 +27,7 @@ export function regressions(published: Results, latest: Results, parts: readonly
     const [before, after] = [published.withAnyCommand(part), latest.of(part)];
     if (before === null || after === null) return [];
     const failure = before.outcome === 'passed' && after.outcome === 'failed' ? ['passed → failed'] : [];
-    const worse = [...failure, ...worseFigures(before.report, after.report)];
+    const worse = [...failure, ...worseFigures(before.lastPassedReport ?? before.report, after.report)];
     if (worse.length === 0) return [];
     const changes = (['machine', 'command'] as const)
       .filter((key) => before[key] !== after[key])

@@ -24,6 +24,8 @@ export interface Result extends Circumstances {
   readonly seconds: number;
   /** In Markdown. For a part that didn't run, the reason. */
   readonly report: string;
+  /** In a published failure: the report of the last run that passed. */
+  readonly lastPassedReport?: string;
   /** How many earlier runs of the part failed with the same product code. */
   readonly earlierFailures?: number;
   /** The product code of each later run that repeated only the failed files. */
@@ -65,7 +67,10 @@ export class Results {
   copyTo(target: Results, parts: readonly Part[]): void {
     for (const part of parts) {
       const result = this.of(part);
-      if (result && (result.outcome !== 'not run' || target.of(part) === null)) target.store(part, result);
+      if (result === null || (result.outcome === 'not run' && target.of(part) !== null)) continue;
+      const replaced = target.withAnyCommand(part);
+      const lastPassedReport = replaced?.outcome === 'passed' ? replaced.report : replaced?.lastPassedReport;
+      target.store(part, result.outcome === 'passed' || !lastPassedReport ? result : { ...result, lastPassedReport });
     }
   }
 
