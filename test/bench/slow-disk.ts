@@ -22,6 +22,8 @@ const VOLUME_BYTES_PER_KEY = 4000;
 const VOLUME_BYTES_MIN = 8192 * MIB;
 /** A disk that deviates more from its operations per second fails the run. */
 const DEVIATION_MAX = 0.1;
+/** Writes run this many times longer, because the merges that they cause come later. */
+const WRITE_STRETCH = 8;
 
 interface Installation {
   readonly system: System;
@@ -32,8 +34,8 @@ function casesOf(keys: number, hotKeys: number, seconds: number): readonly Case[
   const common = { connections: 50, hasSessions: true, warmUpSeconds: seconds / 15 } as const;
   return [
     { ...common, name: 'GET of any key', operation: 'get', keys },
-    { ...common, name: 'SET of any key', operation: 'set', keys },
-    { ...common, name: 'SET of new keys with a TTL', operation: 'new', keys },
+    { ...common, name: 'SET of any key', operation: 'set', keys, stretch: WRITE_STRETCH },
+    { ...common, name: 'SET of new keys with a TTL', operation: 'new', keys, stretch: WRITE_STRETCH },
     // The other cases have pushed these keys out of the caches.
     { ...common, name: '80% GET and 20% SET of hot keys', operation: 'mixed', keys: hotKeys, warmUpSeconds: seconds / 3 },
   ];
@@ -96,7 +98,7 @@ export async function main(run: Run): Promise<void> {
     'Hot keys': hotKeys,
     'MiB of keys and values': Math.round(Math.min(...loadedBytes) / MIB),
     'MiB of cache': cacheMib,
-    Rounds: `${rounds} rounds of ${seconds} s`,
+    Rounds: `${rounds} rounds of ${seconds} s (${WRITE_STRETCH * seconds} s with only writes)`,
   };
   run.report(table(['Setup', ''], Object.entries(facts)));
   run.report(spaceTable(installations));

@@ -240,7 +240,7 @@ async function load(
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,
   };
   const args = Object.entries(flags).map(([name, value]) => `-${name}=${value}`);
-  const timeout = TIMEOUT_MS + flags.keys + 2000 * plan.seconds;
+  const timeout = TIMEOUT_MS + flags.keys + 2000 * plan.seconds * (each.stretch ?? 1);
   const { stdout } = await run(plan.load, ['run', ...args], { signal: plan.signal, timeout });
   return stdout;
 }

@@ -70,8 +70,12 @@ async function slowReaders(member: Member): Promise<void> {
 
 async function broadcast(member: Member): Promise<void> {
   const sockets = await openPaused(member, READING_SUBSCRIBERS + SLOW_CLIENTS, 'SUBSCRIBE news');
-  for (const socket of sockets.slice(0, READING_SUBSCRIBERS)) socket.resume();
+  const readers = sockets.slice(0, READING_SUBSCRIBERS);
+  for (const socket of readers) socket.resume();
   for (let sent = 0; sent < MESSAGES; sent += 1) await member.client.ask('PUBLISH', 'news', VALUE);
+  const haveAll = (): boolean => readers.every(({ bytesRead }) => bytesRead > MESSAGES * VALUE.length);
+  await eventually('the subscribers that read have all messages', haveAll, FOLLOW_MS);
+  assert(!readers.some(({ closed }) => closed), 'the subscribers that read stay connected');
 }
 
 function followsLimit(member: Member): Promise<void> {
