@@ -25,6 +25,8 @@ jobs:
           - processes SHARD=2/4
           - processes SHARD=3/4
           - processes SHARD=4/4
+          # The soak limits how long writes wait, so it gets the cores for itself.
+          - only FILES=cluster/soak.long
           - e2e
     steps:
       - uses: actions/checkout@v4
@@ -34,4 +36,5 @@ jobs:
       - uses: actions/setup-node@v4
         with: { node-version: 24, cache: npm }
       - uses: mamba-org/setup-micromamba@v2
-      - run: make ${{ matrix.target }} SUDO=sudo CHROMIUM=google-chrome
+      # The test with 5 GiB of data doesn't fit into the hour.
+      - run: make ${{ matrix.target }} SUDO=sudo CHROMIUM=google-chrome EXCEPT='cluster/soak.long|cli/large-data.long'

@@ -135,7 +135,7 @@ function sites(report: Report): string {
 function soak(report: Report): string {
   const cells = report.row('minutes');
   return `In ${cells('minutes')} minutes, no member restarted, no write got \`OOM\`, and none of ${cells('short writes')} short writes was lost. They waited ${cells('median wait, ms')} ms in
-the median, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB. That includes the files of Node.js,
+the median, ${cells('99th percentile of the slowest member, ms')} ms at the slowest member's 99th percentile, and ${cells('longest wait, ms')} ms at most. The largest process reached ${cells('peak, MiB')} MiB. That includes the files of Node.js,
 which processes share, and which don't all count towards the limit of a pod.`;
 }
 

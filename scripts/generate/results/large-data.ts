@@ -32,7 +32,7 @@ export function copiesSummary(report: Report): string {
     (step) => `${Math.round(numberIn(report.row('step', step)('seconds')))} s`,
   );
   const gap = report.row('step', 'a rolling update')(GAP);
-  return `On such disks, with ${sizeOf(report)} of sessions, a rolling update took ${update} and paused writes for at most ${gap} ms. A new member took ${member}, and a restore ${restore}.\n`;
+  return `On such disks, with ${sizeOf(report)} of sessions, restarting one member after the other took ${update} without Kubernetes, and paused writes for at most ${gap} ms. A new member took ${member}, and a restore into one member ${restore}.\n`;
 }
 
 export function copiesFigures(published: Published): string {

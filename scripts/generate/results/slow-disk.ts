@@ -50,7 +50,7 @@ export function slowDiskSummary(report: Report): string {
   });
   // Losses are in bold.
   const rows = cases.map((name) => [name, ...ratiosOf(report, name).map((cell) => (numberIn(cell) < 1 ? `**${cell}**` : cell))]);
-  return `Network disks are slower. Here each server had a **simulated** one, with ${operations} operations a second.
+  return `Network disks are slower. Here each server had a **simulated** one, with ${operations} operations a second. All systems synced every write.
 ${dataOf(report)}
 Of the ${cases.length} cases, Quorate was slower ${new Intl.ListFormat('en').format(losses)}.
 
