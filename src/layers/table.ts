@@ -171,6 +171,7 @@ export class Table {
   #searchLayers(order: number, key: Buffer, start: number, end: number, mayStop: boolean): Place | null {
     const version = this.#version;
     let matches = 0;
+    this.pages.cache.events.searching();
     const place = this.directory.search(order, (layer) => {
       matches += 1;
       const block = blockFor(this.pages, layer, order);

@@ -21,6 +21,9 @@ const GARBAGE_READS_MAX = 64;
 const TRIMMED_BYTES_MIN = 1024 * 1024;
 const TRIMMED_SHARE = 1 / 16;
 
+/** The watchdog looks at the clock once in this many searches of the layers. They take a few milliseconds. */
+const SEARCHES_PER_LOOK = 64;
+
 export interface PageKeeperParts {
   readonly replica: Replica;
   readonly store: PageStore;
@@ -41,6 +44,7 @@ export class PageKeeper {
   readonly usage = new CacheUsage();
   readonly #parts: PageKeeperParts;
   #hits = 0;
+  #searches = 0;
   #waitedMs = 0;
   #waitingSinceMs = 0;
   #willClean = false;
@@ -55,6 +59,7 @@ export class PageKeeper {
       blocking: (isWaiting) => this.#onBlocking(isWaiting),
       missing: (isWaiting) => this.usage.onWait(isWaiting, parts.clock.monotonicMs()),
       crowded: () => this.#cleanSoon(),
+      searching: () => this.#onSearch(),
     };
   }
 
@@ -85,6 +90,11 @@ export class PageKeeper {
       this.#waitedMs += nowMs - this.#waitingSinceMs;
       watchdog.onDiskAnswer(nowMs);
     }
+  }
+
+  /** So does one that names many cold keys, although it may never wait for the disk. */
+  #onSearch(): void {
+    if ((this.#searches += 1) % SEARCHES_PER_LOOK === 0) this.#parts.watchdog.onWork(0);
   }
 
   #cleanSoon(): void {

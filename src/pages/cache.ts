@@ -55,6 +55,8 @@ export interface CacheEvents {
   missing(isWaiting: boolean): void;
   /** Frames are being reused, so changed pages should be written before their turn comes. */
   crowded(): void;
+  /** A key is searched in the layers. Even with cached pages, that takes many times as long as in a tree. */
+  searching(): void;
 }
 
 export const NO_EVENTS: CacheEvents = {
@@ -62,6 +64,7 @@ export const NO_EVENTS: CacheEvents = {
   blocking: () => undefined,
   missing: () => undefined,
   crowded: () => undefined,
+  searching: () => undefined,
 };
 
 /** Ends an attempt (attempts.ts). There is only one, because a stack trace takes longer than most attempts. */

@@ -125,8 +125,10 @@ export class ReadAhead {
     if (!this.isPatient) return true;
     let hasAll = true;
     for (const { keys, action } of commandsOf(operation)) {
-      this.#keyspace.pace.count(keys.length >>> 1);
-      for (const key of keys) hasAll = this.hasKey(key, action.type === 'write') && hasAll;
+      for (const key of keys) {
+        this.#keyspace.pace.count(1);
+        hasAll = this.hasKey(key, action.type === 'write') && hasAll;
+      }
     }
     for (const { key } of operation.type === 'transaction' ? operation.watches : []) hasAll = this.hasKey(key, false) && hasAll;
     return hasAll;

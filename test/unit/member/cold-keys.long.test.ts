@@ -1,6 +1,8 @@
 /** With more data than the cache holds, pages are read while the member does other work. */
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
+import { Directory } from '../../../src/layers/directory.ts';
+import { Watchdog } from '../../../src/member/watchdog.ts';
 import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
@@ -372,3 +374,23 @@ test('changes of cold keys count towards the time of a replay, and reads do not'
   expect(await msOf([`EXISTS ${some(20, (key) => `k${key}`).join(' ')}`])).toBeLessThan(0.25);
   expect(await msOf([`DEL ${some(20, (key) => `k${key}`).join(' ')}`])).toBeGreaterThan(0.5);
 });
+
+test.each(['EXISTS', 'MGET', 'DEL'])(
+  'S18: the member looks at the clock while %s searches the layers for many keys',
+  async (name) => {
+    // The values shrink so much that many searches need no disk.
+    const { group, run } = await withColdData(1, (key) => `SET k${key} ${VALUE}`);
+    await group.time.advance(3000);
+    const [searches, looks] = [jest.spyOn(Directory.prototype, 'search'), jest.spyOn(Watchdog.prototype, 'onWork')];
+    try {
+      await run([`${name} ${some(KEYS, (key) => `k${key}`).join(' ')}`]);
+      const order = searches.mock.invocationCallOrder;
+      const ends = [...looks.mock.invocationCallOrder, Infinity];
+      const gaps = ends.map((end, at) => order.filter((call) => call > (ends[at - 1] ?? 0) && call < end).length);
+      expect(order.length).toBeGreaterThan(KEYS / 2);
+      expect(Math.max(...gaps)).toBeLessThanOrEqual(100);
+    } finally {
+      jest.restoreAllMocks();
+    }
+  },
+);
