@@ -8,7 +8,7 @@ import type { Clock } from '../../../../src/base/clock.ts';
 import { Semaphore } from '../../../../src/base/semaphore.ts';
 import { pause } from '../../../../src/base/timing.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { VirtualTime } from '../../../support/virtual-time.ts';
+import { settle, VirtualTime } from '../../../support/virtual-time.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { Driver } from '../../store/driver.ts';
@@ -34,6 +34,8 @@ class World {
     ...this.cluster.clock,
     schedule: (delayMs, run) => this.#time.schedule(Math.max(delayMs, STEP_MS / 2), run),
   };
+  /** With an emulated bucket, a call takes real time. Virtual time waits for it. */
+  readonly #unanswered = new Set<Promise<unknown>>();
   #archiver: Archiver | undefined;
   #running: Promise<void> | undefined;
 
@@ -51,9 +53,10 @@ class World {
     };
     cluster.store = {
       ...store,
-      put: (name, bytes) => before('put', name).then(() => store.put(name, bytes)),
-      get: (name) => before('get', name).then(() => store.get(name)),
-      remove: (name) => before('remove', name).then(() => store.remove(name)),
+      put: (name, bytes) => before('put', name).then(() => this.#awaited(store.put(name, bytes))),
+      get: (name) => before('get', name).then(() => this.#awaited(store.get(name))),
+      list: (folder, after) => this.#awaited(store.list(folder, after)),
+      remove: (name) => before('remove', name).then(() => this.#awaited(store.remove(name))),
     };
     await cluster.add(0);
     for (let key = 0; key < 21; key += 1) cluster.shard(0).apply(commandOf('SET', `long-${key}`, MEBIBYTE));
@@ -64,6 +67,11 @@ class World {
     this.#running = this.#archiver.run(this.#aborter.signal);
     await this.until(() => (this.reports.at(-1)?.lagMs ?? Infinity) < MINUTE_MS);
     [isSlow, this.reports.length] = [true, 0];
+  }
+
+  #awaited<Value>(call: Promise<Value>): Promise<Value> {
+    this.#unanswered.add(call);
+    return call.finally(() => this.#unanswered.delete(call));
   }
 
   ask(request: Parameters<Archiver['report']>[0]): void {
@@ -81,6 +89,7 @@ class World {
       this.cluster.nowMs += STEP_MS;
       this.cluster.shard(0).apply(commandOf('INCR', 'ticks'));
       await this.#time.advance(STEP_MS);
+      while (this.#unanswered.size > 0) await Promise.allSettled(this.#unanswered).then(settle);
       const report = this.#archiver?.report();
       if (report)
         this.reports.push({ ...report, lagMs: this.cluster.nowMs - Date.parse(report.recoverable?.latestRecoverableTime ?? '') });
