@@ -1,9 +1,8 @@
 /** Real members as the target of the workload for full volumes. */
-import { readFileSync, statfsSync, statSync } from 'node:fs';
+import { readFileSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
 import { REPLY_MS_MAX } from '../../simulation/volumes/target.ts';
 import type { Command, Target } from '../../simulation/volumes/target.ts';
 import { PASSWORD, TOKEN } from '../../support/local-cluster.ts';
@@ -97,12 +96,11 @@ export class Members implements Target {
     const rowOf = async (member: LocalMember): Promise<(string | number)[]> => {
       const status = await this.#cluster.status(member);
       const { bavail, bsize } = statfsSync(member.folder);
-      const pages = statSync(join(member.folder, PAGES_FILE), { throwIfNoEntry: false });
-      const sizes = [status?.dataBytes, pages?.size, bavail * bsize].map((bytes) => Math.round((bytes ?? NaN) / 2 ** 20));
+      const sizes = [status?.dataBytes, bavail * bsize].map((bytes) => Math.round((bytes ?? NaN) / 2 ** 20));
       return [member.name, String(status?.ready ?? 'down'), status?.replication?.appliedIndex ?? '', ...sizes];
     };
     const rows = await Promise.all(this.#cluster.members.map(rowOf));
-    return table(['member', 'ready', 'applied index', 'data, MiB', 'file of pages, MiB', 'free, MiB'], rows);
+    return table(['member', 'ready', 'applied index', 'data, MiB', 'free, MiB'], rows);
   }
 
   #checkRunning(): void {
