@@ -21,7 +21,8 @@ const ASIDES = /±\d+%|\([\d.,]+–[\d.,]+\)|, etcd \d.*/g;
 const SCALES: Readonly<Record<string, number>> = { ms: 1e3, s: 1e6, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 };
 const COMPETITOR = /^(Valkey|Redis|Kvrocks|SeaweedFS|etcd)\b|with Redis$/;
 /** Tables and columns that describe the machine, the load, planted faults or how long a test ran. */
-const SETUP = /^(Machine|Setup|Simulated disk|System|file|id|event|Errors|Keys|Reason|without the fix|limit, MiB)$|meanwhile/;
+const SETUP =
+  /^(Machine|Setup|Simulated disk|System|file|id|event|Errors|Keys|Reason|without the fix|(limit|free), MiB)$|meanwhile/;
 const RATE = /\/s\b|per (CPU )?second|hit ratio|relative to|^Quorate \/|^((tests )?passed|detected|keys)$/i;
 const COST =
   /(?<!\w)([µm]?s|[KMG]iB|B|bytes|seconds|p50|p99|CPU|ratio|wait|pause|lost|failed|skipped|twice|stale|exceptions|calls|reconciles)\b/i;
