@@ -72,7 +72,7 @@ export class RedisInterface implements Interface {
       copies: this.#copies,
       tlsGate: tls?.gates.clients,
       clientCertificates: config.clientCertificates,
-      expectWork: (ms) => node.serving?.watchdog.expect(ms),
+      expectWork: (ms) => node.serving?.watchdog.onWork(ms),
       passwords: this.#passwords,
       clock,
       events: {

@@ -15,8 +15,15 @@ export interface QueuedCommands extends Iterable<Command> {
 
 /** Up to this many, an array is quicker. */
 export const COMMAND_OBJECTS_MAX = 1024;
+export const COMMANDS_BETWEEN_REPORTS = 256;
+
+/** A transaction is visited about ten times before it runs, which can take long enough for an election (rule S18). */
+export function reportVisits(commands: QueuedCommands, onWork: () => void): void {
+  if (commands instanceof PackedCommands) commands.onWork = onWork;
+}
 
 export class PackedCommands implements QueuedCommands {
+  onWork: (() => void) | null = null;
   readonly length: number;
   readonly #commandAt: (index: number) => Command;
 
@@ -27,7 +34,10 @@ export class PackedCommands implements QueuedCommands {
   }
 
   *[Symbol.iterator](): Iterator<Command> {
-    for (let index = 0; index < this.length; index += 1) yield this.#commandAt(index);
+    for (let index = 0; index < this.length; index += 1) {
+      if (index % COMMANDS_BETWEEN_REPORTS === 0) this.onWork?.();
+      yield this.#commandAt(index);
+    }
   }
 
   at(index: number): Command | undefined {

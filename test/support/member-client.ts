@@ -34,6 +34,7 @@ export class MemberClient {
         service: group.connect(member),
         registry,
         passwords: () => null,
+        expectWork: (ms) => member.node?.serving?.watchdog.onWork(ms),
         limits: { ...LIMITS, ...limits },
       },
       { ready: () => queueMicrotask(flush), unreadBytes: () => 0, disconnect: () => undefined },

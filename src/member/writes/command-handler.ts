@@ -7,6 +7,8 @@
  */
 import type { CoreStatus, Member } from '../../consensus/core.ts';
 import type { Operation } from '../../store/operation.ts';
+import { reportVisits } from '../../store/queued-commands.ts';
+import type { Watchdog } from '../watchdog.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
@@ -45,6 +47,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #leader: Leader;
   readonly #clock: Clock;
   readonly #freeze: Freeze;
+  readonly #watchdog: Watchdog;
   readonly #capacity: Capacity;
   readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
@@ -72,6 +75,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica = replica;
     this.#leader = leader;
     this.#freeze = freeze;
+    this.#watchdog = parts.watchdog;
     this.#capacity = capacity;
     this.#volume = volume;
     this.#damageKeeper = damageKeeper;
@@ -114,6 +118,7 @@ export class CommandHandler implements ReplicaComponent {
   }
 
   write(operation: OrderedOperation, done: OutcomeCallback, ticket?: Ticket): void {
+    if (operation.type === 'transaction') reportVisits(operation.commands, () => this.#watchdog.onWork(0));
     this.#arrived.push({ operation, done, ticket });
     if (operation.type === 'stop-waiting' || (operation.type === 'transaction' && operation.watches.length > 0)) this.keepOrder();
     this.#replica.wake();

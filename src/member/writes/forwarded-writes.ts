@@ -2,6 +2,7 @@
 import { FORWARDED_WAIT_MS } from '../limits.ts';
 import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
 import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
+import { reportVisits } from '../../store/queued-commands.ts';
 import { receiveForwardRequests } from './forwarding.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
 import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
@@ -50,6 +51,7 @@ export class ForwardedWrites {
         });
         continue;
       }
+      if (operation.type === 'transaction') reportVisits(operation.commands, () => this.#parts.watchdog.onWork(0));
       const bytes = operationBytes(operation);
       const count = operation.type === 'run' ? operation.run.count : 1;
       if (!this.#hasRoomFor(from.id, bytes / count, status)) {

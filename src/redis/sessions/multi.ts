@@ -11,6 +11,7 @@ import { NULL_ARRAY, OK, arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Capabilities, CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../../member/limits.ts';
+import { COMMANDS_BETWEEN_REPORTS, reportVisits } from '../../store/queued-commands.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
@@ -253,7 +254,10 @@ export class SessionTransactions {
   #merge(transaction: Transaction, dataReplies: readonly Reply[]): Reply {
     this.#expectWork(transaction);
     const replies = transaction.merge(dataReplies);
-    transaction.forEachQueued((name, words, position) => this.#calls.ranQueued(name, words, replies[position] ?? OK));
+    transaction.forEachQueued((name, words, position) => {
+      if ((position + 1) % COMMANDS_BETWEEN_REPORTS === 0) this.#environment.expectWork?.(0);
+      this.#calls.ranQueued(name, words, replies[position] ?? OK);
+    });
     return arrayReply(replies);
   }
 
@@ -263,6 +267,7 @@ export class SessionTransactions {
       return this.#merge(transaction, outcome.reply.items);
     });
     const operation = { type: 'transaction', watches, commands: transaction.commands } as const;
+    reportVisits(operation.commands, () => this.#environment.expectWork?.(0));
     this.#environment.registry.commands.note(operation, this.#client);
     // Queued commands such as SELECT or SUBSCRIBE only run when the outcome arrives, and later commands depend on them.
     const proceed = transaction.hasLocal ? this.#calls.pause() : null;

@@ -1,7 +1,10 @@
 /** A leader sends nothing while it runs a slow command. It says so first, or its followers would replace it (rule S18). */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { BUSY_MS_MAX } from '../../../src/member/limits.ts';
 import { present } from '../../../src/base/assert.ts';
+import { Watchdog } from '../../../src/member/watchdog.ts';
+import { PackedCommands } from '../../../src/store/queued-commands.ts';
+import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 
 const members = Array.from({ length: 22_000 }, (_, number) => `m${number}`);
@@ -25,6 +28,35 @@ describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s', (protoc
     await group.until('a follower takes over', isReplaced);
   });
 });
+
+test.each(['leader', 'follower'])(
+  'the members look at the clock whenever they visit a long transaction of a %s',
+  async (role) => {
+    const group = await NodeGroup.create(3);
+    const member = present(role === 'leader' ? group.leader() : group.followers()[0], 'the member exists');
+    const client = new MemberClient(group, member);
+    await client.send('MULTI', ...members.slice(0, 2000).map((key) => `INCR ${key}`));
+    const visits = { all: 0, unseen: 0, unseenMax: 0 };
+    const visit = PackedCommands.prototype[Symbol.iterator];
+    jest.spyOn(Watchdog.prototype, 'onWork').mockImplementation(() => void (visits.unseen = 0));
+    jest.spyOn(PackedCommands.prototype, Symbol.iterator).mockImplementation(function* (this: PackedCommands) {
+      for (const command of { [Symbol.iterator]: () => visit.call(this) }) {
+        visits.all += 1;
+        visits.unseenMax = Math.max(visits.unseenMax, (visits.unseen += 1));
+        yield command;
+      }
+    });
+    try {
+      await client.send('EXEC');
+      await group.time.advance(1000);
+    } finally {
+      jest.restoreAllMocks();
+    }
+    expect(await group.run(member, 'DBSIZE')).toBe('2000');
+    expect(visits.all).toBeGreaterThan(4000);
+    expect(visits.unseenMax).toBeLessThanOrEqual(256);
+  },
+);
 
 test('quick commands do not add up to a slow one', async () => {
   const group = await NodeGroup.create(3);
