@@ -21,7 +21,7 @@ export interface SessionEnvironment {
   readonly limits: SessionLimits;
   /** Only on the port that Sentinel announces for replicas: the address of the master. */
   readonly master?: (() => Address) | undefined;
-  /** Called before work that may take about this long, and with 0 during long work (rule S18). */
+  /** Called before work that may take about this long, and now and then during many short steps (rule S18). */
   readonly expectWork?: ((ms: number) => void) | undefined;
   /** Absent if the session has no member or no socket. */
   readonly copies?: Copies | undefined;

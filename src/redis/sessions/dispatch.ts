@@ -29,6 +29,7 @@ import type { OrderedCalls } from './multi.ts';
 import type { SessionWaits } from './waits.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import type { Control } from '../server-commands/control-commands.ts';
+import { COMMANDS_BETWEEN_REPORTS } from '../../store/queued-commands.ts';
 import { textOf } from '../../store/arguments.ts';
 import { prepareCommand, restrictScript } from '../command-table.ts';
 import type { RefusedCommand } from '../command-table.ts';
@@ -85,6 +86,7 @@ export class SessionDispatch {
   readonly #context: LocalContext;
   /** Set once a wait for the feature level has timed out. It answers all remaining commands. */
   #loadingError: Reply | null = null;
+  #executed = 0;
 
   constructor(parts: Parts, flow: Flow) {
     this.#context = parts.context;
@@ -131,7 +133,9 @@ export class SessionDispatch {
     assert(first !== undefined, 'a command has a name');
     const bytes = commandBytes(received);
     const expectedMs = Math.max(received.length * ARGUMENT_MS, bytes * ARGUMENT_BYTE_MS);
-    if (expectedMs >= BUSY_NOTICE_MS) this.#environment.expectWork?.(expectedMs);
+    // Nothing pauses a pipeline of commands that are answered at once, such as those that a transaction queues (rule S18).
+    this.#executed = (this.#executed + 1) % COMMANDS_BETWEEN_REPORTS;
+    if (expectedMs >= BUSY_NOTICE_MS || this.#executed === 0) this.#environment.expectWork?.(expectedMs);
     const name = commandNameOf(first);
     const words = mayBlock(name) ? withoutOtherInput(received) : received;
     const { pause } = this.#environment.registry;

@@ -58,6 +58,21 @@ test.each(['leader', 'follower'])(
   },
 );
 
+test.each([
+  ['MULTI', 'INCR counter'],
+  ['PING', 'ECHO hello'],
+])('a member looks at the clock during a pipeline of %s and many %s', async (first, command) => {
+  const group = await NodeGroup.create(3);
+  const client = new MemberClient(group, present(group.leader(), 'there is a leader'));
+  const looks = jest.spyOn(Watchdog.prototype, 'onWork');
+  try {
+    await client.send(first, ...Array.from({ length: 2560 }, () => command));
+    expect(looks.mock.calls.length).toBeGreaterThanOrEqual(10);
+  } finally {
+    jest.restoreAllMocks();
+  }
+});
+
 test('quick commands do not add up to a slow one', async () => {
   const group = await NodeGroup.create(3);
   const leader = present(group.leader(), 'there is a leader');
