@@ -17,7 +17,7 @@ export interface QueuedCommands extends Iterable<Command> {
 export const COMMAND_OBJECTS_MAX = 1024;
 export const COMMANDS_BETWEEN_REPORTS = 256;
 
-/** A transaction is visited about ten times before it runs, which can take long enough for an election (rule S18). */
+/** A transaction is visited several times before it runs, which can take long enough for an election (rule S18). */
 export function reportVisits(commands: QueuedCommands, onWork: () => void): void {
   if (commands instanceof PackedCommands) commands.onWork = onWork;
 }

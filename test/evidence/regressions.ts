@@ -25,7 +25,8 @@ export function worseFigures(oldReport: string, newReport: string): readonly str
 export function regressions(published: Results, latest: Results, parts: readonly Part[]): readonly string[] {
   return parts.flatMap((part) => {
     const [before, after] = [published.withAnyCommand(part), latest.of(part)];
-    if (before === null || after === null || before.report === after.report) return [];
+    if (before === null || after === null) return [];
+    if (before.outcome === after.outcome && before.report === after.report) return [];
     const failure = before.outcome === 'passed' && after.outcome === 'failed' ? ['passed → failed'] : [];
     const worse = [...failure, ...worseFigures(before.lastPassedReport ?? before.report, after.report)];
     if (worse.length === 0) return [];
