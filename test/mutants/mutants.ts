@@ -534,4 +534,5 @@ export const MUTANTS: readonly Mutant[] = [
   one('M133', 'src/layers/policy.ts', 'WARM_SHARE * cacheBytes - headBytes', 'WARM_SHARE * cacheBytes'),
   one('M134', 'src/member/volume/cooler.ts', 'fill <= SLOWED_FILL || ', 'true || '),
   one('M135', 'src/member/writes/request-numbers.ts', 'random.uint32() * SPACING', '0 * random.uint32() * SPACING'),
+  one('M136', leader, 'this.#current = null;\n    this.#undo(0);', 'this.#current = null;'),
 ];

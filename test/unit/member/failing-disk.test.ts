@@ -1,11 +1,13 @@
 /**
  * Trap 18, with complete nodes: after a failed sync, the disk's contents are uncertain, so the process exits without trying again
- * (rule S10).
+ * (rule S10). It also exits if its pages can't be written (rule S32).
  */
+import { randomBytes } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../../src/base/ids.ts';
-import { NodeGroup } from '../../support/node-group.ts';
+import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
+import { NodeGroup, textOf } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
 
 const CLUSTER_ID = present(parseClusterId('orders'), 'a cluster id');
@@ -88,5 +90,28 @@ describe('a failed sync', () => {
     await group.kill(alone);
     await group.start(alone);
     await group.until('it leads', () => group.leader() === alone);
+  });
+});
+
+describe('pages that cannot be written', () => {
+  test('S32: end the leader in the middle of a script, and no other member gets the first half', async () => {
+    const broken = new Set<number>();
+    const group = await NodeGroup.create(3, {}, (at) => ({
+      fault: ({ kind, path }) => (broken.has(at) && kind === 'write' && path.startsWith(PAGES_FILE) ? 'EIO' : null),
+    }));
+    const leader = present(group.leader(), 'a leader');
+    const follower = present(group.followers()[0], 'a follower');
+    await group.run(leader, 'SET', 'original', randomBytes(30_000).toString('base64'));
+    broken.add(group.members.indexOf(leader));
+    // The cache keeps the pages that it can't write, and has no room for all of these.
+    const copies = "for i = 1, 200 do redis.call('copy', 'original', 'copy' .. i) end";
+    const outcome = group.begin(follower, 'EVAL', `redis.call('incr', 'begun') ${copies} redis.call('incr', 'ended')`, '0');
+    await group.until('the leader reports why it must exit', () => leader.fatal.length > 0);
+    expect(leader.fatal).toEqual([expect.stringContaining('failed to write pages')]);
+    await group.time.advance(100);
+    await group.kill(leader);
+    await group.until('the script has an outcome', () => group.leader() !== null && outcome() !== null);
+    expect(await group.run(follower, 'MGET', 'begun', 'ended')).toBe('null null');
+    expect(textOf(outcome())).toBe('LOADING');
   });
 });
