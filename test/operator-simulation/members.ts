@@ -23,6 +23,8 @@ import { SimulatedClock } from './process-clock.ts';
 import { shardOf } from './scene.ts';
 
 const MIB = 1024 * 1024;
+/** Room for what an upgrade to pages reserves, and for the second copy of a recovery. */
+const VOLUME_BYTES = 256 * MIB;
 export const ADMIN_TOKEN = 'token';
 
 /** Limits for a small store: the tests write little. */
@@ -243,6 +245,7 @@ export class Members implements MachineWorld {
     const known = this.volumes.get(volumeName);
     if (known !== undefined) return known;
     const machine = new Machine(name, this, this.#builds.first, this.#random.split(), shardOf(name));
+    machine.capacityBytes = VOLUME_BYTES;
     const volume: Volume = { volumeName, machine, address: null, podUid: null, kubernetesNode: null, isLost: false };
     this.volumes.set(volumeName, volume);
     return volume;

@@ -311,8 +311,6 @@ export class OperatorSimulation {
   /** Recovers the cluster from this member, as `kubectl quorate recover` does. */
   async recover(ordinal: number): Promise<void> {
     const { machine } = this.volumeOf(ordinal);
-    // A recovery needs space for a second copy of the data, plus a reserve.
-    machine.capacityBytes *= 4;
     await this.until('the survivor has no leader', () => machine.node?.serving?.replica.status.leader === null);
     this.truth.recovers(machine);
     const recover = async (): Promise<string | number> => {
