@@ -19,6 +19,8 @@ export const oldLeaderWakes: Scenario = {
     first.suspend();
     await world.until('the other has taken over', () => !world.isHolder(first) || !first.isAlive || !first.isSuspended, 120_000);
     await world.until('the rolling update continues', () => world.newPods(pods) > 1, 120_000);
+    // The pass plans again with live objects, and must still find work.
+    world.change({ podTemplate: { metadata: { annotations: { 'example.com/roll': '3' } } } });
     first.wake();
     await world.untilReady(3);
   },
