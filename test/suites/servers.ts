@@ -23,10 +23,10 @@ export interface Server {
 }
 
 /** The server stops when the run ends. */
-export async function startServer(run: Run, hasPassword: boolean): Promise<Server> {
+export async function startServer(run: Run, hasPassword: boolean, members = 3): Promise<Server> {
   if (isRedis) return startSingle(run, hasPassword, startRedisServer);
   // With a memory limit, members get the same settings for Node.js as in a pod.
-  const cluster = await LocalCluster.create({ program: PROGRAM, hasPassword, memoryLimit: '1Gi' });
+  const cluster = await LocalCluster.create({ program: PROGRAM, hasPassword, members, memoryLimit: '1Gi' });
   run.defer(() => cluster.stop());
   return {
     ports: cluster.members.map(({ clientPort }) => clientPort),

@@ -66,13 +66,17 @@ test("BullMQ's result shows each try, separately for Quorate and for the control
   const paragraphs = [
     'BullMQ 6.2.0, 30 kills: 817 tests passed, 6 failed, 3 skipped',
     'again without kills: 4 passed, 2 failed',
-    'again without kills: 2 passed, 0 failed',
+    'again without kills: 1 passed, 1 failed',
+    'again on one member: 0 passed, 1 failed',
+    'again on one member: 1 passed, 0 failed',
     '## Valkey as a control',
     'BullMQ 6.2.0, 20 kills: 822 tests passed, 1 failed, 3 skipped',
     'again without kills: 1 passed, 0 failed',
   ];
   store('bullmq-tests', 'passed', paragraphs.join('\n\n'));
-  expect(figures()['suites']).toMatch(/6 failed \(.*: 4 on try 2, 2 on try 3\)\. Valkey .* 822 passed .*: 1 on try 2\)/);
+  expect(figures()['suites']).toMatch(
+    /6 failed \(.*: 4 on try 2, 1 on try 3; only on one member: 0 on try 4, 1 on try 5\)\. Valkey .* 822 passed .*: 1 on try 2\)/,
+  );
 });
 
 test('the duration counts the time that simulations and suites share only once', () => {

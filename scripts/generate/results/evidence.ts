@@ -23,8 +23,11 @@ function plantedBugs(report: Report): string {
 
 function bullmqTries(report: Report): string {
   const [kills, passed, failed] = report.match(/(\d+) kills: (\d+) tests passed, (\d+) failed/);
-  const tries = report.all(/^again without kills: (\d+) passed/gm).map((count, at) => `${count} on try ${at + 2}`);
-  const repeats = tries.length === 0 ? '' : ` (passed without kills: ${tries.join(', ')})`;
+  const withoutKills = report.all(/^again without kills: (\d+) passed/gm);
+  const alone = report.all(/^again on one member: (\d+) passed/gm);
+  const tries = [...withoutKills, ...alone].map((count, at) => `${count} on try ${at + 2}`);
+  const [first, then] = [tries.slice(0, withoutKills.length).join(', '), tries.slice(withoutKills.length).join(', ')];
+  const repeats = first === '' ? '' : ` (passed without kills: ${first}${then === '' ? '' : `; only on one member: ${then}`})`;
   return `during ${kills} kills, ${passed} passed and ${failed} failed${repeats}`;
 }
 
