@@ -16,6 +16,8 @@ const ATTEMPTS_MAX = 256;
 const CACHE_SHARE = 1 / 2;
 /** Each attempt repeats the work of the earlier ones. This many operations on trees take about a second. */
 const STEPS_MAX = 1_000_000;
+/** Reading one page with the thread blocked takes about as long as this many of them. */
+const STEPS_PER_READ = 100;
 /** A page that is still missing after this many loads is damaged, or doesn't stay in the cache. */
 const REPEATS_MAX = 2;
 const LOOKUPS_AT_ONCE = 12;
@@ -135,6 +137,11 @@ export class Attempts {
     this.#stepsLeft -= steps;
     this.#missing = missing;
     if (missing.length > 0 && !this.#progress.continuesWith(missing)) this.#roundsLeft = 0;
+  }
+
+  /** The lookups before an attempt are repeated, too. They are free as far as they have found pages to load. */
+  addLookupSteps(steps: number): void {
+    this.#stepsLeft -= Math.max(0, steps - STEPS_PER_READ * this.#lookups.length);
   }
 
   /** The next `load` repeats it until it is complete. */

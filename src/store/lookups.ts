@@ -38,6 +38,8 @@ export function readValue(keyspace: Keyspace, { database, position, bytes }: Key
   return value instanceof Collection ? value : null;
 }
 
+export const REMOVES_KEYS: ReadonlySet<string> = new Set(['del', 'unlink', 'getdel']);
+
 /** What removing a key reads. */
 export function readRemoved(keyspace: Keyspace, key: Key): void {
   if (readKey(keyspace, key, true)) keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);

@@ -3,7 +3,7 @@
  * Then they run as an attempt. A request that misses a page has no effect, and runs again once its pages are cached.
  */
 import { commandsOf } from './operation.ts';
-import { readKey, readLikely, readRemoved, readSwept } from './lookups.ts';
+import { readKey, readLikely, readRemoved, readSwept, REMOVES_KEYS } from './lookups.ts';
 import { attempt, Attempts, missingFor } from '../pages/attempts.ts';
 import { drawFrom, Key } from './key.ts';
 import type { Operation } from './operation.ts';
@@ -45,6 +45,8 @@ export class ReadAhead {
   #requests = 0;
   #seed = 0;
   #draws = 0;
+  /** The work of the current request's lookups, outside of its attempt. */
+  #lookupSteps = 0;
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
@@ -63,11 +65,14 @@ export class ReadAhead {
     if (!this.isNeeded || attempts?.areSpent) return request();
     this.#attempts = attempts;
     this.#seed = attempts?.seed ?? this.#keyspace.nowMs + (this.#requests += 1);
-    this.#draws = 0;
+    this.#draws = this.#lookupSteps = 0;
     this.isPatient = true;
     try {
       const value = request();
-      return this.#hasMissed ? this.#miss() : value;
+      if (!this.#hasMissed) return value;
+      const missed = this.#miss();
+      missed.addLookupSteps(this.#lookupSteps);
+      return missed;
     } finally {
       this.isPatient = this.#hasMissed = false;
       this.#attempts = undefined;
@@ -97,15 +102,20 @@ export class ReadAhead {
 
   /** True if the lookup needs no disk, or if the request can't wait. Otherwise it is completed before the next attempt. */
   has(lookup: Lookup): boolean {
-    if (!this.isPatient || missingFor(this.#keyspace.pages.store, lookup).length === 0) return true;
+    if (!this.isPatient) return true;
+    const { store, cache } = this.#keyspace.pages;
+    const { step } = cache;
+    const isCached = missingFor(store, lookup).length === 0;
+    if (!this.isAttempting) this.#lookupSteps += cache.step - step;
+    if (isCached) return true;
     if (this.coldCount < LOOKUPS_MAX) this.#miss().addLookup(lookup);
     else if (this.isAttempting) throw ABANDONED;
     return false;
   }
 
-  hasKey(key: Key, isWrite: boolean): boolean {
+  hasKey(key: Key, isWrite: boolean, isRemoval = false): boolean {
     let kept = key;
-    if (this.has(() => readKey(this.#keyspace, kept, isWrite))) return true;
+    if (this.has(() => (isRemoval ? readRemoved(this.#keyspace, kept) : readKey(this.#keyspace, kept, isWrite)))) return true;
     // A script reuses the memory of its arguments.
     if (this.isAttempting) kept = new Key(Buffer.from(key.bytes), key.database, key.position);
     return false;
@@ -124,10 +134,11 @@ export class ReadAhead {
   hasKeys(operation: Operation): boolean {
     if (!this.isPatient) return true;
     let hasAll = true;
-    for (const { keys, action } of commandsOf(operation)) {
+    for (const { keys, action, definition } of commandsOf(operation)) {
+      const isRemoval = REMOVES_KEYS.has(definition.name);
       for (const key of keys) {
         this.#keyspace.pace.count(1);
-        hasAll = this.hasKey(key, action.type === 'write') && hasAll;
+        hasAll = this.hasKey(key, action.type === 'write', isRemoval) && hasAll;
       }
     }
     for (const { key } of operation.type === 'transaction' ? operation.watches : []) hasAll = this.hasKey(key, false) && hasAll;

@@ -1,11 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { Driver, stateAt } from './driver.ts';
+import { cut, Driver, stateAt } from './driver.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { Attempts } from '../../../src/pages/attempts.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
 import { openCheckpoint } from '../../../src/store/checkpoint.ts';
 import { PageStore } from '../../../src/pages/page-store.ts';
+import type { Operation } from '../../../src/store/operation.ts';
+import { commandOf } from '../../support/commands.ts';
 
 /** Each key has a page of its own, and none is cached. */
 function withColdKeys(): Driver {
@@ -23,6 +25,35 @@ async function patiently<Value>({ state: { readAhead } }: Driver, request: () =>
     result = readAhead.patiently(result, request);
   }
 }
+
+/** As the leader does: the operation only runs once all its keys are cached. */
+function afterLookups(driver: Driver, operation: Operation) {
+  return patiently(driver, () => (driver.state.readAhead.hasKeys(operation) ? driver.apply(operation)[0] : null));
+}
+
+const namesOf = (prefix: string, count: number) => Array.from({ length: count }, (_, at) => `${prefix}${at}`);
+
+test.each(['DEL', 'UNLINK'])('%s of many keys loads the pages of their tombstones together with the keys', async (name) => {
+  const driver = withColdKeys();
+  for (const key of namesOf('gone', 20_000)) driver.exec({}, `SET ${key} v`, `DEL ${key}`);
+  for (const bytes of [0, 2 ** 23]) driver.state.pages.cache.resize(bytes);
+  const { counts } = driver.state.pages.cache;
+  const { misses } = counts;
+  const { result, runs } = await afterLookups(driver, commandOf(name, ...namesOf('k', 200)));
+  expect({ result, runs, blockingReads: counts.misses - misses }).toEqual({ result: ':200', runs: 2, blockingReads: 0 });
+});
+
+test('a request that misses one page after the other does not look up its many keys again for each', async () => {
+  const driver = withColdKeys();
+  const fields = namesOf('f', 400);
+  for (const field of fields) driver.line(`HSET h ${field} ${'v'.repeat(2500)}`);
+  for (const bytes of [0, 2 ** 24]) driver.state.pages.cache.resize(bytes);
+  const lines = [...fields.map((field) => `HDEL h ${field}`), `EXISTS ${'k1 '.repeat(50_000)}`];
+  const commands = lines.map((line) => commandOf(...cut(line)));
+  const { result, runs } = await afterLookups(driver, { type: 'transaction', watches: [], commands });
+  expect(result).toEqual([...fields.map(() => ':1'), ':50000']);
+  expect(runs).toBeLessThan(25);
+});
 
 test('a script finds all its cold keys in one attempt, and runs once when they are cached', async () => {
   const driver = withColdKeys();
