@@ -41,6 +41,7 @@ export class SocketOutput implements OutputSink {
   readonly #watch: StallWatch | undefined;
   #finish: () => void = () => undefined;
   #willNotify = false;
+  #isAbandoned = false;
   /** How many of `#long` are lazy. They keep old data on disk, which the limits for unread replies don't count. */
   #lazy = 0;
   #releaseReader: (() => void) | undefined;
@@ -118,6 +119,7 @@ export class SocketOutput implements OutputSink {
   #enqueue(output: BytePart | LazyOutput, bytes: number): void {
     this.#isEmpty = false;
     this.#waitingBytes += bytes;
+    if (this.#isAbandoned) return;
     if (!('bytes' in output)) this.#countLazy(1);
     if (this.#long.push(output) === 1) void this.#sendParts();
   }
@@ -149,11 +151,12 @@ export class SocketOutput implements OutputSink {
     this.#onSent();
   }
 
-  /** The socket has failed, so nothing more is sent. */
+  /** The socket has failed, so nothing more is sent. The budget takes the output for freed, while commands that still wait keep this object. */
   #abandon(): void {
+    this.#isAbandoned = true;
     this.#socket.destroy();
     this.#releaseReader?.();
-    for (const output of this.#long) if (!('bytes' in output)) output.hold?.release();
+    for (const output of this.#long.splice(0)) if (!('bytes' in output)) output.hold?.release();
   }
 
   async #writeInParts({ bytes, isShared, tlsWriteBytesMax = PART_BYTES }: OutputPart): Promise<boolean> {

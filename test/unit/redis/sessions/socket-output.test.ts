@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectTls, createServer as createTlsServer } from 'node:tls';
 import { afterEach, expect, test } from '@jest/globals';
 import { SocketOutput } from '../../../../src/redis/sessions/socket-output.ts';
@@ -8,6 +9,7 @@ import { decodeForwardAnswers, encodeForwardAnswers } from '../../../../src/memb
 import { arrayReply, bulkReply, integerReply, materialize, OK } from '../../../../src/base/reply.ts';
 import type { LazyReply, Reply } from '../../../../src/base/reply.ts';
 import { encodeReply, ReplyEncoder } from '../../../../src/redis/resp/encoder.ts';
+import { processHeap } from '../../../../src/system/garbage.ts';
 import { eventually } from '../../../support/system.ts';
 import { newTlsFiles } from '../../../support/tls.ts';
 
@@ -17,7 +19,7 @@ afterEach(() => {
 });
 
 /** Sends the replies as a connection does, to a client that doesn't read yet. */
-async function send(replies: readonly Reply[]): Promise<{ client: Socket; output: SocketOutput }> {
+async function send(replies: readonly Reply[]): Promise<{ client: Socket; socket: Socket; output: SocketOutput }> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
@@ -30,7 +32,7 @@ async function send(replies: readonly Reply[]): Promise<{ client: Socket; output
   for (const reply of replies) encoder.write(reply, 2);
   output.send(encoder.take(output));
   output.finish(() => socket.end());
-  return { client, output };
+  return { client, socket, output };
 }
 
 function lazy(shape: LazyReply['shape'], length: number, items: readonly Reply[]): LazyReply {
@@ -103,4 +105,21 @@ test('S17: TLS encrypts a backlog of short messages in parts', async () => {
   output.finish(() => socket.end());
   expect(Buffer.concat(await client.toArray()).equals(Buffer.concat(messages))).toBe(true);
   expect(Math.max(...counts)).toBe(1024);
+});
+
+test('S17: the output for a client that was ended is freed, although waiting commands keep its connection', async () => {
+  const { socket, output } = await send([bulkReply(Buffer.alloc(32 * 2 ** 20))]);
+  const sendLong = () => {
+    const bytes = Buffer.alloc(32 * 2 ** 20);
+    output.sendPart({ bytes, isShared: true });
+    return new WeakRef(bytes.buffer);
+  };
+  const parts = [sendLong(), sendLong()];
+  socket.destroy();
+  await once(socket, 'close');
+  parts.push(sendLong());
+  await sleep(10);
+  processHeap().collect('major');
+  expect(parts.map((part) => part.deref() === undefined)).toEqual([true, true, true]);
+  expect(output.unreadBytes).toBeGreaterThan(0);
 });
