@@ -87,6 +87,7 @@ function* runWithPauses(
     for (;;) {
       const step = work.next();
       if (step.done === true) return resultOf(job, step.value, stepsUsed(), options);
+      host.onPause?.(run.bytes);
       const [{ protocol }, restore] = [session, suspend()];
       session.host = null;
       yield;

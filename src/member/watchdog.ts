@@ -14,6 +14,7 @@ import type { Reply } from '../base/reply.ts';
 import { BLOCKED_MS_MAX, BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS, SIGN_OF_LIFE_MS } from './limits.ts';
 import type { NodePorts } from './ports.ts';
 import type { Replica } from './replica.ts';
+import { ScriptMemory } from './script-memory.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import type { PausedRead } from '../store/state-machine.ts';
@@ -30,6 +31,8 @@ const BYTES_PER_QUESTION = 256 * 1024;
 
 const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
 
+const NO_MEMORY = errorReply('ERR the script needs more memory than this member has left; nothing was changed');
+
 const STOPPING = errorReply('LOADING this member is stopping; nothing was changed; it is safe to retry');
 
 export class Watchdog implements Supervisor {
@@ -39,6 +42,7 @@ export class Watchdog implements Supervisor {
   readonly #clock: Clock;
   readonly #scriptMsMax: number;
   readonly #memory: MemoryBudget;
+  readonly #scriptMemory: ScriptMemory;
   /** Until when each of them is busy. */
   readonly #busyPeers = new Map<MemberId, number>();
   /** Since when the event loop has been waiting; null if it isn't known to wait. */
@@ -52,9 +56,11 @@ export class Watchdog implements Supervisor {
   #askedSinceMs: number | null = null;
   #askedMs = 0;
   #questions = 0;
+  #heldAtPauseBytes = 0;
 
   constructor(replica: Replica, clock: Clock, scriptMsMax: number, memory: MemoryBudget) {
     this.#memory = memory;
+    this.#scriptMemory = new ScriptMemory(memory);
     this.#replica = replica;
     this.#clock = clock;
     this.#scriptMsMax = scriptMsMax;
@@ -82,15 +88,17 @@ export class Watchdog implements Supervisor {
   }
 
   /**
-   * Runs a script in later turns of the event loop, until it ends, is killed or reaches its time limit.
+   * Runs a script in later turns of the event loop, until it ends, is killed or reaches its time limit. Waiting for memory counts as time.
    *
    * @returns a function that drops it without a call of `done`
    */
-  runSlowly(resume: PausedScript, done: (reply: Reply, hasEnded: boolean, error?: unknown) => void): () => void {
+  runSlowly(resume: PausedScript, done: (reply: Reply, hasEnded: boolean, error?: unknown) => void, isWrite = true): () => void {
+    const share = { isWrite };
     const deadlineMs = this.#clock.monotonicMs() + this.#scriptMsMax;
     const drop = (): void => {
       cancel();
       this.#paused.delete(stop);
+      this.#scriptMemory.note(share, null);
     };
     const stop = (reply: Reply, hasEnded = false, error?: unknown): void => {
       drop();
@@ -98,6 +106,15 @@ export class Watchdog implements Supervisor {
     };
     const runSlice = (): void => {
       const startedMs = this.#clock.monotonicMs();
+      if (this.#scriptMemory.mustEnd(share)) {
+        stop(NO_MEMORY);
+        return;
+      }
+      if (startedMs < deadlineMs && !this.#scriptMemory.mayResume(share)) {
+        cancel = this.#clock.schedule(SCRIPT_SLICE_MS, runSlice);
+        return;
+      }
+      this.#scriptMemory.note(share, null);
       // It can't pause everywhere, for example not in the comparator of a sort.
       this.#allow(Math.min(deadlineMs - startedMs, BUSY_MS_MAX / 2), Infinity, SCRIPT_SLICE_MS, SLICE_QUESTIONS_MAX);
       let reply: Reply | null;
@@ -107,8 +124,12 @@ export class Watchdog implements Supervisor {
         stop(errorReply(`ERR internal error (${errorMessage(error)}); nothing was changed`), false, error);
         return;
       }
-      if (reply) stop(reply, reply !== SCRIPT_TIMED_OUT);
-      else cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
+      if (reply) {
+        stop(reply, reply !== SCRIPT_TIMED_OUT);
+        return;
+      }
+      this.#scriptMemory.note(share, this.#heldAtPauseBytes);
+      cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
     };
     let cancel = this.#clock.schedule(0, runSlice);
     this.#paused.add(stop);
@@ -122,7 +143,7 @@ export class Watchdog implements Supervisor {
       done(outcome);
     };
     if (failure) finish(failure);
-    else this.runSlowly(script.resume, (reply) => finish({ type: 'replied', reply }));
+    else this.runSlowly(script.resume, (reply) => finish({ type: 'replied', reply }), false);
   }
 
   /** SCRIPT KILL. Returns the number of scripts that were running. */
@@ -148,7 +169,7 @@ export class Watchdog implements Supervisor {
   }
 
   commandBytes(): number {
-    return this.#memory.commandBytes;
+    return this.#scriptMemory.commandBytes;
   }
 
   isCongested(): boolean {
@@ -157,6 +178,10 @@ export class Watchdog implements Supervisor {
 
   shouldScriptPause(): boolean {
     return this.#askedMs >= this.#limit.pauseMs || this.#questions >= this.#limit.pauseQuestions;
+  }
+
+  onScriptPause(heldBytes: number): void {
+    this.#heldAtPauseBytes = heldBytes;
   }
 
   monotonicMs(): number {

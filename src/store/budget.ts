@@ -243,6 +243,7 @@ export class CommandBudget implements Budget {
     host.monotonicMs = this.#monotonicMs;
     if (!this.onPausableRun) return this.endScript(program.run(host, options));
     host.shouldPause = () => this.#keyspace.pace.supervisor.shouldScriptPause();
+    host.onPause = (heldBytes) => this.#keyspace.pace.supervisor.onScriptPause?.(heldBytes);
     this.onPausableRun(program.start(host, options));
     return OK;
   }

@@ -9,6 +9,8 @@ export interface Supervisor {
   mayScriptContinue(): boolean;
   /** The same for a script that can pause. */
   shouldScriptPause(): boolean;
+  /** @param heldBytes the most that the script's values take */
+  onScriptPause?(heldBytes: number): void;
   /** For `os.clock` in scripts. */
   monotonicMs(): number;
   /** The memory that the command may use for its work, its changes and its reply (rule S17). */

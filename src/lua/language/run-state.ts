@@ -39,6 +39,8 @@ export interface Supervisor {
   shouldContinue?(): boolean;
   /** Only for a pausable run. After true, the script pauses at the next place where it can. */
   shouldPause?(): boolean;
+  /** @param heldBytes the most that the values of the script take. Some may be garbage */
+  onPause?(heldBytes: number): void;
   /** For `os.clock`. */
   monotonicMs?(): number;
 }
