@@ -26,6 +26,7 @@ import type { ScriptFlag } from './shebang.ts';
 export type { RunLimits } from './language/run-state.ts';
 export type { ScriptHost } from './redis-api.ts';
 export type { LibraryFunction } from './registration.ts';
+export type { PausedMemory } from './language/run-state.ts';
 export type { PausableRun, RunOptions, RunResult } from './runs.ts';
 export type { ScriptFlag } from './shebang.ts';
 

@@ -87,7 +87,7 @@ function* runWithPauses(
     for (;;) {
       const step = work.next();
       if (step.done === true) return resultOf(job, step.value, stepsUsed(), options);
-      host.onPause?.(run.bytes);
+      host.onPause?.({ mostBytes: run.bytes, keptBytes: run.keptBytes });
       const [{ protocol }, restore] = [session, suspend()];
       session.host = null;
       yield;

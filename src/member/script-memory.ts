@@ -3,11 +3,12 @@
  * a little, only one continues: a script that writes, because all writes wait for it, or else the largest.
  */
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import type { PausedMemory } from '../lua/engine.ts';
 
 /** The scripts all take turns while they hold less than this share of what a command may always use. */
 const SHARED_PART = 1 / 4;
 
-type Budget = Pick<MemoryBudget, 'grantedBytes' | 'commandBytes' | 'overrunBytes'>;
+type Budget = Pick<MemoryBudget, 'grantedBytes' | 'overrunBytes'>;
 
 export interface ScriptShare {
   readonly isWrite: boolean;
@@ -15,39 +16,38 @@ export interface ScriptShare {
 
 export class ScriptMemory {
   readonly #budget: Budget;
-  readonly #held = new Map<ScriptShare, number>();
-  #heldBytes = 0;
+  readonly #paused = new Map<ScriptShare, PausedMemory>();
+  #mostBytes = 0;
   #preferred: ScriptShare | null = null;
 
   constructor(budget: Budget) {
     this.#budget = budget;
   }
 
-  /** What the paused scripts leave for the command that runs now. */
-  get commandBytes(): number {
-    const { commandBytes, grantedBytes } = this.#budget;
-    return Math.max(grantedBytes, commandBytes - this.#heldBytes);
+  /** Whether the garbage of a script could now delay another one, or hide that it has to end. */
+  get needsMeasurements(): boolean {
+    return this.#paused.size > 1 || this.#budget.overrunBytes > 0;
   }
 
   mayResume(script: ScriptShare): boolean {
-    return script.isWrite || script === this.#preferred || this.#heldBytes <= SHARED_PART * this.#budget.grantedBytes;
+    return script.isWrite || script === this.#preferred || this.#mostBytes <= SHARED_PART * this.#budget.grantedBytes;
   }
 
-  /** Memory that was free by the plan can be missing, because the C library keeps that of freed buffers, and scripts can't use it. */
+  /** What a script may use was free at its start, and only by the plan. */
   mustEnd(script: ScriptShare): boolean {
-    return this.#budget.overrunBytes > 0 && (this.#held.get(script) ?? 0) > this.#budget.grantedBytes;
+    return this.#budget.overrunBytes > 0 && (this.#paused.get(script)?.keptBytes ?? 0) > this.#budget.grantedBytes;
   }
 
-  /** @param bytes what it holds while it is paused; null while it runs, and after its end */
-  note(script: ScriptShare, bytes: number | null): void {
-    if (bytes === null) this.#held.delete(script);
-    else this.#held.set(script, bytes);
-    let mostBytes = -1;
-    [this.#heldBytes, this.#preferred] = [0, null];
-    for (const [each, heldBytes] of this.#held) {
-      this.#heldBytes += heldBytes;
-      const weight = each.isWrite ? Infinity : heldBytes;
-      if (weight > mostBytes) [this.#preferred, mostBytes] = [each, weight];
+  /** @param memory null after its end */
+  note(script: ScriptShare, memory: PausedMemory | null): void {
+    if (memory === null) this.#paused.delete(script);
+    else this.#paused.set(script, memory);
+    let highest = -1;
+    [this.#mostBytes, this.#preferred] = [0, null];
+    for (const [each, { mostBytes }] of this.#paused) {
+      this.#mostBytes += mostBytes;
+      const rank = each.isWrite ? Infinity : mostBytes;
+      if (rank > highest) [this.#preferred, highest] = [each, rank];
     }
   }
 }

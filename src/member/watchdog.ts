@@ -14,6 +14,7 @@ import type { Reply } from '../base/reply.ts';
 import { BLOCKED_MS_MAX, BUSY_MS_MAX, BUSY_NOTICE_MS, QUICK_SCRIPT_MS, SCRIPT_SLICE_MS, SIGN_OF_LIFE_MS } from './limits.ts';
 import type { NodePorts } from './ports.ts';
 import type { Replica } from './replica.ts';
+import type { PausedMemory } from '../lua/engine.ts';
 import { ScriptMemory } from './script-memory.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
@@ -28,6 +29,8 @@ const COLD_SCRIPT_MS = 5 * QUICK_SCRIPT_MS;
 
 /** About what a script can allocate between two questions. */
 const BYTES_PER_QUESTION = 256 * 1024;
+
+const NOTHING_HELD: PausedMemory = { mostBytes: 0, keptBytes: 0 };
 
 const KILLED = errorReply('ERR Script killed by user with SCRIPT KILL or FUNCTION KILL; nothing was changed');
 
@@ -56,7 +59,7 @@ export class Watchdog implements Supervisor {
   #askedSinceMs: number | null = null;
   #askedMs = 0;
   #questions = 0;
-  #heldAtPauseBytes = 0;
+  #heldAtPause = NOTHING_HELD;
 
   constructor(replica: Replica, clock: Clock, scriptMsMax: number, memory: MemoryBudget) {
     this.#memory = memory;
@@ -114,7 +117,6 @@ export class Watchdog implements Supervisor {
         cancel = this.#clock.schedule(SCRIPT_SLICE_MS, runSlice);
         return;
       }
-      this.#scriptMemory.note(share, null);
       // It can't pause everywhere, for example not in the comparator of a sort.
       this.#allow(Math.min(deadlineMs - startedMs, BUSY_MS_MAX / 2), Infinity, SCRIPT_SLICE_MS, SLICE_QUESTIONS_MAX);
       let reply: Reply | null;
@@ -128,11 +130,12 @@ export class Watchdog implements Supervisor {
         stop(reply, reply !== SCRIPT_TIMED_OUT);
         return;
       }
-      this.#scriptMemory.note(share, this.#heldAtPauseBytes);
+      this.#scriptMemory.note(share, this.#heldAtPause);
       cancel = this.#clock.schedule(this.#clock.monotonicMs() > startedMs ? 0 : SCRIPT_SLICE_MS, runSlice);
     };
     let cancel = this.#clock.schedule(0, runSlice);
     this.#paused.add(stop);
+    this.#scriptMemory.note(share, NOTHING_HELD);
     return drop;
   }
 
@@ -169,7 +172,7 @@ export class Watchdog implements Supervisor {
   }
 
   commandBytes(): number {
-    return this.#scriptMemory.commandBytes;
+    return this.#memory.commandBytes;
   }
 
   isCongested(): boolean {
@@ -180,8 +183,12 @@ export class Watchdog implements Supervisor {
     return this.#askedMs >= this.#limit.pauseMs || this.#questions >= this.#limit.pauseQuestions;
   }
 
-  onScriptPause(heldBytes: number): void {
-    this.#heldAtPauseBytes = heldBytes;
+  shouldMeasureScript(): boolean {
+    return this.#scriptMemory.needsMeasurements;
+  }
+
+  onScriptPause(memory: PausedMemory): void {
+    this.#heldAtPause = memory;
   }
 
   monotonicMs(): number {

@@ -243,7 +243,8 @@ export class CommandBudget implements Budget {
     host.monotonicMs = this.#monotonicMs;
     if (!this.onPausableRun) return this.endScript(program.run(host, options));
     host.shouldPause = () => this.#keyspace.pace.supervisor.shouldScriptPause();
-    host.onPause = (heldBytes) => this.#keyspace.pace.supervisor.onScriptPause?.(heldBytes);
+    host.shouldMeasure = () => this.#keyspace.pace.supervisor.shouldMeasureScript?.() === true;
+    host.onPause = (memory) => this.#keyspace.pace.supervisor.onScriptPause?.(memory);
     this.onPausableRun(program.start(host, options));
     return OK;
   }

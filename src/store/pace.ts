@@ -1,5 +1,6 @@
 /** The keyspace has no clock. It counts its work, and lets the member look at the time now and then (rule S18). */
 import { willAllocate } from '../base/memory/allocations.ts';
+import type { PausedMemory } from '../lua/engine.ts';
 
 /** What the member does while a command runs. None of these may use the keyspace. */
 export interface Supervisor {
@@ -9,8 +10,9 @@ export interface Supervisor {
   mayScriptContinue(): boolean;
   /** The same for a script that can pause. */
   shouldScriptPause(): boolean;
-  /** @param heldBytes the most that the script's values take */
-  onScriptPause?(heldBytes: number): void;
+  /** Whether it should find out before its pause how much of its memory is garbage. */
+  shouldMeasureScript?(): boolean;
+  onScriptPause?(memory: PausedMemory): void;
   /** For `os.clock` in scripts. */
   monotonicMs(): number;
   /** The memory that the command may use for its work, its changes and its reply (rule S17). */

@@ -73,7 +73,8 @@ export function* measureOrPause(): Pausing<undefined> {
 
 function* measure(): Pausing<void> {
   run.held.length = run.functions.length = run.depth;
-  run.bytes = yield* countBytes(rootsOf(run));
+  const onPart = (bytes: number): void => void (run.keptBytes = Math.max(run.keptBytes, bytes));
+  run.bytes = run.keptBytes = yield* countBytes(rootsOf(run), undefined, onPart);
   if (run.bytes > run.bytesMax) throw new ScriptStopped('memory');
   run.bytesAlarm = Math.max(run.bytesMax, run.bytes + run.bytesMax / 4);
   setMemory('heavy');
@@ -115,7 +116,12 @@ export function reachableBytes(roots: readonly unknown[], onTable?: (table: Tabl
 
 type StringSet = Record<string, true | undefined>;
 
-function* countBytes(roots: readonly unknown[], onTable?: (table: Table) => void): Pausing<number> {
+/** @param onPart gets the sum so far before each possible pause */
+function* countBytes(
+  roots: readonly unknown[],
+  onTable?: (table: Table) => void,
+  onPart?: (bytes: number) => void,
+): Pausing<number> {
   const measurement = ++measurements;
   const seen = new Set<unknown>();
   // Equal strings count once. As names of properties, they also share their memory from now on (see `interned`).
@@ -132,6 +138,7 @@ function* countBytes(roots: readonly unknown[], onTable?: (table: Table) => void
     if (run.isOnce && (work += typeof value === 'string' ? 1 + (value.length >> 6) : 1) > VALUES_PER_PART) {
       work = 0;
       if (shortCount > SHORT_STRINGS_MAX) [shortStrings, shortCount] = [Object.create(null) as StringSet, 0];
+      onPart?.(bytes);
       askSupervisor();
       yield;
     }

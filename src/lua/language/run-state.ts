@@ -31,6 +31,13 @@ export interface RunLimits {
   readonly bytesMax: number;
 }
 
+export interface PausedMemory {
+  /** All that the script may still hold, including garbage. */
+  readonly mostBytes: number;
+  /** What its last measurement has found, or the running one so far. */
+  readonly keptBytes: number;
+}
+
 /** Is asked about a script that runs once, after every few milliseconds of its work. The engine itself has no clock. */
 export interface Supervisor {
   /** For a script with a limit of steps: called once if it takes more than a few milliseconds. */
@@ -39,8 +46,9 @@ export interface Supervisor {
   shouldContinue?(): boolean;
   /** Only for a pausable run. After true, the script pauses at the next place where it can. */
   shouldPause?(): boolean;
-  /** @param heldBytes the most that the values of the script take. Some may be garbage */
-  onPause?(heldBytes: number): void;
+  /** Asked before a pause, if much of what the script has allocated may be garbage. */
+  shouldMeasure?(): boolean;
+  onPause?(memory: PausedMemory): void;
   /** For `os.clock`. */
   monotonicMs?(): number;
 }
@@ -52,6 +60,8 @@ const SLICE_STEPS = 40_000;
 /** Until the first slice is over. Later, the supervisor is asked after each command. */
 const COMMANDS_PER_QUESTION = 64;
 const BYTES_PER_STEP = 32;
+/** A measurement for the supervisor is only repeated after the script has allocated this much, and a quarter of what it kept. */
+const UNMEASURED_BYTES_MIN = 256 * 1024;
 const ALWAYS = 2 ** 31 - 1;
 
 class RunState {
@@ -76,6 +86,8 @@ class RunState {
   /** Bytes that were in use at the last measurement, and all that were allocated since. */
   bytes = 0;
   bytesAlarm = 0;
+  /** See `PausedMemory`. */
+  keptBytes = 0;
   /** `light` until the script has allocated so much that its memory has to be measured. */
   memory: 'light' | 'heavy' | 'to-be-measured' = 'light';
   /** See memory.ts. Old logs were never watched (rule S16). */
@@ -118,7 +130,7 @@ export function begin({ stepsMax, bytesMax }: RunLimits, supervisor: Supervisor 
   run.pause = 'never';
   run.commands = 0;
   run.bytesMax = bytesMax;
-  run.bytes = 0;
+  run.bytes = run.keptBytes = 0;
   run.isWatched = false;
   run.bytesAlarm = bytesMax / 4;
   run.coroutine = null;
@@ -199,7 +211,10 @@ export function askSupervisor(): void {
   if (run.supervisor?.shouldContinue?.() === false) throw new ScriptStopped('interrupt');
   if (run.pause !== 'possible' || run.supervisor?.shouldPause?.() !== true) return;
   run.pause = 'wanted';
-  setMemory(run.memory);
+  const isUnknown = run.memory !== 'to-be-measured' && run.bytes > 1.25 * run.keptBytes + UNMEASURED_BYTES_MIN;
+  const measures = isUnknown && run.supervisor.shouldMeasure?.() === true;
+  if (measures) run.bytesAlarm = run.bytes + run.bytesMax;
+  setMemory(measures ? 'to-be-measured' : run.memory);
 }
 
 /** Counts memory before it is allocated, and the work of filling it. @throws ScriptStopped */

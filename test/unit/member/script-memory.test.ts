@@ -13,22 +13,31 @@ const POOL_BYTES = 48 * MIB;
 const keeping = (mib: number): string =>
   `local t = {} for i = 1, ${mib * 64} do t[i] = string.rep(string.format('%16d', i), 1024) end for i = 1, 2e7 do end return #t / 64`;
 
+const WASTING = `for i = 1, ${30 * 64} do local s = string.rep(string.format('%16d', i), 1024) end`;
+
 function member() {
   const memory = new MemoryBudget({ cacheShareBytes: 0, poolBytes: POOL_BYTES }, systemClock);
   const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000, memory);
   const state = stateAt(2);
   state.superviseBy(watchdog, POOL_BYTES);
   const held = new Map<string, number>();
-  const seen = { mostBytes: 0, onPause: (): void => undefined };
+  let onPause = (): void => undefined;
+  const reaches = (bytes: number) =>
+    new Promise<void>((resolve) => {
+      onPause = () => {
+        if (seen.mostBytes > bytes) resolve();
+      };
+    });
+  const seen = { mostBytes: 0, reaches };
   let running = '';
   const onScriptPause = watchdog.onScriptPause.bind(watchdog);
-  watchdog.onScriptPause = (bytes) => {
-    onScriptPause(bytes);
-    held.set(running, bytes);
+  watchdog.onScriptPause = (paused) => {
+    onScriptPause(paused);
+    held.set(running, paused.mostBytes);
     let totalBytes = 0;
     for (const each of held.values()) totalBytes += each;
     seen.mostBytes = Math.max(seen.mostBytes, totalBytes);
-    seen.onPause();
+    onPause();
   };
   const run = async (source: string, isWrite = false) => {
     const [id, { resume }] = [randomUUID(), state.startRead(commandOf('EVAL_RO', source, '0'), 0)];
@@ -65,24 +74,34 @@ test.each([
   expect(await endless).toContain('killed');
 });
 
-test('S17: other commands only get the working memory that a paused script leaves', async () => {
+test('a script that arrives while another holds much gets the whole working memory in its turn', async () => {
+  const { seen, run } = member();
+  const first = run(keeping(30));
+  await seen.reaches(25 * MIB);
+  expect(await Promise.all([first, run(keeping(30))])).toEqual([':30', ':30']);
+});
+
+test('the garbage of a script does not delay other scripts', async () => {
   const { watchdog, seen, run } = member();
-  const endless = run(keeping(30).replace('2e7', 'math.huge'));
-  await new Promise<void>((resolve) => {
-    seen.onPause = () => {
-      if (seen.mostBytes > 30 * MIB) resolve();
-    };
-  });
-  expect(watchdog.commandBytes()).toBeLessThan(POOL_BYTES - 30 * MIB);
+  const endless = run(`${WASTING} while true do end`);
+  await seen.reaches(25 * MIB);
+  expect(await run(keeping(0))).toBe(':0');
   watchdog.killScripts();
-  await endless;
-  expect(watchdog.commandBytes()).toBe(POOL_BYTES);
+  expect(await endless).toContain('killed');
+});
+
+test('a script is not ended for its garbage', async () => {
+  const { memory, seen, run } = member();
+  const reply = run(`${WASTING} ${keeping(0)}`);
+  await seen.reaches(25 * MIB);
+  memory.measured = { headroomBytes: -MIB, socketBytes: 0 };
+  expect(await reply).toBe(':0');
 });
 
 test('S17: if the process is above its limit, a script with more than a third of the pool ends, and a small one continues', async () => {
   const { memory, seen, run } = member();
-  seen.onPause = () => {
-    if (seen.mostBytes > 20 * MIB) memory.measured = { headroomBytes: -MIB, socketBytes: 0 };
-  };
-  expect(await Promise.all([run(keeping(30)), run(keeping(1))])).toEqual([expect.stringContaining('needs more memory'), ':1']);
+  const replies = Promise.all([run(keeping(30)), run(keeping(1))]);
+  await seen.reaches(20 * MIB);
+  memory.measured = { headroomBytes: -MIB, socketBytes: 0 };
+  expect(await replies).toEqual([expect.stringContaining('needs more memory'), ':1']);
 });
