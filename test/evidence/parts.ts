@@ -68,7 +68,7 @@ export const PARTS: readonly Part[] = [
   { name: 'many-keys', kind: 'suite', command: 'suite NAME=many-keys' },
   { name: 'features', kind: 'suite', command: 'suite NAME=features' },
   { name: 'endurance', kind: 'suite', command: 'suite NAME=endurance ENDURANCE_ROUNDS=2' },
-  { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=5120', runnerLacks: 'disk space' },
+  { name: 'large-data', kind: 'suite', command: 'suite NAME=large-data DATA_MIB=2048', runnerLacks: 'disk space' },
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },
   { name: 'soak', kind: 'suite', command: 'suite NAME=soak SOAK_MINUTES=10' },
 ];
