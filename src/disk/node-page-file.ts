@@ -1,5 +1,17 @@
 /** The file of pages on a real disk. Where the file system allows it, pages bypass the kernel's cache, so that none is in memory twice. */
-import { closeSync, constants, fdatasync, fstatSync, ftruncateSync, openSync, read, readSync, write, writeSync } from 'node:fs';
+import {
+  close,
+  closeSync,
+  constants,
+  fdatasync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  read,
+  readSync,
+  write,
+  writeSync,
+} from 'node:fs';
 import { promisify } from 'node:util';
 import { Semaphore } from '../base/semaphore.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
@@ -28,6 +40,8 @@ function alignedBuffers(): NonNullable<typeof aligned> {
 
 const reads = new Semaphore(READS_AT_ONCE);
 const [readLater, writeLater, syncLater] = [promisify(read), promisify(write), promisify(fdatasync)];
+/** Closing a file without a name frees its space, which can take a second for each GiB. */
+const closeLater = promisify(close);
 
 /** @param name for errors. @throws DiskError */
 export function openPageFile(path: string, name: string, flags: number): NamedPageFile {
@@ -56,7 +70,7 @@ function openDirect(path: string, flags: number): number | null {
 }
 
 /** A state that no member runs is a plain value to its users, so its files are closed once it is garbage. */
-const forgotten = new FinalizationRegistry<number>(closeSync);
+const forgotten = new FinalizationRegistry<number>((descriptor) => close(descriptor, () => undefined));
 
 export class NodePageFile implements NamedPageFile {
   readonly bytes: number;
@@ -119,7 +133,7 @@ export class NodePageFile implements NamedPageFile {
 
   async close(): Promise<void> {
     forgotten.unregister(this);
-    this.#call('close', () => closeSync(this.#descriptor));
+    await closeLater(this.#descriptor).catch((error: unknown) => Promise.reject(diskErrorOf(`close ${this.#name}`, error)));
   }
 
   /** `act` begins at once. */

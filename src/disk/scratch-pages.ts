@@ -3,7 +3,7 @@
  * By default it has no name, so nothing is left of it when the process ends.
  */
 import { randomUUID } from 'node:crypto';
-import { constants, openSync, readdirSync, statSync, unlinkSync } from 'node:fs';
+import { constants, openSync, readdirSync, statSync, unlink, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Bitmap } from '../pages/bitmap.ts';
@@ -25,7 +25,8 @@ const FILE_PREFIX = 'quorate-scratch-';
 
 /** The paths of the open files; null if they have no names. */
 let shown: Set<string> | null = null;
-const forgotten = new FinalizationRegistry<string>(removeName);
+/** The file may be closed already. Then removing its name frees its space, which takes too long for this thread. */
+const forgotten = new FinalizationRegistry<string>((path) => unlink(path, () => shown?.delete(path)));
 
 /**
  * From now on, files keep their names, because the kubelet measures an `emptyDir` by listing it. This also removes what a killed process

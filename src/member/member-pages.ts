@@ -18,6 +18,7 @@ import type { LogBase } from '../consensus/core.ts';
 import type { Checkpoint } from '../store/checkpoint.ts';
 import { TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
 import { runInTurns } from '../base/steps.ts';
+import type { Steps } from '../base/steps.ts';
 import { openingCheckpoint } from '../store/checkpoint.ts';
 import type { NodePorts } from './ports.ts';
 import { deflateOf } from './ports.ts';
@@ -102,7 +103,7 @@ export class MemberPages {
       void warmUp().then(() => (pages.#warmingUntilMs = 0));
       pages.checkpointPin = pin;
       // What was written since the checkpoint may have taken the room that the log needs to open.
-      if (!(await saved.checkpoints.hasLater(source))) pages.store.trimFile();
+      if (!(await saved.checkpoints.hasLater(source))) await runInTurns(trimming(pages.store), clock);
       pages.#attemptedIndex = pages.#durableIndex = source.header.base.index;
       return { pages, state: new StateMachine(keyspace), source };
     } catch (error) {
@@ -202,4 +203,8 @@ export class MemberPages {
     await this.store.close();
     await this.#file.close();
   }
+}
+
+function* trimming(store: PageStore): Steps<void> {
+  while (store.trimFile()) yield;
 }

@@ -50,6 +50,7 @@ export class PageKeeper {
   #willClean = false;
   #isCollecting = false;
   #isScanning = false;
+  #isTrimming = false;
   #reportedWriteError: string | null = null;
 
   constructor(parts: PageKeeperParts) {
@@ -112,6 +113,7 @@ export class PageKeeper {
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
     store.freeEnded();
+    if (this.#isTrimming) this.#trimFile();
     if (!this.#isScanning && replica.state.isScanningEvictable) void this.#scanEvictable(replica.state);
     if (!this.#isCollecting && replica.state.pages.garbage.count > 0) void this.#collect(replica.state.pages);
   }
@@ -125,9 +127,15 @@ export class PageKeeper {
       log.warn({ event: 'pages-not-written', error }, 'failed to write pages; keeping them in memory');
     this.#reportedWriteError = error;
     if (error !== null) this.#cleanSoon();
+    if (!this.#isTrimming) this.#trimFile();
+  }
+
+  #trimFile(): void {
+    const { store, log } = this.#parts;
     try {
-      store.trimFile(Math.max(PAGE_BYTES, Math.min(TRIMMED_BYTES_MIN, TRIMMED_SHARE * store.fileBytes)));
+      this.#isTrimming = store.trimFile(Math.max(PAGE_BYTES, Math.min(TRIMMED_BYTES_MIN, TRIMMED_SHARE * store.fileBytes)));
     } catch (failure) {
+      this.#isTrimming = false;
       log.warn({ event: 'pages-not-trimmed', error: errorMessage(failure) }, 'failed to shorten the file of pages');
     }
   }

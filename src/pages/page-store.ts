@@ -10,6 +10,8 @@ import type { Bitmap } from './bitmap.ts';
 
 /** They stand for 32 GiB, and take about 10 ms. */
 const FREED_CHUNKS_MAX = 64;
+/** Shortening the file blocks the thread, for about 5 ms with this size if the file system discards the space at once. */
+const TRIMMED_PAGES_MAX = (8 * 1024 * 1024) / PAGE_BYTES;
 
 export interface PageStoreOptions extends CacheOptions {
   /** 32 random bits, unless the file is never opened again. A start can't know which stamps an earlier process has written (rule S32). */
@@ -84,13 +86,20 @@ export class PageStore {
     for (const { pages, start } of this.#unfreed.splice(0, FREED_CHUNKS_MAX)) this.allocator.changeChunk('free', pages, start);
   }
 
-  /** Gives the free end of the file back to the volume, if it has this size. @throws if the disk fails */
-  trimFile(bytesMin = PAGE_BYTES): void {
+  /**
+   * Gives a part of the free end of the file back to the volume, if that end has this size.
+   *
+   * @returns whether more of it is left
+   * @throws if the disk fails
+   */
+  trimFile(bytesMin = PAGE_BYTES): boolean {
     const { cache } = this;
-    const end = Math.max(this.allocator.end, ...[...cache.writing].map((number) => number + 1));
-    if (cache.isClosed || (cache.fileEnd - end) * PAGE_BYTES < bytesMin) return;
+    const usedEnd = Math.max(this.allocator.end, ...[...cache.writing].map((number) => number + 1));
+    if (cache.isClosed || (cache.fileEnd - usedEnd) * PAGE_BYTES < bytesMin) return false;
+    const end = Math.max(usedEnd, cache.fileEnd - TRIMMED_PAGES_MAX);
     cache.file.truncate(end);
     cache.fileEnd = end;
+    return end > usedEnd;
   }
 
   /** Afterwards, the file may be closed. Only pages that are cached can still be read. */

@@ -65,7 +65,8 @@ export class UnsentSegments {
     else this.#freeRuns.push(...(first?.runs ?? []));
     if (this.#runs === 0 || this.#freeRuns.length < this.#runs) return;
     [this.#runs, this.#freeRuns] = [0, []];
-    this.#file.truncate(0);
+    // Unlike truncating, this frees the space in the background. The next write creates a new file.
+    this.#file.close().catch(() => undefined);
   }
 
   /** Null if the scratch space has no room. */

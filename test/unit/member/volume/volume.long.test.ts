@@ -6,6 +6,8 @@ import { encode } from '../../../../src/etcd/messages/protobuf.ts';
 import type { Draft } from '../../../../src/etcd/messages/schema.ts';
 import { Operation } from '../../../../src/etcd/store/machine.ts';
 import { describeNode } from '../../../../src/member/describe.ts';
+import { PAGE_BYTES } from '../../../../src/pages/layout.ts';
+import type { PageFile } from '../../../../src/pages/page-file.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
@@ -146,6 +148,45 @@ test.each<[string, (started: Started) => Promise<unknown>]>([
   expect(member.disk.contents(PAGES_FILE).length).toBeLessThan(2 * MIB);
   expect(await run('GET', 'last')).toBe('v'.repeat(20_000));
   expect(stateProblems(group.servingOf(member).replica.state, 1)).toEqual([]);
+});
+
+test.each([
+  ['while the member runs', false],
+  ['when it starts', true],
+])('a long free end of the file goes in parts, because each blocks the thread: %s', async (_, restarts) => {
+  const { group, leader, run } = await start([400]);
+  const member = leader();
+  for (const key of names('large', 0, 40)) expect(await run('SET', key, noiseOf(key, MIB))).toBe('OK');
+  await finish(group, group.servingOf(member).takeSnapshot());
+  expect(member.disk.lengthOf(PAGES_FILE)).toBeGreaterThan(39 * MIB);
+  const freed: number[] = [];
+  const watch = (file: PageFile) => {
+    const truncate = file.truncate.bind(file);
+    file.truncate = (count) => {
+      freed.push(member.disk.lengthOf(PAGES_FILE) - count * PAGE_BYTES);
+      truncate(count);
+    };
+  };
+  const { file } = group.servingOf(member).replica.state.pages.cache;
+  if (restarts) file.truncate = () => undefined;
+  else watch(file);
+  await run('FLUSHALL');
+  await run('SET', 'last', 'v');
+  await group.time.advance(30_000);
+  if (restarts) {
+    await group.kill(member);
+    const openPages = member.disk.openPages.bind(member.disk);
+    member.disk.openPages = async (path) => {
+      const opened = await openPages(path);
+      watch(opened);
+      return opened;
+    };
+    await group.start(member);
+  }
+  expect(member.disk.lengthOf(PAGES_FILE)).toBeLessThan(2 * MIB);
+  expect(Math.max(...freed)).toBe(8 * MIB);
+  await group.until('it leads', () => group.leader() === member);
+  expect(await run('GET', 'last')).toBe('v');
 });
 
 test('the file shrinks after a queue is trimmed, while clients keep writing to it', async () => {
