@@ -30,7 +30,7 @@ import { ScriptCalls } from './script-calls.ts';
 import { loadOf } from './shard/load.ts';
 import type { LoadPart } from './shard/load.ts';
 import type { ShardState } from './shard/shard-state.ts';
-import { keysIn } from './shard/steps.ts';
+import { keysIn } from './shard/sweep.ts';
 import { keyspaceChunks } from './snapshot/writer.ts';
 import { KeyspaceReader } from './snapshot/reader.ts';
 import { CommittedSpaces } from './spaces/committed.ts';

@@ -346,13 +346,14 @@ export class ShardPart implements ReplicaComponent {
   }
 
   /** Deletes the keys of slots that have moved away, in small steps. */
-  #sweep(): void {
+  #sweep(from?: number): void {
     const { state } = this.#parts.replica;
-    if (this.#isSweeping || !this.isLeader || state.isStandby || !state.needsSweep) return;
+    if (this.#isSweeping || !this.isLeader || state.isStandby || (from === undefined && !state.needsSweep)) return;
     this.#isSweeping = true;
-    void this.commitStep({ type: 'sweep' }).then(({ type }) => {
+    void this.commitStep(from === undefined ? { type: 'sweep' } : { type: 'sweep', from }).then((outcome) => {
       this.#isSweeping = false;
-      if (type === 'replied') this.#sweep();
+      if (outcome.type !== 'replied' || outcome.reply.type === 'error') return;
+      this.#sweep(outcome.reply.type === 'integer' ? Number(outcome.reply.value) : undefined);
     });
   }
 }

@@ -7,19 +7,19 @@ import { bulkReply, errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { joinRanges, SlotMap, slotsText, slotsWithout } from '../../base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
-import { Key } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { applyChanges, FOREIGN_KEY } from './changes.ts';
 import { ShardState } from './shard-state.ts';
 import type { Directory, Incoming, Outgoing } from './shard-state.ts';
+import { keysIn, sweepSlots } from './sweep.ts';
 
 type Move = Pick<Incoming, 'source' | 'slots' | 'epoch'>;
 
 export type ShardStep =
   /** `number`: this shard's. */
   | { readonly type: 'directory'; readonly number: number; readonly directory: Directory; readonly claims: readonly SlotClaim[] }
-  /** Deletes some keys of slots that have moved away. */
-  | { readonly type: 'sweep' }
+  /** Deletes some keys of slots that have moved away. It may reply with the position `from` which the next step should continue. */
+  | { readonly type: 'sweep'; readonly from?: number }
   // These three are in the log of the source.
   | { readonly type: 'start'; readonly target: number; readonly slots: readonly SlotRange[] }
   | { readonly type: 'phase'; readonly epoch: number; readonly phase: Exclude<Outgoing['phase'], 'copying'> }
@@ -32,7 +32,6 @@ export type ShardStep =
   | { readonly type: 'take-over'; readonly token: string; readonly chunks: number; readonly timeMs: number }
   | ({ readonly type: 'refuse' } & Move);
 
-const KEYS_PER_SWEEP = 2000;
 /** Another source may replace an attempt that has sent nothing for this long. */
 const ATTEMPT_IDLE_MS = 5000;
 
@@ -42,18 +41,14 @@ const UNREADABLE = "the target can't read the keys";
 export const TARGET_LEVEL_TOO_LOW = `${UNREADABLE}: ${FOREIGN_KEY}`;
 const SWEEPING = errorReply('the target is still deleting the keys of an earlier attempt');
 
-/** Replies with OK, with claims, or with an error if the step had no effect. */
+/** Replies with OK, with claims or a position, or with an error if the step had no effect. */
 export function applyShardStep(keyspace: Keyspace, step: ShardStep, payload: Buffer): Reply {
   if (step.type === 'directory') return storeDirectory(keyspace, step);
   const { shard } = keyspace;
   if (!shard) return errorReply('the shard has no directory yet');
   switch (step.type) {
     case 'sweep':
-      for (const key of keysIn(keyspace, shard.abandoned, KEYS_PER_SWEEP)) {
-        keyspace.remove(key);
-        if (keyspace.isEntryLarge) break;
-      }
-      return OK;
+      return sweepSlots(keyspace, shard.abandoned, step.from);
     case 'start':
       return start(keyspace, shard, step.target, joinRanges(step.slots));
     case 'phase':
@@ -167,15 +162,4 @@ function claimsOf({ slots, epoch }: Pick<Move, 'slots' | 'epoch'>, shard: number
 
 function decision(shard: ShardState, { slots }: Pick<Move, 'slots'>): Reply {
   return bulkReply(JSON.stringify(shard.claimsFor(slots)));
-}
-
-/** The first keys in these slots, in all databases. */
-export function keysIn(keyspace: Keyspace, slots: readonly SlotRange[], countMax: number): readonly Key[] {
-  const keys: Key[] = [];
-  for (const database of keyspace.databases) {
-    if (database.keysIn(slots) === 0) continue;
-    for (const place of database.recordsFrom(0, slots))
-      if (keys.push(new Key(place.key(keyspace.pages), database.number, place.order)) === countMax) return keys;
-  }
-  return keys;
 }

@@ -1,6 +1,6 @@
 /** S25: the steps of a move on two state machines, without members or a network. */
 import { describe, expect, test } from '@jest/globals';
-import { slotOf } from '../../../src/store/key.ts';
+import { positionOfSlot, slotOf } from '../../../src/store/key.ts';
 import { Keyspace } from '../../../src/store/keyspace.ts';
 import { changeChunks } from '../../../src/store/shard/changes.ts';
 import { isNotServed } from '../../../src/store/shard/refusals.ts';
@@ -145,6 +145,28 @@ describe('a move', () => {
     while (move.source.state.needsSweep) step(move.source, { type: 'sweep' });
     expect(move.source.state.keys).toBe(Number(String(move.source.read('DBSIZE')).slice(1)));
     expect(move.source.state.loadOf(slots, 0)[0]?.bytes).toBe(0);
+  });
+
+  test('deletes the moved keys in steps of few bytes, each of which continues after the previous one', () => {
+    const move = new Move();
+    const { source } = move;
+    for (let at = 0; at < 1500; at += 1) source.run('SET', `{moving}${at}`, 'v'.repeat(1000));
+    source.line('SET own value');
+    move.begin();
+    move.copy();
+    move.seal();
+    move.learn(move.takeOver());
+    const positionAfter = (from: number) => Number(String(step(source, { type: 'sweep', from })).slice(1));
+    const first = positionAfter(0);
+    expect(1501 - source.state.keys).toBeGreaterThan(400);
+    expect(1501 - source.state.keys).toBeLessThan(530);
+    const left = source.state.keys;
+    expect(step(source, { type: 'sweep', from: positionOfSlot(SLOT + 1) })).toBe('+OK');
+    expect([source.state.keys, source.state.needsSweep]).toEqual([left, true]);
+    const second = positionAfter(first);
+    expect(second).toBeGreaterThan(first);
+    expect(step(source, { type: 'sweep', from: second })).toBe('+OK');
+    expect([source.state.keys, source.state.needsSweep, source.read('GET own')]).toEqual([1, false, 'value']);
   });
 
   test('hides the copied keys until the target takes over, and nobody serves them after the seal', () => {
