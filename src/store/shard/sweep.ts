@@ -39,8 +39,10 @@ export function keysIn(
     if (database.keysIn(slots) === 0) continue;
     for (const place of database.recordsFrom(from, slots)) {
       const { order, start, end } = place;
-      bytes += end - start;
-      if (keys.push(new Key(place.key(keyspace.pages), database.number, order)) === countMax || bytes >= bytesMax) return keys;
+      // A long key lies outside of its record.
+      const name = place.key(keyspace.pages);
+      bytes += end - start + name.length;
+      if (keys.push(new Key(name, database.number, order)) === countMax || bytes >= bytesMax) return keys;
     }
   }
   return keys;
