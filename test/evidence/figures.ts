@@ -17,6 +17,8 @@ const NUMBER =
   /(?<![\w.,])(\d+(?:,\d{3})*(?:\.\d+)?)(?!\w|[.,]\d) ?(\w*\/s\b|(?:\w+ )?per second|(?:[µm]?s|[KMG]?i?B|keys|(?:tests )?passed|failed|skipped)\b)?/g;
 /** The spread of the rounds, and etcd's half of a shared cell. */
 const ASIDES = /±\d+%|\([\d.,]+–[\d.,]+\)|, etcd \d.*/g;
+/** A cell such as "member 395, archive 391". The names and their order can change between runs. */
+const NAMED_FIGURES = /^[a-z]+ [\d.]+(, [a-z]+ [\d.]+)*$/;
 /** Reports choose the unit to suit the value. */
 const SCALES: Readonly<Record<string, number>> = { ms: 1e3, s: 1e6, KiB: 2 ** 10, MiB: 2 ** 20, GiB: 2 ** 30 };
 const COMPETITOR = /^(Valkey|Redis|Kvrocks|SeaweedFS|etcd)\b|with Redis$/;
@@ -41,6 +43,11 @@ function figuresOfText(place: string, text: string, hints: readonly string[]): r
   });
 }
 
+function figuresOfCell(place: string, cell: string, hints: readonly string[]): readonly Figure[] {
+  if (!NAMED_FIGURES.test(cell)) return figuresOfText(place, cell, hints);
+  return cell.split(', ').flatMap((named) => figuresOfText(`${place} > ${named.split(' ')[0]}`, named, hints));
+}
+
 function figuresOfTable([head = [], ...rows]: readonly (readonly string[])[]): readonly Figure[] {
   const [title = ''] = head;
   if (SETUP.test(title)) return [];
@@ -58,7 +65,7 @@ function figuresOfTable([head = [], ...rows]: readonly (readonly string[])[]): r
       if (at < labels.length || SETUP.test(heading) || COMPETITOR.test(heading)) return [];
       const place = [title, labels.join(', '), heading].filter(Boolean).join(' > ');
       // In "A member with 512 MiB", the unit belongs to the setup.
-      return figuresOfText(place, cells[at] ?? '', [heading, (rowsHaveUnits ? name : title).replaceAll(NUMBER, '')]);
+      return figuresOfCell(place, cells[at] ?? '', [heading, (rowsHaveUnits ? name : title).replaceAll(NUMBER, '')]);
     });
   });
 }

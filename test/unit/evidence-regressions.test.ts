@@ -45,6 +45,14 @@ test.each([
   expect(worseFigures(report, report.replace(before, after))).toHaveLength(count);
 });
 
+test('figures that share a cell are paired by their names', () => {
+  const report = (cell: string): string => `| step | CPU seconds |\n|---|---|\n| backup | ${cell} |`;
+  expect(worseFigures(report('archive 6.4, member 163.4'), report('member 90.8'))).toEqual([]);
+  expect(worseFigures(report('member 100, archive 10'), report('archive 90, member 10'))).toEqual([
+    'step > backup > CPU seconds > archive: archive 10 → archive 90',
+  ]);
+});
+
 test('every published benchmark has figures, and none is worse than itself', () => {
   const published = new Results(PUBLISHED);
   const withoutFigures = PARTS.filter((part) => {
