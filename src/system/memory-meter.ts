@@ -4,9 +4,9 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { watchAllocations } from '../base/memory/allocations.ts';
-import type { MemoryBudget, MemoryShares } from '../base/memory/budget.ts';
+import type { Measurement, MemoryBudget, MemoryShares } from '../base/memory/budget.ts';
 import type { Charge, ChargedMemory } from './charged-memory.ts';
-import type { Heap } from './garbage.ts';
+import type { ShrinkableHeap } from './garbage.ts';
 
 const CHECK_MS = 50;
 const STALE_MS = 1000;
@@ -18,17 +18,18 @@ const GARBAGE_SHARE = 1 / 32;
 
 export class MemoryMeter {
   readonly #charged: ChargedMemory;
-  readonly #heap: Heap;
+  readonly #heap: ShrinkableHeap;
   readonly #clock: Clock;
   #member: { readonly budget: MemoryBudget; readonly sharesOf: (limitBytes: number) => MemoryShares } | null = null;
   #charge: Charge;
   /** The least that the heap has used since its last full collection. */
   #leastBytes = 0;
   #collectedAtMs = -Infinity;
+  #shrunkAtMs = -Infinity;
   #endedHolders = 0;
   #cancel: () => void = () => undefined;
 
-  constructor(charged: ChargedMemory, heap: Heap, clock: Clock) {
+  constructor(charged: ChargedMemory, heap: ShrinkableHeap, clock: Clock) {
     [this.#charged, this.#heap, this.#clock] = [charged, heap, clock];
     this.#charge = charged.cgroup();
     watchAllocations((bytes) => void this.#headroomAfter(bytes));
@@ -45,7 +46,7 @@ export class MemoryMeter {
   }
 
   #check(): void {
-    const { limitBytes, socketBytes } = (this.#charge = this.#charged.cgroup());
+    const { limitBytes } = (this.#charge = this.#charged.cgroup());
     const headroomBytes = this.#headroomAfter(0);
     if (this.#member) {
       const { budget, sharesOf } = this.#member;
@@ -53,11 +54,33 @@ export class MemoryMeter {
       // What clients have held becomes garbage without any growth. Nobody is ended for that, and the cache doesn't stay small.
       const isStale = budget.holders.ended !== this.#endedHolders || this.#clock.monotonicMs() - this.#collectedAtMs > STALE_MS;
       this.#endedHolders = budget.holders.ended;
-      const bytes = headroomBytes < 0 && isStale ? this.#collect('major') : headroomBytes;
-      budget.measured = { socketBytes, headroomBytes: bytes < 0 ? bytes : Math.max(0, bytes - GARBAGE_SHARE * limitBytes) };
+      budget.measured = this.#measurementOf(headroomBytes < 0 && isStale ? this.#collect('major') : headroomBytes);
+      if (budget.overrunBytes > 0 && this.#mayShrink()) budget.measured = this.#measurementOf(this.#shrink());
       budget.relieve();
     }
     this.#cancel = this.#clock.schedule(headroomBytes < BURST_BYTES ? CHECK_MS / 5 : CHECK_MS, () => this.#check());
+  }
+
+  #measurementOf(headroomBytes: number): Measurement {
+    const { limitBytes, socketBytes } = this.#charge;
+    const garbageBytes = Math.max(0, Math.min(headroomBytes, GARBAGE_SHARE * limitBytes));
+    return { socketBytes, headroomBytes: headroomBytes - garbageBytes };
+  }
+
+  #mayShrink(): boolean {
+    const isRested = this.#clock.monotonicMs() - this.#shrunkAtMs > STALE_MS;
+    return isRested && this.#heap.spareBytes() >= GARBAGE_SHARE * this.#charge.limitBytes;
+  }
+
+  /**
+   * The last step before writers are slowed and clients are ended. Neither frees the gaps that a burst leaves between buffers, so the
+   * process could otherwise stay above its target for good. Returns the new headroom.
+   */
+  #shrink(): number {
+    this.#heap.shrink();
+    this.#leastBytes = this.#heap.usedBytes();
+    this.#collectedAtMs = this.#shrunkAtMs = this.#clock.monotonicMs();
+    return this.#headroomBytes();
   }
 
   #headroomAfter(comingBytes: number): number {

@@ -23,11 +23,11 @@ function pod(groups = '0::/', limitFile = 'memory.max', limit: number | string =
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), `${text}\n`);
   };
-  const mib = { live: 50, garbage: 0 };
+  const mib = { live: 50, garbage: 0, spare: 0 };
   const collections: string[] = [];
   const use = (change: Partial<typeof mib>): void => {
     Object.assign(mib, change);
-    write('proc/self/status', `VmRSS:\t 1 kB\nRssAnon:\t  ${(mib.live + mib.garbage) * 1024} kB`);
+    write('proc/self/status', `VmRSS:\t 1 kB\nRssAnon:\t  ${(mib.live + mib.garbage + mib.spare) * 1024} kB`);
   };
   use({});
   write('proc/self/cgroup', groups);
@@ -36,8 +36,13 @@ function pod(groups = '0::/', limitFile = 'memory.max', limit: number | string =
     collections.push(type);
     if (type === 'major') use({ garbage: 0 });
   };
+  const shrink = (): void => {
+    collections.push('shrink');
+    use({ garbage: 0, spare: 0 });
+  };
+  const heap = { usedBytes: () => (mib.live + mib.garbage) * MIB, spareBytes: () => mib.spare * MIB, collect, shrink };
   const charged = new ChargedMemory(LIMIT, root);
-  const meter = new MemoryMeter(charged, { usedBytes: () => (mib.live + mib.garbage) * MIB, collect }, time);
+  const meter = new MemoryMeter(charged, heap, time);
   const budget = new MemoryBudget(sharesOf(LIMIT), time);
   meter.reportTo(budget, sharesOf);
   cleanUp = () => {
@@ -76,6 +81,31 @@ test('S17: what clients have held is collected, although nothing grows', async (
   use({ live: 300, garbage: 100 });
   await time.advance(1100);
   expect(budget.state).toBe('normal');
+});
+
+test('S17: the spare pages of the heap are returned before a client is ended or a writer is slowed', async () => {
+  const { time, use, budget } = pod();
+  const ended: string[] = [];
+  budget.holders.addClients(() => [{ bytes: 40 * MIB, socketBytes: () => 0, end: () => void ended.push('reader') }]);
+  budget.add('replies', 40 * MIB);
+  use({ live: 370, spare: 30 });
+  await time.advance(50);
+  expect(budget.overrunBytes).toBe(0);
+  expect(ended).toEqual([]);
+});
+
+test.each([
+  ['never while the cache can shrink', 200, 30, 0],
+  ['never for a few pages', 0, 5, 0],
+  ['at most once a second', 0, 30, 3],
+])('S17: above the target, the heap is shrunk %s', async (_, cacheMib, spare, count) => {
+  const { time, use, collections, budget } = pod();
+  budget.cacheBytes = cacheMib * MIB;
+  for (let ms = 0; ms < 3000; ms += 10) {
+    use({ live: 400, spare });
+    await time.advance(10);
+  }
+  expect(collections.filter((type) => type === 'shrink')).toHaveLength(count);
 });
 
 test('S17: socket buffers shrink the cache, and then end the client that has the most of them', async () => {
@@ -148,4 +178,18 @@ test('S17: a full collection returns the memory of many freed objects to the ker
   objects.length = 0;
   heap.collect('major');
   expect(before - charged.processBytes()).toBeGreaterThan(90 * MIB);
+});
+
+test('S17: shrinking returns the pages that a full collection keeps', () => {
+  const [heap, charged] = [processHeap(), new ChargedMemory(LIMIT)];
+  const objects = Array.from({ length: 12_500 }, () => new Array<number>(1000).fill(1));
+  heap.usedBytes();
+  objects.length = 0;
+  // This one hasn't seen the peak, so it leaves the pages in V8's pool.
+  processHeap().collect('major');
+  const before = charged.processBytes();
+  expect(heap.spareBytes()).toBeGreaterThan(80 * MIB);
+  heap.shrink();
+  expect(before - charged.processBytes()).toBeGreaterThan(40 * MIB);
+  expect(heap.spareBytes()).toBeLessThan(40 * MIB);
 });
