@@ -15,6 +15,8 @@ const TARGET_SHARE = 0.9;
 const BURST_BYTES = 24 * 1024 * 1024;
 /** The cache leaves this share of the limit below the target for garbage. Less isn't worth a collection. */
 const GARBAGE_SHARE = 1 / 32;
+/** A large heap takes long to shrink, and the member stops meanwhile. */
+const SHRINKING_TIME_SHARE = 1 / 10;
 
 export class MemoryMeter {
   readonly #charged: ChargedMemory;
@@ -25,7 +27,7 @@ export class MemoryMeter {
   /** The least that the heap has used since its last full collection. */
   #leastBytes = 0;
   #collectedAtMs = -Infinity;
-  #shrunkAtMs = -Infinity;
+  #nextShrinkMs = -Infinity;
   #endedHolders = 0;
   #cancel: () => void = () => undefined;
 
@@ -68,7 +70,7 @@ export class MemoryMeter {
   }
 
   #mayShrink(): boolean {
-    const isRested = this.#clock.monotonicMs() - this.#shrunkAtMs > STALE_MS;
+    const isRested = this.#clock.monotonicMs() > this.#nextShrinkMs;
     return isRested && this.#heap.spareBytes() >= GARBAGE_SHARE * this.#charge.limitBytes;
   }
 
@@ -77,9 +79,11 @@ export class MemoryMeter {
    * process could otherwise stay above its target for good. Returns the new headroom.
    */
   #shrink(): number {
+    const startedMs = this.#clock.monotonicMs();
     this.#heap.shrink();
     this.#leastBytes = this.#heap.usedBytes();
-    this.#collectedAtMs = this.#shrunkAtMs = this.#clock.monotonicMs();
+    const nowMs = (this.#collectedAtMs = this.#clock.monotonicMs());
+    this.#nextShrinkMs = nowMs + Math.max(STALE_MS, (nowMs - startedMs) / SHRINKING_TIME_SHARE);
     return this.#headroomBytes();
   }
 

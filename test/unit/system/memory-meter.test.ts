@@ -25,6 +25,7 @@ function pod(groups = '0::/', limitFile = 'memory.max', limit: number | string =
   };
   const mib = { live: 50, garbage: 0, spare: 0 };
   const collections: string[] = [];
+  const pauses = { ms: 0, totalMs: 0 };
   const use = (change: Partial<typeof mib>): void => {
     Object.assign(mib, change);
     write('proc/self/status', `VmRSS:\t 1 kB\nRssAnon:\t  ${(mib.live + mib.garbage + mib.spare) * 1024} kB`);
@@ -38,18 +39,23 @@ function pod(groups = '0::/', limitFile = 'memory.max', limit: number | string =
   };
   const shrink = (): void => {
     collections.push('shrink');
+    pauses.totalMs += pauses.ms;
     use({ garbage: 0, spare: 0 });
   };
   const heap = { usedBytes: () => (mib.live + mib.garbage) * MIB, spareBytes: () => mib.spare * MIB, collect, shrink };
   const charged = new ChargedMemory(LIMIT, root);
-  const meter = new MemoryMeter(charged, heap, time);
+  const clock = Object.create(time, {
+    monotonicMs: { value: () => time.monotonicMs() + pauses.totalMs },
+    schedule: { value: time.schedule.bind(time) },
+  }) as VirtualTime;
+  const meter = new MemoryMeter(charged, heap, clock);
   const budget = new MemoryBudget(sharesOf(LIMIT), time);
   meter.reportTo(budget, sharesOf);
   cleanUp = () => {
     meter.stop();
     rmSync(root, { recursive: true, force: true });
   };
-  return { time, write, use, collections, budget, charged };
+  return { time, write, use, collections, pauses, budget, charged };
 }
 
 test('S17: garbage is only collected close to the limit, and then before the cache shrinks', async () => {
@@ -95,11 +101,13 @@ test('S17: the spare pages of the heap are returned before a client is ended or 
 });
 
 test.each([
-  ['never while the cache can shrink', 200, 30, 0],
-  ['never for a few pages', 0, 5, 0],
-  ['at most once a second', 0, 30, 3],
-])('S17: above the target, the heap is shrunk %s', async (_, cacheMib, spare, count) => {
-  const { time, use, collections, budget } = pod();
+  ['never while the cache can shrink', 200, 30, 0, 0],
+  ['never for a few pages', 0, 5, 0, 0],
+  ['at most once a second', 0, 30, 0, 3],
+  ['less often if that takes long', 0, 30, 200, 2],
+])('S17: above the target, the heap is shrunk %s', async (_, cacheMib, spare, pauseMs, count) => {
+  const { time, use, collections, pauses, budget } = pod();
+  pauses.ms = pauseMs;
   budget.cacheBytes = cacheMib * MIB;
   for (let ms = 0; ms < 3000; ms += 10) {
     use({ live: 400, spare });
@@ -192,4 +200,11 @@ test('S17: shrinking returns the pages that a full collection keeps', () => {
   heap.shrink();
   expect(before - charged.processBytes()).toBeGreaterThan(40 * MIB);
   expect(heap.spareBytes()).toBeLessThan(40 * MIB);
+});
+
+test('S18: the other members learn of the pause before the heap is shrunk', () => {
+  const expected: number[] = [];
+  processHeap((ms) => expected.push(ms)).shrink();
+  expect(expected).toHaveLength(1);
+  expect(expected[0]).toBeGreaterThan(0);
 });
