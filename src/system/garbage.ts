@@ -12,6 +12,8 @@ const CAN_SHRINK = Number.parseInt(process.versions.node, 10) >= 22;
 /** V8 keeps the pages that a collection frees, where no buffer can use them. Only its slowest kind of collection returns them. */
 const POOLED_BYTES_MAX = 32 * 1024 * 1024;
 
+const SWEEP_AT_ONCE = '--no-concurrent-array-buffer-sweeping';
+
 export interface Heap {
   /** Of objects and buffers, including the garbage. */
   usedBytes(): number;
@@ -29,7 +31,7 @@ export interface ShrinkableHeap extends Heap {
 /** @param expectWork called before each full collection, with its likely duration in milliseconds */
 export function processHeap(expectWork: (ms: number) => void = () => undefined): ShrinkableHeap {
   // Only a process that couldn't restart with its flags sets these two late (v8-flags.ts).
-  if (!globalThis.gc) setFlagsFromString('--no-concurrent-array-buffer-sweeping');
+  if (!process.execArgv.includes(SWEEP_AT_ONCE)) setFlagsFromString(SWEEP_AT_ONCE);
   /** The largest size of the heap since it last returned its pages. */
   let peakBytes = 0;
   const shrink = (): void => {
