@@ -14,6 +14,8 @@ import { eventually } from '../../support/system.ts';
 
 const [FLAGS, DELETED_FLAGS, DOCUMENTS] = [250_000, 150_000, 170_000];
 const BATCH = 100;
+/** With its own, rarer checkpoints, 0.5.0 sometimes gets stuck before the transaction. */
+const BATCHES_PER_SAVE = 50;
 const WAIT_MS = 90_000;
 
 const ends: (() => unknown)[] = [];
@@ -56,7 +58,10 @@ test('a folder that 0.5.0 left stuck opens with all its data, and takes writes o
 
   const deleted = batchesOf('seen', 0, DELETED_FLAGS);
   const kept = [...batchesOf('seen', DELETED_FLAGS, FLAGS), ...batchesOf('doc', 0, DOCUMENTS)];
-  for (const keys of [...deleted, ...kept]) await untilAccepted(member, 'MSET', ...keys.flatMap((key) => [key, valueOf(key)]));
+  for (const [at, keys] of [...deleted, ...kept].entries()) {
+    await untilAccepted(member, 'MSET', ...keys.flatMap((key) => [key, valueOf(key)]));
+    if (at % BATCHES_PER_SAVE === 0) await untilAccepted(member, 'SAVE');
+  }
   await untilAccepted(member, 'SAVE');
   await send(member, [['MULTI'], ...deleted.map((keys) => ['DEL', ...keys]), ['EXEC']]);
   expect(await send(member, [['SAVE']], 10_000)).not.toEqual(['OK']);
@@ -64,8 +69,13 @@ test('a folder that 0.5.0 left stuck opens with all its data, and takes writes o
 
   const program = buildProgram();
   await cluster.start(member, program);
-  const isStopped = async () => Boolean((await cluster.status(member))?.writesStopped);
-  await eventually('it has replayed its log, and reports that it cannot write', isStopped, 300_000);
+  // Depending on how many pages of the transaction the cache can keep, the member stops all writes, or still takes deletes.
+  const isFull = async () => {
+    const status = await cluster.status(member);
+    return Boolean(status?.writesStopped) || (status?.full === 'disk' && status.keys === kept.length * BATCH);
+  };
+  await eventually('it has replayed its log, and reports that its disk is full', isFull, 300_000);
+  expect(await send(member, [['SET', 'refused', '1']])).toEqual([expect.stringMatching(/^-OOM /)]);
   execFileSync('mount', ['-o', 'remount,size=2g', member.folder]);
   await untilAccepted(member, 'SET', 'later', '1');
   await untilAccepted(member, 'SAVE');
