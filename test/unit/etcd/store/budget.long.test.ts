@@ -51,12 +51,13 @@ test('a write whose response exceeds its reservation changes nothing, and report
   expect(etcd.apply({ txn, reservedBytes: neededBytes })).toMatchObject({ neededBytes: 0, revision: 3 });
 });
 
-test('a delete moves long values into the history without copying them', () => {
+test('a delete moves a long value into the history without writing it to the log again', () => {
   const etcd = new EtcdDriver();
-  etcd.put('a', 'x'.repeat(5000));
-  const { buffer } = etcd.store.get(a)!.value;
+  const value = 'x'.repeat(100_000);
+  etcd.put('a', value);
   etcd.apply({ txn: { success: [deleteAll] } });
-  expect(etcd.store.getAt(a, 2)!.value.buffer === buffer).toBe(true);
+  expect(Buffer.concat(etcd.driver.lastPayloads).length).toBeLessThan(1000);
+  expect([etcd.store.get(a), etcd.store.getAt(a, 2)!.value.toString()]).toEqual([null, value]);
 });
 
 test('long keys count several times, because deleting them adds two copies to the history', () => {
