@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { isDeepStrictEqual } from 'node:util';
 import { connectTo, readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
+import type { Contents } from '../../releases/contents.ts';
 import { editCommands } from '../../releases/detail-commands.ts';
 import { readContents, without } from '../../releases/details.ts';
 import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
@@ -207,7 +208,15 @@ describe.each(RELEASES.filter((release) => release !== '0.2.0'))('of release %s'
       await other.startAll();
       await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
       await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
-      await eventually('the standby has caught up', async () => isDeepStrictEqual(await read().catch(() => null), primary));
+      let found: Contents = {};
+      const hasCaughtUp = async () =>
+        isDeepStrictEqual((found = await read().catch((error: unknown) => ({ error: String(error) }))), primary);
+      await eventually('the standby has caught up', hasCaughtUp).catch(async (cause: unknown) => {
+        const wrong = Object.entries(found).filter(([name, value]) => primary?.[name] !== value);
+        const missing = Object.keys(primary ?? {}).filter((name) => !(name in found)).length;
+        const [link, status] = [await west.report(), await cluster.status(first)];
+        throw new Error(`${String(cause)}: ${JSON.stringify({ wrong, missing, link, status })}`);
+      });
       east.orders = west.orders = { primary: 'west' };
       await Promise.all([west.until('Primary', 'Connected'), east.until('Standby', 'Connected')]);
       await writeRedis(first, [['SET', 'a', 1]]);
