@@ -126,7 +126,7 @@ bench: install node $(bench.$(or $(NAME),speed)) ## compare with Valkey and etcd
 suite: install node $(suite.$(NAME)) ## run other projects' tests and clients: NAME=list
 	@$(if $(filter juicefs,$(NAME)),UV_THREADPOOL_SIZE=32) exec node test/suites/run.ts $(or $(NAME),list)
 
-release: install release-tools ## build the files of a release: VERSION=0.6.0; REGISTRY=HOST/PATH also pushes them
+release: install release-tools ## build the files of a release: VERSION=0.7.0; REGISTRY=HOST/PATH also pushes them
 	scripts/release.sh $(or $(VERSION),$(error VERSION= is missing)) $(or $(OUT),dist/release)
 
 # Steps of `make test` and `make check`. PATHS='FILE …' limits `long` and `processes` to these test files.

@@ -6,7 +6,7 @@ metadata:
   name: cache
 spec:
   replicas: 3
-  version: 0.6.0
+  version: 0.7.0
   eviction:
     policy: allkeys-lru
     prefixes: ['cache:']

@@ -5,7 +5,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  version: 0.6.0
+  version: 0.7.0
   storage:
     size: 10Gi
     retention:

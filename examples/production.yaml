@@ -6,7 +6,7 @@ metadata:
   name: orders
 spec:
   replicas: 3
-  version: 0.6.0
+  version: 0.7.0
   storage:
     size: 50Gi
     # storageClassName: ssd

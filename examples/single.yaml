@@ -5,7 +5,7 @@ metadata:
   name: single
 spec:
   replicas: 1
-  version: 0.6.0
+  version: 0.7.0
   storage:
     size: 1Gi
     retention:

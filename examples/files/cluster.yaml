@@ -5,7 +5,7 @@ metadata:
   name: files
 spec:
   replicas: 3
-  version: 0.6.0
+  version: 0.7.0
   interfaces:
     s3:
       enabled: true

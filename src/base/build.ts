@@ -12,11 +12,11 @@ export const BUILD_VERSION: string = typeof __QUORATE_VERSION__ === 'string' ? _
  * The highest feature level that this build supports (rule S16). It reads all levels up to this one, and writes the active
  * level, which a log entry raises once every member supports it.
  */
-export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 5;
+export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 6;
 
 export const FEATURE_LEVEL_MIN: number = 1;
 /** Rule S16 says what each level adds. */
-export const NEW_CLUSTER_FEATURE_LEVEL: number = Math.min(5, FEATURE_LEVEL_MAX);
+export const NEW_CLUSTER_FEATURE_LEVEL: number = Math.min(6, FEATURE_LEVEL_MAX);
 
 /** The script of the page that `kubectl quorate advise --chart` writes: src/inspect/view/chart-script.ts, for browsers. */
 export const CHART_SCRIPT: string = typeof __QUORATE_CHART_SCRIPT__ === 'string' ? __QUORATE_CHART_SCRIPT__ : '';

@@ -9,11 +9,19 @@ export const RELEASES = {
   '0.3.0': '0591e015',
   '0.4.0': 'dfbe147e',
   '0.5.0': '43c8fca8',
+  '0.6.0': 'c0a1c40c',
 } as const;
 export type Release = keyof typeof RELEASES;
 
 /** The level at which a release creates a cluster. */
-export const FEATURE_LEVELS: Readonly<Record<Release, number>> = { '0.1.0': 1, '0.2.0': 1, '0.3.0': 2, '0.4.0': 3, '0.5.0': 4 };
+export const FEATURE_LEVELS: Readonly<Record<Release, number>> = {
+  '0.1.0': 1,
+  '0.2.0': 1,
+  '0.3.0': 2,
+  '0.4.0': 3,
+  '0.5.0': 4,
+  '0.6.0': 5,
+};
 
 const CACHE = resolve('.cache/releases');
 

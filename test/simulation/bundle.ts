@@ -71,7 +71,7 @@ export async function bundleVersions(
 export async function bundleSimulation(folder: string, edits: readonly Edit[] = []): Promise<string> {
   const editsIn = (top: string): readonly Edit[] => edits.filter(({ file }) => file.startsWith(top));
   const inputs = await Promise.all([
-    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}, 5),
+    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}, 6),
     bundle('test/simulation/run.ts', `${folder}/run.mjs`, editsIn('test/'), {}),
   ]);
   await writeFile(`${folder}/inputs.json`, JSON.stringify([...new Set(inputs.flat()), 'test/simulation/bundle.ts'].sort()));

@@ -34,6 +34,7 @@ export const MUST_BE_SEEN: readonly string[] = [
   'verb: raise feature level to 3',
   'verb: raise feature level to 4',
   'verb: raise feature level to 5',
+  'verb: raise feature level to 6',
   'checkpoints checked',
   'cold keys: reads checked',
   'cold keys: members seen with most keys in layers',

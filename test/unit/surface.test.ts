@@ -1,4 +1,4 @@
-/** surface.txt has everything of the releases up to 0.5.0. To record additions before a release: `RECORD=yes make only FILES=test/unit/surface`. Never remove a line from the file. */
+/** surface.txt has everything of the releases up to 0.6.0. To record additions before a release: `RECORD=yes make only FILES=test/unit/surface`. Never remove a line from the file. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { currentSurface } from '../releases/surface.ts';

@@ -14,7 +14,7 @@ export const EXAMPLE = {
   metadata: { name: 'orders' },
   spec: {
     replicas: 3,
-    version: '0.6.0',
+    version: '0.7.0',
     storage: { size: '10Gi', retention: { whenScaled: 'Retain', whenDeleted: 'Retain' } },
     podTemplate: { spec: { resources: { requests: { cpu: '100m' }, limits: { memory: '512Mi' } } } },
   },

@@ -53,7 +53,7 @@ describe('three members on loopback', () => {
   test('S20: /status shows roles, the configuration and a confirmed leader', async () => {
     const leader = await cluster.leader();
     const status = present(await cluster.status(leader, true), 'the leader answers');
-    expect(status).toMatchObject({ state: 'member', ready: true, confirmed: true, featureLevel: 5, clusterId: 'local-test' });
+    expect(status).toMatchObject({ state: 'member', ready: true, confirmed: true, featureLevel: 6, clusterId: 'local-test' });
     expect(status.replication).toMatchObject({ role: 'leader', settled: true });
     // S22: the status explains what a reply guarantees.
     expect(status.guarantees).toEqual(RAFT.guarantees);
