@@ -1,7 +1,7 @@
 /**
- * Lets the releases write the samples of stored.ts. Samples that exist are never written again. From the root of the project:
+ * Lets the releases write the samples of stored.ts. Samples that exist are never written again. With the Node.js of the image:
  *
- *     npx esbuild test/releases/write.ts --bundle --platform=node --format=esm --packages=external | node --input-type=module
+ *     node test/releases/write.ts
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import { LocalCluster } from '../support/local-cluster.ts';
 import type { LocalMember } from '../support/local-cluster.ts';
@@ -16,14 +17,17 @@ import { useShards } from '../support/local-shards.ts';
 import { LocalSite } from '../support/local-site.ts';
 import { runProgram } from '../support/run-program.ts';
 import { eventually } from '../support/system.ts';
+import { countInCheckpoint } from './checkpoint-counts.ts';
+import { countColdKeys, saveColdKeys } from './cold-keys.ts';
 import { connectTo, etcd, readRedis, UNCERTAIN, writeAllButS3, writeEverything, writeRedis } from './contents.ts';
 import type { Contents } from './contents.ts';
 import { editCommands } from './detail-commands.ts';
 import { DETAILS_LEVEL, editEtcd, readContents, writeContents } from './details.ts';
+import { writeKubernetesSample } from './kubernetes-objects.ts';
 import { stringCommands } from './redis-data.ts';
 import { buildRelease, FEATURE_LEVELS } from './releases.ts';
 import type { Release } from './releases.ts';
-import { pack, pathOf, SAMPLES } from './stored.ts';
+import { KUBERNETES_SAMPLES, pack, pathOf, SAMPLES } from './stored.ts';
 import type { Recorded, Sample } from './stored.ts';
 import { countUnfinishedWork, saveUnfinishedWork } from './unfinished-work.ts';
 
@@ -208,6 +212,13 @@ const writeStandby: Writer = async (cluster, program, level) => {
   }
 };
 
+/** Returns the last index that the member has applied. */
+async function killAtIndex(cluster: LocalCluster, member: LocalMember): Promise<number> {
+  const { appliedIndex } = present((await cluster.status(member))?.replication, 'the member runs');
+  await cluster.kill(member);
+  return appliedIndex;
+}
+
 const writeUnfinished: Writer = async (cluster, _, level, release) => {
   const leader = await start(cluster);
   await writeContents(leader, 'first', level);
@@ -215,9 +226,41 @@ const writeUnfinished: Writer = async (cluster, _, level, release) => {
   await editFirst(leader);
   await writeEverything(leader, 'second', level);
   const last = await readContents(leader, level);
-  const { appliedIndex } = present((await cluster.status(leader))?.replication, 'the leader runs');
-  await cluster.kill(leader);
-  return { unfinished: countUnfinishedWork(release, leader.folder, appliedIndex), last };
+  return { unfinished: countUnfinishedWork(release, leader.folder, await killAtIndex(cluster, leader)), last };
+};
+
+const writeLayers: Writer = async (cluster, _, level, release) => {
+  const leader = await start(cluster);
+  await writeContents(leader, 'first', level);
+  await saveColdKeys(leader);
+  const last = await readContents(leader, level);
+  return { layers: countColdKeys(release, leader.folder, await killAtIndex(cluster, leader)), last };
+};
+
+const writeRaised: Writer = async (cluster, _, level, release) => {
+  const leader = await start(cluster);
+  await writeContents(leader, 'first', level);
+  await takeSnapshots(leader, [leader]);
+  const { status } = await cluster.admin(leader, ADMIN_PATHS.raiseFeatureLevel, { level });
+  assert(status === 200, 'the level is raised');
+  await editFirst(leader);
+  await writeEverything(leader, 'second', level);
+  const last = await readContents(leader, level);
+  const script = `counts['levels to raise'] = ${level} - keyspace.featureLevel;`;
+  return { unfinished: countInCheckpoint(release, leader.folder, await killAtIndex(cluster, leader), script), last };
+};
+
+const writeTails: Writer = async (cluster, _, level) => {
+  await writeContents(await start(cluster), 'first', level);
+  await takeSnapshots(await cluster.leader(), [await cluster.leader()]);
+  const former = await killWithTail(cluster, 'overwritten');
+  await Promise.all(cluster.members.filter((member) => member !== former).map((member) => cluster.start(member)));
+  const leader = await cluster.leader();
+  await editFirst(leader);
+  await writeEverything(leader, 'second', level);
+  const last = await readContents(leader, level);
+  await killWithTail(cluster, `${UNCERTAIN}tail`);
+  return { last };
 };
 
 const writeProtocol: Writer = async (cluster) => {
@@ -265,6 +308,18 @@ const WRITERS: Readonly<Record<Sample, Writer>> = {
   '0.5.0/three-phase-commit': writeProtocol,
   '0.5.0/encrypted': writeEncrypted,
   '0.5.0/standby': writeStandby,
+  '0.6.0/unfinished': writeUnfinished,
+  '0.6.0/cluster': writeCluster,
+  '0.6.0/shards': writeShards,
+  '0.6.0/multi-paxos': writeProtocol,
+  '0.6.0/primary-replica': writeProtocol,
+  '0.6.0/three-phase-commit': writeProtocol,
+  '0.6.0/encrypted': writeEncrypted,
+  '0.6.0/standby': writeStandby,
+  '0.6.0/layers': writeLayers,
+  '0.6.0/level-4': writeCluster,
+  '0.6.0/raised': writeRaised,
+  '0.6.0/tails': writeTails,
 };
 
 async function restartAndEdit(cluster: LocalCluster, level: number, last: Contents): Promise<Contents> {
@@ -298,3 +353,5 @@ for (const sample of Object.keys(SAMPLES) as Sample[]) {
     await cluster.stop();
   }
 }
+
+for (const sample of KUBERNETES_SAMPLES) if (!existsSync(pathOf(sample, 'json'))) await writeKubernetesSample(sample);

@@ -26,17 +26,30 @@ export interface OperatedDevcluster {
   readonly program: string;
   /** Returns a kubeconfig with this namespace as the current one. Creates the namespace if necessary. */
   readonly kubeconfigIn: (namespace: string) => Promise<string>;
+  readonly applyAll: (name: string, objects: readonly object[]) => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
-export async function operatedDevcluster(): Promise<OperatedDevcluster> {
-  const programs = new Map([
+export interface OperatedDevclusterOptions {
+  /** Keeps the objects and volumes, and resumes from them. */
+  readonly dataFolder?: string;
+  /** The program of each image tag. The first one provides kubectl. */
+  readonly programs?: ReadonlyMap<string, string>;
+  /** What installs the operator. */
+  readonly manifests?: readonly object[];
+}
+
+export async function operatedDevcluster({
+  dataFolder,
+  programs = new Map([
     [VERSION, buildProgram()],
     [NEXT_VERSION, buildNextProgram()],
-  ]);
+  ]),
+  manifests = operatorManifests().map(({ object }) => object),
+}: OperatedDevclusterOptions = {}): Promise<OperatedDevcluster> {
   const [program = ''] = programs.values();
   const devcluster = await startDevcluster({
-    dataFolder: null,
+    dataFolder: dataFolder ?? null,
     addresses: null,
     port: 0,
     nodes,
@@ -61,10 +74,7 @@ export async function operatedDevcluster(): Promise<OperatedDevcluster> {
     rmSync(folder, { recursive: true, force: true });
   };
   try {
-    await applyAll(
-      'operator',
-      operatorManifests().map(({ object }) => object),
-    );
+    await applyAll('operator', manifests);
   } catch (error) {
     await stop();
     throw error;
@@ -73,6 +83,7 @@ export async function operatedDevcluster(): Promise<OperatedDevcluster> {
     devcluster,
     api,
     program,
+    applyAll,
     kubeconfigIn: async (namespace) => {
       await applyAll(namespace, [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } }]);
       const file = join(folder, `${namespace}.kubeconfig`);

@@ -180,7 +180,7 @@ test("a standby's archive offers no time whose writes it lacks, and its backups 
   expect((await restore(archive, {})).state.keys).toBe(3);
 });
 
-test.each(['0.3.0', '0.4.0', '0.5.0'] as const)(
+test.each(['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)(
   'a site of release %s and one of this build follow each other, and switch over both ways',
   async (release) => {
     const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease(release) }), siteNamed('west')]);

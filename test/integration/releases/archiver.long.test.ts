@@ -15,7 +15,7 @@ async function call(cluster: LocalCluster, ...words: readonly string[]): Promise
   return outcome.type === 'replied' ? textOf(outcome.reply) : outcome.type;
 }
 
-test.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const)(
+test.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)(
   'a member of %s is archived, and another one accepts the restore',
   async (release) => {
     const options = { program: buildRelease(release), members: 1 };

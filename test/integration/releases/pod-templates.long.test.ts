@@ -31,6 +31,7 @@ const FIRST_SHARD = {
   '0.3.0': 'const firstShard = (cluster) => cluster;',
   '0.4.0': "import { firstShard } from './src/operator/shard.ts';",
   '0.5.0': "import { firstShard } from './src/operator/shard.ts';",
+  '0.6.0': "import { firstShard } from './src/operator/shard.ts';",
 };
 
 const RENDER = `
@@ -38,7 +39,7 @@ import { podTemplate } from './src/operator/render/pod-template.ts';
 import { clusterOf } from './test/support/operator-observation.ts';
 console.log(JSON.stringify(${JSON.stringify(CASES)}.map(({ spec, settings }) => podTemplate(firstShard(clusterOf(spec)), settings))));`;
 
-test.each(['0.3.0', '0.4.0', '0.5.0'] as const)('an operator upgrade from %s restarts no member', (release) => {
+test.each(['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)('an operator upgrade from %s restarts no member', (release) => {
   const released = withSources(release, (cwd) =>
     execFileSync(process.execPath, ['--input-type=module'], { cwd, input: FIRST_SHARD[release] + RENDER, encoding: 'utf8' }),
   );

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { connectTo, readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
 import { editCommands } from '../../releases/detail-commands.ts';
-import { readContents, without } from '../../releases/details.ts';
+import { DETAILS_LEVEL, readContents, without } from '../../releases/details.ts';
 import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
 import { stringCommands } from '../../releases/redis-data.ts';
 import { FEATURE_LEVELS } from '../../releases/releases.ts';
@@ -20,9 +20,8 @@ import { LocalSite } from '../../support/local-site.ts';
 import { buildProgram } from '../../support/program.ts';
 import { runProgram } from '../../support/run-program.ts';
 import { eventually } from '../../support/system.ts';
-import { inTurn } from '../../support/turns.ts';
 
-const RELEASES = [...inTurn(['0.2.0', '0.3.0', '0.4.0'] as const), '0.5.0' as const];
+const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const;
 
 let cluster: LocalCluster;
 let first: LocalMember;
@@ -137,26 +136,29 @@ describe.each(RELEASES)('of release %s', (release) => {
   });
 });
 
-test('a checkpoint of release 0.5.0 with garbage and leftovers opens, and no removed member returns', async () => {
-  const { last } = await prepare('0.5.0/unfinished');
-  await start(first);
-  expect(await readContents(first, FEATURE_LEVELS['0.5.0'])).toEqual(last);
-  await raiseFeatureLevel(cluster);
-  const client = await connectTo(first);
-  for (const { key, members, removed } of TRIMMED_SETS) {
-    const names = Array.from({ length: removed }, (_, score) => `m${score}`);
-    expect(await client.ask('ZADD', key, 'NX', ...names.flatMap((name) => [-1, name]))).toMatchObject({ value: removed });
-    expect(await client.ask('ZCARD', key)).toMatchObject({ value: members });
-    expect(await client.ask('ZREM', key, ...names)).toMatchObject({ value: removed });
-  }
-  await client.ask('SAVE');
-  client.close();
-  await cluster.kill(first);
-  await start(first);
-  expect(await readContents(first, FEATURE_LEVELS['0.5.0'])).toEqual(last);
-});
+test.each(['0.5.0', '0.6.0'] as const)(
+  'a checkpoint of %s with garbage and leftovers opens, and no removed member returns',
+  async (release) => {
+    const { last } = await prepare(`${release}/unfinished`);
+    await start(first);
+    expect(await readContents(first, FEATURE_LEVELS[release])).toEqual(last);
+    await raiseFeatureLevel(cluster);
+    const client = await connectTo(first);
+    for (const { key, members, removed } of TRIMMED_SETS) {
+      const names = Array.from({ length: removed }, (_, score) => `m${score}`);
+      expect(await client.ask('ZADD', key, 'NX', ...names.flatMap((name) => [-1, name]))).toMatchObject({ value: removed });
+      expect(await client.ask('ZCARD', key)).toMatchObject({ value: members });
+      expect(await client.ask('ZREM', key, ...names)).toMatchObject({ value: removed });
+    }
+    await client.ask('SAVE');
+    client.close();
+    await cluster.kill(first);
+    await start(first);
+    expect(await readContents(first, FEATURE_LEVELS[release])).toEqual(last);
+  },
+);
 
-test.each(RELEASES.filter((release) => release === '0.4.0' || release === '0.5.0'))(
+test.each(RELEASES.filter((release) => FEATURE_LEVELS[release] >= DETAILS_LEVEL))(
   'edits of the data of %s at the highest level give its results',
   async (release) => {
     const { last, edited } = await prepare(`${release}/cluster`);
@@ -174,6 +176,42 @@ test.each(RELEASES.filter((release) => release === '0.4.0' || release === '0.5.0
       expect(await readContents(member, FEATURE_LEVELS[release])).toEqual({ ...last, ...edited });
   },
 );
+
+describe('of release 0.6.0', () => {
+  const level = FEATURE_LEVELS['0.6.0'];
+
+  test.each(['layers', 'level-4', 'raised'] as const)(
+    'the sample %s opens, and is the same after a raise and a restart',
+    async (sample) => {
+      const { last } = await prepare(`0.6.0/${sample}`);
+      await start(...cluster.members);
+      for (const member of cluster.members) expect(await readContents(member, level)).toEqual(last);
+      await raiseFeatureLevel(cluster);
+      await writeRedis(first, [['SAVE']]);
+      await Promise.all(cluster.members.map((member) => cluster.kill(member)));
+      await start(...cluster.members);
+      await expectEqualStates(cluster);
+      for (const member of cluster.members) expect(await readContents(member, level)).toEqual(last);
+    },
+  );
+
+  test('an archive of feature level 4 is restored to its end', async () => {
+    const { last } = await prepare('0.6.0/level-4');
+    await seed(first);
+    await start();
+    expect(await readContents(first, level, 'history')).toEqual(without(last, 'history'));
+  });
+
+  test.each([1, 2, 3])('logs with unequal tails agree, member-%d starting last', async (number) => {
+    const { last } = await prepare('0.6.0/tails');
+    const late = cluster.member(`member-${number}`);
+    await start(...cluster.members.filter((member) => member !== late));
+    await writeRedis(await cluster.leader(), stringCommands(UNCERTAIN));
+    await start(late);
+    await expectEqualStates(cluster);
+    for (const member of cluster.members) expect(await readContents(member, level)).toEqual(last);
+  });
+});
 
 describe.each(RELEASES.filter((release) => release !== '0.2.0'))('of release %s', (release) => {
   const level = FEATURE_LEVELS[release];

@@ -116,9 +116,9 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-const OLDER = ['0.2.0', '0.3.0', '0.4.0'] as const;
+const OLDER = ['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const;
 
-describe.each([...inTurn(OLDER), '0.5.0' as const])('from release %s', (release) => {
+describe.each([...inTurn(OLDER), '0.6.0' as const])('from release %s', (release) => {
   beforeAll(() => createWith(release));
   afterAll(() => cluster.stop());
 

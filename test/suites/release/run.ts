@@ -25,7 +25,7 @@ import { VERSION } from '../../support/versions.ts';
 import { underLoad } from './load.ts';
 
 /** The oldest release with a rolling update, and the newest. */
-const UPGRADED: readonly Release[] = ['0.2.0', '0.5.0'];
+const UPGRADED: readonly Release[] = ['0.2.0', '0.6.0'];
 const KEYS = 2000;
 const MEMBERS = ['orders-shard-0-0', 'orders-shard-0-1', 'orders-shard-0-2'];
 const CLUSTER = process.env['CLUSTER'] || 'quorate-release';
