@@ -223,5 +223,5 @@ export function* walkBlob({ root, length }: Blob, from: number, visitor: BlobVis
     sparePages.push(target);
     return end;
   }
-  return length === 0 ? null : yield* visit(root, 0, spanOf(length), []);
+  return from * BLOB_PAGE_BYTES >= length ? null : yield* visit(root, 0, spanOf(length), []);
 }

@@ -38,7 +38,7 @@ export class ContentDigests {
     if (previous && previous.stateHash === this.#walked?.stateHash)
       compare(`the range before entry ${index}`, this.#walked.digest, previous.digest);
     const range = progress.next && (await new CachedWalk(pages, walkRange(offlineKeyspace, progress.next)).finish(this.#pause));
-    this.#walked = range && { stateHash, digest: range.digest };
+    this.#walked = range?.isComparable ? { stateHash, digest: range.digest } : null;
   }
 }
 

@@ -19,7 +19,7 @@ const NAMES_KEPT_MS = 300_000;
 const NO_CHECKSUMS = Buffer.alloc(0);
 
 interface Votes {
-  /** Empty for a member that has met damage. */
+  /** Empty for a member that has met damage, or whose digest can't be compared. */
   readonly digests: Map<MemberId, string>;
   readonly keys: Set<string>;
   own: (Pick<WalkedRange, 'partName' | 'names'> & { readonly index: number }) | null;
@@ -58,11 +58,11 @@ export class DigestVotes {
     };
   }
 
-  onWalked(stateHash: string, index: number, { digest, partName, names }: WalkedRange): void {
+  onWalked(stateHash: string, index: number, { digest, isComparable, partName, names }: WalkedRange): void {
     const { id, configuration } = this.#replica.status;
     const votes = this.#votesFor(stateHash);
     votes.own = { index, partName, names };
-    votes.digests.set(id, digest ?? '');
+    votes.digests.set(id, isComparable ? (digest ?? '') : '');
     this.#walkedAtMs = this.#clock.monotonicMs();
     for (const older of [...this.#ranges.values()].filter(({ own }) => own).slice(0, -NAMED_RANGES_MAX))
       older.own &&= { ...older.own, names: new Map() };

@@ -1,8 +1,7 @@
 /**
  * The one walk through a keyspace (rule S33). It checks all pages, and digests keys, values and deadlines, including those that have expired.
  * The digest and the end of a range depend neither on the pages nor on revisions. Of a sorted set's leftovers, which every copy keeps, only the size counts.
- * Members of different
- * releases compare digests, so changing them takes a feature level.
+ * Members of different releases compare digests, so changing them takes a feature level.
  */
 import { crc32 } from 'node:zlib';
 import type { Blob } from '../../pages/blob.ts';
@@ -32,6 +31,8 @@ const RECORD_BYTES_MIN = 256;
 /** A queue may grow faster than it is walked, so a walk ends after this many times the records that its tree had at first. */
 const GROWTH_FACTOR = 2;
 const SHOWN_KEY_BYTES_MAX = 100;
+/** Below it, members of release 0.6.0 take part. If a range begins after the only page of a blob, their digests depend on the layout. */
+const SHRUNK_BLOBS_LEVEL = 6;
 
 /** A `TreeMark` with its key in Base64, or with `skip` alone, a page of a blob. */
 export interface Mark {
@@ -68,6 +69,8 @@ export interface ContentObserver {
 export interface WalkedContent {
   /** 16 hex digits; null if there was a gap. */
   readonly digest: string | null;
+  /** If false, another member may have another digest for the same content. */
+  readonly isComparable: boolean;
   /** Null at the end of the keyspace. */
   readonly next: ContentMark | null;
 }
@@ -84,7 +87,8 @@ export function* walkRange(
   const part = parts.find(({ id }) => id === from.part);
   const mark = part ? yield* walk.part(part, from.mark) : null;
   const nextPart = mark ? part : parts.find(({ id }) => id > from.part);
-  return { digest: walk.digest, next: nextPart ? { part: nextPart.id, mark } : null };
+  const isComparable = keyspace.featureLevel >= SHRUNK_BLOBS_LEVEL || !walk.hasSkippedOnlyPage;
+  return { digest: walk.digest, isComparable, next: nextPart ? { part: nextPart.id, mark } : null };
 }
 
 /** Returns the digest of all content; null if there was a gap. */
@@ -119,6 +123,7 @@ export function keyHeadOf({ bytes, keyStart, payloadStart, hasLongKey }: Place):
 type Piece = Blob | Buffer | Tree | { readonly withLeftovers: Tree };
 
 class ContentWalk {
+  hasSkippedOnlyPage = false;
   readonly #observer: ContentObserver;
   readonly #hash = new StateHash();
   #bytesLeft: number;
@@ -186,6 +191,7 @@ class ContentWalk {
   }
 
   *#blob(blob: Blob | Buffer, from: Mark | null): Reading<Mark | null> {
+    this.hasSkippedOnlyPage ||= (from?.skip ?? 0) > 0 && blob.length <= BLOB_PAGE_BYTES;
     const piece = (bytes: Buffer): boolean => {
       if (this.#bytesLeft <= 0) return false;
       this.#addBytes(bytes);
