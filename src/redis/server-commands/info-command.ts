@@ -84,10 +84,12 @@ function memoryFields({ registry: { memory } }: SessionEnvironment, facts: NodeF
   const { heapUsed, external, rss } = process.memoryUsage();
   const allocated = heapUsed + external;
   const dataBytes = facts?.dataBytes ?? 0;
+  const peakBytes = Math.max(rss, process.resourceUsage().maxRSS * 1024);
   return [
     ...withHuman('used_memory', dataBytes),
     ...withHuman('used_memory_rss', rss),
-    ...withHuman('used_memory_peak', Math.max(rss, process.resourceUsage().maxRSS * 1024)),
+    ...withHuman('used_memory_peak', peakBytes),
+    ['used_memory_peak_perc', `${((100 * rss) / peakBytes).toFixed(2)}%`],
     ['used_memory_overhead', 0],
     ['used_memory_dataset', dataBytes],
     ['used_memory_dataset_perc', '100.00%'],
