@@ -71,10 +71,19 @@ export interface ReplyHold {
   release(): void;
 }
 
-/** Call this when a reply was encoded for the last time. Those of a transaction may be lazy, too. */
+/** Visits the parts of a reply that may be lazy: the reply itself, the entries of each stream, and the same for each reply of a transaction. */
+export function forLazyParts(reply: Reply, visit: (part: LazyReply) => void): void {
+  if (reply.type === 'lazy') visit(reply);
+  else if (reply.type === 'keyed') for (const [, entries] of reply.entries) if (entries.type === 'lazy') visit(entries);
+  if (reply.type === 'array')
+    for (const item of reply.items) if (item.type === 'lazy' || item.type === 'keyed') forLazyParts(item, visit);
+}
+
+const release = ({ hold }: LazyReply): void => hold?.release();
+
+/** Call this when a reply was encoded for the last time. */
 export function releaseReply(reply: Reply): void {
-  if (reply.type === 'lazy') reply.hold?.release();
-  else if (reply.type === 'array') for (const item of reply.items) if (item.type === 'lazy') item.hold?.release();
+  forLazyParts(reply, release);
 }
 
 export function isPaired({ shape }: LazyReply): boolean {

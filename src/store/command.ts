@@ -65,6 +65,9 @@ export interface WholeKeyspaceView extends KeyspaceView {
   readonly liveKeys: number;
   /** Entries ordered by position (see key.ts), starting at `position`; with `prefix`, only keys that start with it. */
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry>;
+  /** Like `entriesFrom`, but includes the keys that have expired and aren't removed yet, so that a walk can end among them. */
+  heldFrom(position: number): Iterable<Entry>;
+  isExpired(entry: Entry): boolean;
   /** Announces that about this many of those will be read, so that their pages are loaded together. */
   expectEntries(position: number, count: number): void;
   /** A lazy reply with the keys as they are now. Only if `mayStream`. */

@@ -2,7 +2,7 @@
 import { errorReply } from '../base/reply.ts';
 import type { Budget } from './budget.ts';
 import type { KeyspaceView, WholeKeyspaceView } from './command.ts';
-import type { Entry } from './entry.ts';
+import { Entry } from './entry.ts';
 import type { KeyUsage } from './eviction/key-usage.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import { drawFrom, hashOf } from './key.ts';
@@ -109,5 +109,17 @@ export class ReadView implements WholeKeyspaceView {
 
   entriesFrom(position: number, prefix?: Buffer): Iterable<Entry> {
     return this.#keyspace.entriesFrom(this.database, position, this.walk, prefix);
+  }
+
+  *heldFrom(position: number): Iterable<Entry> {
+    const keyspace = this.#keyspace;
+    for (const place of keyspace.databaseAt(this.database).recordsFrom(position, keyspace.shard?.served)) {
+      keyspace.pace.count(1);
+      yield new Entry(place, keyspace.pages);
+    }
+  }
+
+  isExpired(entry: Entry): boolean {
+    return this.#keyspace.isExpired(entry);
   }
 }

@@ -1,7 +1,7 @@
 /** Answers reads without changing the keyspace. */
 import type { PausableRun } from '../lua/engine.ts';
-import { errorReply, itemsOf, releaseReply } from '../base/reply.ts';
-import type { Reply } from '../base/reply.ts';
+import { errorReply, forLazyParts, itemsOf, releaseReply } from '../base/reply.ts';
+import type { LazyReply, Reply } from '../base/reply.ts';
 import { CommandBudget } from './budget.ts';
 import { Command, readWaitOf } from './command.ts';
 import { COPYING, damagedDisk, READ_ONLY, WRONG_TYPE } from './errors.ts';
@@ -137,12 +137,16 @@ export class Reader {
   }
 }
 
+function readFirstPiece(reply: LazyReply): void {
+  if (reply.encodedBytes === undefined) return;
+  let left = 2 * LAZY_PIECE_BYTES + (reply.shape === 'bulk' ? SHARED_BYTES_MIN : 0);
+  for (const item of itemsOf(reply)) if ((left -= replyBytes(item)) <= 0) break;
+}
+
 /** Reads the start of a streamed reply. Its connection prepares the later pieces, and all of a reply whose size is unknown. */
 function withFirstPiece(reply: Reply): Reply {
-  if (reply.type !== 'lazy' || reply.encodedBytes === undefined) return reply;
-  let left = 2 * LAZY_PIECE_BYTES + (reply.shape === 'bulk' ? SHARED_BYTES_MIN : 0);
   try {
-    for (const item of itemsOf(reply)) if ((left -= replyBytes(item)) <= 0) break;
+    forLazyParts(reply, readFirstPiece);
     return reply;
   } catch (error) {
     releaseReply(reply);

@@ -6,7 +6,7 @@
 import type { Entry } from '../../consensus/core.ts';
 import type { Command } from '../../store/command.ts';
 import { readWaitOf } from '../../store/command.ts';
-import { TOO_MANY_WAIT, UNBLOCKED } from '../../store/errors.ts';
+import { REPLY_TOO_LONG, TOO_MANY_WAIT, UNBLOCKED } from '../../store/errors.ts';
 import { Key } from '../../store/key.ts';
 import { keyId, WaitingByKey } from '../../store/waiting-by-key.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -29,6 +29,7 @@ interface WaitingRead {
   /** Once it waits, `$` is replaced by the last id at that time. */
   command: Command;
   readonly done: OutcomeCallback;
+  readonly replyBytesMax: (() => number) | undefined;
   /** Ends the wait before it has begun. The first read still returns what it finds. */
   ending: Reply | null;
   cancelTimeout: () => void;
@@ -84,22 +85,14 @@ export class WaitingReads implements ReplicaComponent {
     const read: WaitingRead = {
       command,
       done,
+      replyBytesMax,
       isWaiting: false,
       isAnswered: false,
       ending: null,
       cancelTimeout: () => undefined,
     };
     this.#open.add(read);
-    let repeated = command;
-    const beforeRun = (): number => {
-      repeated = this.#replica.state.repeated(command);
-      return replyBytesMax?.() ?? REPLY_BYTES_MAX;
-    };
-    this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
-      if (!this.#open.has(read)) return;
-      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
-      else this.#finish(read, outcome);
-    });
+    this.#run(read);
     return (reply) => {
       if (reply === 'none') this.#finish(read, { type: 'unknown', message: 'the client is gone' });
       else {
@@ -143,6 +136,27 @@ export class WaitingReads implements ReplicaComponent {
   /** The member stops. A read changes nothing, so it is safe to retry. */
   abandon(message: string): void {
     for (const read of [...this.#open]) this.#finish(read, { type: 'refused', code: 'LOADING', message });
+  }
+
+  /** Runs it like a read that doesn't wait, whose reply can be streamed. */
+  #run(read: WaitingRead): void {
+    const { command } = read;
+    let repeated = command;
+    const beforeRun = (): number => {
+      repeated = this.#replica.state.repeated(command);
+      return read.replyBytesMax?.() ?? REPLY_BYTES_MAX;
+    };
+    this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
+      if (!this.#open.has(read)) return;
+      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
+      else this.#finish(read, outcome);
+    });
+  }
+
+  #endWait(read: WaitingRead): void {
+    read.cancelTimeout();
+    if (read.isWaiting) this.#byKey.remove(read);
+    read.isWaiting = false;
   }
 
   #repeatAll(): void {
@@ -194,7 +208,10 @@ export class WaitingReads implements ReplicaComponent {
           const reply = state.read(read.command, state.timeMs);
           answers.set(id, (answer = { reply, bytes: replyBytes(reply), readers: 0 }));
         }
-        if (answer.reply !== NULL_ARRAY) this.#answer(read, answer);
+        if (answer.reply === REPLY_TOO_LONG) {
+          this.#endWait(read);
+          this.#run(read);
+        } else if (answer.reply !== NULL_ARRAY) this.#answer(read, answer);
       }
       this.#due.delete(read);
     }
@@ -254,8 +271,7 @@ export class WaitingReads implements ReplicaComponent {
     const answer = this.#ready.get(read);
     if (answer) this.#countReader(answer, -1);
     this.#ready.delete(read);
-    read.cancelTimeout();
-    if (read.isWaiting) this.#byKey.remove(read);
+    this.#endWait(read);
     read.done(outcome);
   }
 }

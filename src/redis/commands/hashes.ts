@@ -225,14 +225,14 @@ function parseHscan(command: CommandArguments, keys: readonly Key[], hasNewOptio
     command,
     (view, position, onlyNames) => {
       const hash = hashAt(view, keyAt(keys, 0));
-      return { isPacked: hash.packed !== null, elements: scannable(hash.elementsFrom(hash.rankOf(position), !onlyNames)) };
+      return { isPacked: hash.packed !== null, elements: scannable(hash, hash.elementsFrom(hash.rankOf(position), !onlyNames)) };
     },
     hasNewOptions ? 'NOVALUES' : null,
   );
 }
 
-function* scannable(fields: Iterable<Element>): Generator<Scannable, void, undefined> {
-  for (const field of fields) yield { position: field.order, name: field.key, rest: field };
+function* scannable(hash: HashValue, fields: Iterable<Element>): Generator<Scannable, void, undefined> {
+  for (const field of fields) yield { position: field.order, name: field.key, rest: field, isDeleted: hash.hasExpired(field) };
 }
 
 // prettier-ignore

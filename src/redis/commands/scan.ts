@@ -56,9 +56,9 @@ function parseKeys(command: CommandArguments, _keys: readonly Key[], database: n
 
 /** Unlike `find`, this skips the slots that the shard doesn't serve, and counts neither as a hit nor as a miss. */
 function keysNamed(view: WholeKeyspaceView, { bytes, position }: Key): readonly Buffer[] {
-  for (const entry of view.entriesFrom(position)) {
+  for (const entry of view.heldFrom(position)) {
     if (entry.position !== position) break;
-    if (entry.key.equals(bytes)) return [entry.key];
+    if (entry.key.equals(bytes) && !view.isExpired(entry)) return [entry.key];
   }
   return [];
 }
@@ -83,7 +83,8 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
   let last = -1;
   let next = 0;
   view.expectEntries(cursor, count);
-  for (const entry of view.entriesFrom(cursor)) {
+  // Expired keys count, so that the work is bounded. In format 2, they don't (rule S16).
+  for (const entry of view.budget.isFormat2 ? view.entriesFrom(cursor) : view.heldFrom(cursor)) {
     const { key, position } = entry;
     if (checked >= count && position !== last) {
       next = position;
@@ -91,7 +92,7 @@ function scan(view: WholeKeyspaceView, cursor: number, { count, pattern, type }:
     }
     checked += 1;
     last = position;
-    if ((type !== null && type !== entry.type.toLowerCase()) || (glob && !glob.matches(key))) continue;
+    if (view.isExpired(entry) || (type !== null && type !== entry.type.toLowerCase()) || (glob && !glob.matches(key))) continue;
     if (!view.budget.spendReplyBytes(key.length)) return REPLY_TOO_LONG;
     found.push(bulkReply(kept.keep(key)));
   }

@@ -6,7 +6,8 @@ import type { CommandArguments, KeyspaceView } from '../../store/command.ts';
 import { REPLY_TOO_LONG } from '../../store/errors.ts';
 import { idText, nextId, parseAnyId, parseId, previousId, UINT64_MAX } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
-import type { StreamEntry } from '../../store/values/stream.ts';
+import type { StreamEntry, StreamValue } from '../../store/values/stream.ts';
+import { streamedReply, take } from './collections.ts';
 
 export const INVALID_ID = errorReply('ERR Invalid stream ID specified as stream command argument');
 const INVALID_START = errorReply('ERR invalid start ID for the interval');
@@ -57,7 +58,7 @@ export function entryReply(view: KeyspaceView, { id, fields }: StreamEntry): Rep
 }
 
 /** The items of a streamed reply, which has no limit. */
-export function* streamedEntries(entries: Iterable<StreamEntry>): Generator<Reply, void, undefined> {
+function* streamedEntries(entries: Iterable<StreamEntry>): Generator<Reply, void, undefined> {
   for (const { id, fields } of entries) yield arrayReply([idReply(id), arrayReply(Array.from(fields, bulkReply))]);
 }
 
@@ -67,21 +68,27 @@ export function deletedEntryReply(view: KeyspaceView, id: StreamId): Reply | nul
 }
 
 /**
- * Whether a read whose reply is full ends with what it has. Its client then asks for the rest. With an error, a consumer that has fallen
- * behind would never get another entry.
+ * Whether a delivery to a group ends with what it has, now that its reply is full. Only for deliveries that the next call continues. With an
+ * error, a consumer that has fallen behind would never get another entry.
  */
 export function endsEarly({ budget }: KeyspaceView, found: readonly unknown[]): boolean {
   return found.length > 0 && budget.isReplyLimitFinal === true;
 }
 
-/** Returns REPLY_TOO_LONG if the entries don't fit into the reply. @param mayEndEarly see `endsEarly` */
-export function entriesReply(view: KeyspaceView, entries: Iterable<StreamEntry>, mayEndEarly = false): Reply {
+/** Returns REPLY_TOO_LONG if the entries don't fit into the reply. */
+export function entriesReply(view: KeyspaceView, entries: Iterable<StreamEntry>): Reply {
   const items: Reply[] = [];
   for (const entry of entries) {
     const item = entryReply(view, entry);
-    if (!item && mayEndEarly && endsEarly(view, items)) break;
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
   }
   return arrayReply(items);
+}
+
+/** `length` entries from a rank on. A long reply is streamed where that is possible, and is otherwise REPLY_TOO_LONG. */
+export function rangeReply(view: KeyspaceView, stream: StreamValue, rank: number, length: number, isBackwards = false): Reply {
+  const entriesOf = (source: StreamValue): Iterable<StreamEntry> => take(source.entriesFrom(rank, isBackwards), length);
+  const streamed = streamedReply(view, stream, 'array', length, (frozen) => streamedEntries(entriesOf(frozen)));
+  return streamed ?? entriesReply(view, entriesOf(stream));
 }

@@ -1,6 +1,6 @@
 /** XREAD and XREADGROUP. */
 import { ownCopy } from '../../base/bytes.ts';
-import { arrayReply, bulkReply, errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
+import { arrayReply, bulkReply, errorReply, integerReply, NULL_ARRAY, releaseReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { argumentAt, clampToSafe, integerAt, narrow, optionAt, textOf } from '../../store/arguments.ts';
 import { NO_KEYS, dataCommands } from '../command-row.ts';
@@ -19,7 +19,7 @@ import { countAfter, StreamValue } from '../../store/values/stream.ts';
 import type { StreamEntry } from '../../store/values/stream.ts';
 import { keyId } from '../../store/waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
-import { deletedEntryReply, entriesReply, entryReply, INVALID_ID, endsEarly } from './stream-ids.ts';
+import { deletedEntryReply, endsEarly, entryReply, INVALID_ID, rangeReply } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { FirstItems } from './selection.ts';
@@ -170,20 +170,26 @@ function parseXread(command: CommandArguments, keys: readonly Key[], hasNewOptio
   const lastIdOf = (view: KeyspaceView, key: Key): StreamId => collectionAt(view, key, StreamValue).summary.lastId;
   const run = (view: KeyspaceView): Reply => {
     const found: [Reply, Reply][] = [];
-    for (const [at, key] of keys.entries()) {
-      const id = ids[at];
-      // There is nothing after the last entry.
-      if (!Buffer.isBuffer(id) && id !== LATEST) continue;
-      const stream = collectionAt(view, key, StreamValue);
-      const after =
-        id === LATEST ? { count: stream.size, entries: stream.entriesFrom(stream.size - 1) } : entriesAfter(stream, id);
-      if (after.count === 0) continue;
-      const reply = entriesReply(view, take(after.entries, count), true);
-      if (reply === REPLY_TOO_LONG && endsEarly(view, found)) break;
-      if (reply.type === 'error') return reply;
-      found.push([bulkReply(key.bytes), reply]);
+    const whole: Reply = { type: 'keyed', entries: found };
+    let isWhole = false;
+    try {
+      for (const [at, key] of keys.entries()) {
+        const id = ids[at];
+        // There is nothing after the last entry.
+        if (!Buffer.isBuffer(id) && id !== LATEST) continue;
+        const stream = collectionAt(view, key, StreamValue);
+        const unread = id === LATEST ? Math.min(1, stream.size) : entriesAfter(stream, id).count;
+        if (unread === 0) continue;
+        const reply = rangeReply(view, stream, stream.size - unread, Math.min(unread, count));
+        if (reply.type === 'error') return reply;
+        found.push([bulkReply(key.bytes), reply]);
+      }
+      isWhole = true;
+      return found.length > 0 ? whole : NULL_ARRAY;
+    } finally {
+      // The entries of an earlier stream may hold a fork.
+      if (!isWhole) releaseReply(whole);
     }
-    return found.length > 0 ? { type: 'keyed', entries: found } : NULL_ARRAY;
   };
   if (timeoutMs === null) return read(run);
   const repeated = (view: KeyspaceView): CommandArguments =>
@@ -248,6 +254,7 @@ function parseXreadgroup(command: CommandArguments, keys: readonly Key[], hasNew
           : readIdleAndNew(writer, key, stream, group, options, growth, retry);
       if (
         delivery === REPLY_TOO_LONG &&
+        id === NEW &&
         endsEarly(
           writer,
           deliveries.filter((each) => !isEmpty(each)),
@@ -403,7 +410,8 @@ function readHistory(
     if (!writer.budget.spendElements(1)) return ELEMENTS_EXCEEDED;
     const entry = stream.entry(pending.id);
     const item = entry ? entryReply(writer, entry) : deletedEntryReply(writer, pending.id);
-    if (!item && endsEarly(writer, items)) break;
+    // With COUNT, the consumer reads its history in parts anyway.
+    if (!item && count < Infinity && endsEarly(writer, items)) break;
     if (!item) return REPLY_TOO_LONG;
     items.push(item);
     if (entry) repeated.push(pending.id);

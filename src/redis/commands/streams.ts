@@ -12,11 +12,10 @@ import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { FIRST_ID, idOf, isAfter, LAST_ID, millisecondsOf, nextId, parseId } from '../../store/stream-id.ts';
 import type { StreamId } from '../../store/stream-id.ts';
 import { encodeFields, StreamValue } from '../../store/values/stream.ts';
-import type { StreamEntry } from '../../store/values/stream.ts';
 import { NODE_ENTRIES_MAX, place, wholeNodes } from '../../store/values/stream-nodes.ts';
 import type { Placement, TrimmedNodes } from '../../store/values/stream-nodes.ts';
-import { choiceAt, collectionAt, editable, take, streamedReply } from './collections.ts';
-import { endAt, entriesReply, idReply, idsFrom, INVALID_ID, startAt, streamedEntries } from './stream-ids.ts';
+import { choiceAt, collectionAt, editable } from './collections.ts';
+import { endAt, idReply, idsFrom, INVALID_ID, rangeReply, startAt } from './stream-ids.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { POLICIES, POLICY_SYNTAX, trimByPolicy } from './stream-references.ts';
@@ -250,10 +249,7 @@ function parseXrange(isBackwards: boolean): CommandDefinition['parse'] {
       const after = nextId(end);
       const last = (after ? stream.countBefore(after) : stream.size) - 1;
       const length = Math.min(count, last - first + 1);
-      const entriesOf = (source: StreamValue): Iterable<StreamEntry> =>
-        take(source.entriesFrom(isBackwards ? last : first, isBackwards), length);
-      const streamed = streamedReply(view, stream, 'array', length, (clone) => streamedEntries(entriesOf(clone)));
-      return streamed ?? entriesReply(view, entriesOf(stream));
+      return rangeReply(view, stream, isBackwards ? last : first, length, isBackwards);
     });
   };
 }

@@ -1,6 +1,6 @@
 /** WAIT, WAITAOF, and commands that wait for an element, such as BLPOP. A connection has at most one of them at a time. */
 import type { Command } from '../../store/command.ts';
-import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import { STREAMED } from '../../store/limits.ts';
 import { arrayReply, errorReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ClientState } from './client-state.ts';
@@ -152,7 +152,7 @@ export class SessionWaits {
     // XREAD counts as blocked only once it has run. Whoever sees that can rely on its `$` being earlier than their next entry.
     const beforeRun = (): number => {
       client.isBlocked = client.blockedCommand === command;
-      return REPLY_BYTES_MAX;
+      return STREAMED;
     };
     if (command.action.type === 'write') service.write(command, finish);
     else service.read(command, finish, beforeRun);

@@ -216,11 +216,17 @@ export class HashValue extends Collection {
 
   /** Fields from a rank on. Don't change the hash during the iteration. Without `withValues`, values may be left empty. */
   *from(rank = 0, withValues = true): Generator<HashField, void, undefined> {
-    if (!this.packed) for (const { key, value } of this.elementsFrom(rank, withValues)) yield [key, value];
-    else for (const field of this.packed.pairsFrom(rank, false, fieldOf)) if (!this.#isHidden(field[0])) yield field;
+    if (this.packed) {
+      for (const field of this.packed.pairsFrom(rank, false, fieldOf)) if (!this.#isHidden(field[0])) yield field;
+      return;
+    }
+    for (const element of this.elementsFrom(rank, withValues)) if (!this.hasExpired(element)) yield [element.key, element.value];
   }
 
-  /** Like `from`, but a long value is only read if it is used. The order of an element is the hash of its field. */
+  /**
+   * Like `from`, but a long value is only read if it is used, and a large hash includes its expired fields. The order of an element is the
+   * hash of its field.
+   */
   *elementsFrom(rank: number, withValues: boolean): Generator<Element, void, undefined> {
     if (this.packed) {
       for (const [key, value] of this.from(rank)) yield { order: hashOf(key), key, value };
@@ -229,8 +235,12 @@ export class HashValue extends Collection {
     let left = this.#storedSize - rank;
     for (const element of this.#tree.from(rank, false, withValues ? undefined : 0)) {
       if (left-- <= 0) return;
-      if (!this.#isHidden(element.key)) yield element;
+      yield element;
     }
+  }
+
+  hasExpired({ key }: Element): boolean {
+    return this.#isHidden(key);
   }
 
   /** For HSCAN: the rank of the first field whose hash is at least `position`. Small hashes have no positions. */

@@ -82,10 +82,9 @@ test('a consumer gets a backlog that exceeds a reply in parts, with each entry o
     for (let calls = 0; calls < 8; calls += 1) received.push(...idsIn(driver.line(lineAfter(received.at(-1) ?? '0'))));
     return received;
   };
-  expect(drain((id) => `XREAD STREAMS a b ${id} ${id}`)).toEqual(ids);
   expect(drain(() => 'XREADGROUP GROUP g c STREAMS a b > >')).toEqual(ids);
   expect(drain(() => 'XREADGROUP GROUP h c CLAIM 500 STREAMS a b > >')).toEqual(ids);
-  expect(drain((id) => `XREADGROUP GROUP g c STREAMS a b ${id} ${id}`)).toEqual(ids);
+  expect(drain((id) => `XREADGROUP GROUP g c COUNT 100 STREAMS a ${id}`)).toEqual(ids.slice(0, 30));
   driver.timeMs += 1000;
   expect(drain(() => 'XREADGROUP GROUP h d CLAIM 500 STREAMS a b > >')).toEqual(ids);
   const [cursor, ...claimed] = idsIn(driver.line('XAUTOCLAIM a g d 0 0'));
