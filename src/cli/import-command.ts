@@ -8,7 +8,7 @@ import { CommandError, EXIT_FAILED, UsageError } from '../system/command.ts';
 import type { CommandContext } from '../system/command.ts';
 import { certificateFile, wholeNumber } from './option-values.ts';
 import { endpointOf, isAddress } from '../import/endpoint.ts';
-import { runImport, runRestore } from '../import/import-run.ts';
+import { HANGUP, runImport, runRestore } from '../import/import-run.ts';
 import type { ImportResult } from '../import/import-run.ts';
 import { Progress } from '../import/progress.ts';
 import { Selection } from '../import/selection.ts';
@@ -35,6 +35,7 @@ export function addImportCommand(program: CommandUnknownOpts, context: CommandCo
     .option('--key <PATTERN...>', 'import only keys that match one of these patterns, such as "user:*"')
     .option('--verify [KEYS]', 'then compare all keys, or a random sample of this size', wholeNumber(1, Number.MAX_SAFE_INTEGER))
     .option('--verify-only', 'compare, but copy nothing')
+    .option('--allow-other-keys', 'keys that only the target has do not fail the comparison')
     .option('--restore-ttls', 'let keys expire again after a live import was killed; takes no SOURCE')
     .option('--report <FILE>', 'save the list of everything that was not imported or differs, as JSON lines')
     .option('--source-password-file <FILE>', 'file with the password of the source')
@@ -52,7 +53,7 @@ expire in the target only when the source deletes them.
 For a Redis Cluster, run one import with --replace for each primary, all at the same time.
 
 Passwords can also be part of the address, or in QUORATE_SOURCE_PASSWORD and REDISCLI_AUTH (target).
-The exit code is 1 if something could not be imported or differs.
+The exit code is 1 if something could not be imported or differs, or if the source still takes writes.
 
 Examples:
   quorate import redis://old-redis:6379 --to redis://orders:6379 --verify
@@ -87,6 +88,7 @@ Examples:
         target,
         selection: new Selection(options.database ?? null, options.key ?? null),
         existing: options.replace === true ? ('replace' as const) : options.skipExisting === true ? ('skip' as const) : null,
+        allowsOtherKeys: options.allowOtherKeys === true,
         once: options.once === true,
         compare:
           typeof options.verify === 'number'
@@ -141,7 +143,7 @@ function interruption({ signal }: CommandContext): Interruption {
     controller.abort();
   };
   // A closed terminal can cause several SIGHUPs, so they never count as the second Ctrl-C.
-  const hangUp = (): void => controller.abort();
+  const hangUp = (): void => controller.abort(HANGUP);
   process.on('SIGHUP', hangUp);
   process.on('SIGINT', stop);
   process.on('SIGTERM', stop);

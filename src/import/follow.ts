@@ -14,6 +14,12 @@ import type { KeyFinder, Selection } from './selection.ts';
 import { TRANSACTION_BYTES_MAX } from './target.ts';
 import type { TargetWriter } from './target.ts';
 
+export interface FollowTotals {
+  commands: number;
+  /** When the last command arrived that expiry or eviction can't explain, on the monotonic clock. */
+  lastWriteMs: number;
+}
+
 export interface FollowParts {
   readonly replica: Replica;
   readonly target: TargetWriter;
@@ -27,12 +33,14 @@ export interface FollowParts {
   readonly ttlPause: TtlPause;
   readonly problems: Problems;
   readonly clock: Clock;
-  readonly totals: { commands: number };
+  readonly totals: FollowTotals;
 }
 
 const NOTHING = Buffer.alloc(0);
 /** Commands that change no data or are handled in this file. */
 const NOT_DATA = new Set(['PING', 'REPLCONF', 'PUBLISH', 'SPUBLISH', 'SELECT', 'MULTI', 'EXEC']);
+/** The source also sends these for keys and fields that expire. */
+const DELETES = new Set(['DEL', 'UNLINK', 'HDEL']);
 /** Commands that affect whole databases. */
 const WHOLE_DATABASES = new Set(['FLUSHALL', 'FLUSHDB', 'SWAPDB']);
 
@@ -101,6 +109,7 @@ class Follower {
       const selected = await this.#selected(newName, command);
       if (selected === null) continue;
       totals.commands += 1;
+      if (!DELETES.has(newName)) totals.lastWriteMs = clock.monotonicMs();
       if (newName === 'RESTORE' || newName === 'RESTORE-ASKING') this.#restore(command);
       else target.add(ttlPause.command(newName, selected, clock.wallMs()), command[newName === 'EVAL' ? 3 : 1] ?? null);
     }

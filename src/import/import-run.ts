@@ -10,6 +10,7 @@ import type { ExitCode } from '../system/command.ts';
 import type { Endpoint } from './endpoint.ts';
 import { EvictionWatch } from './eviction-watch.ts';
 import { follow } from './follow.ts';
+import type { FollowTotals } from './follow.ts';
 import { checkRestorable, pausedRanges, restoreTtls, TtlPause } from './paused-ttls.ts';
 import { Problems, shortKey } from './problems.ts';
 import { bytesText, copyText } from './progress.ts';
@@ -32,7 +33,13 @@ const CATCH_UP_POLL_MS = 100;
 /** Connections that write the keys of the snapshot. */
 const WRITERS = 4;
 const LAG_POLL_MS = 1_000;
+/** Applications count as stopped once the source has taken no write for this long. */
+const QUIET_MS = 1_000;
+const QUIET_WAITS_MAX = 3;
 const RESTORE_COMMAND = '`quorate import --restore-ttls --to ADDRESS`';
+
+/** The terminal has closed, which is no decision to switch over. */
+export const HANGUP = Symbol('hangup');
 
 export interface ImportPlan {
   readonly source: Endpoint | { readonly file: string };
@@ -40,6 +47,8 @@ export interface ImportPlan {
   readonly selection: Selection;
   /** Null to reject a target that has keys. */
   readonly existing: 'replace' | 'skip' | null;
+  /** Keys that only the target has don't fail the comparison. */
+  readonly allowsOtherKeys: boolean;
   /** Stop as soon as the target is up to date. */
   readonly once: boolean;
   /** Number of keys to compare afterwards; Infinity for all, 0 for none. */
@@ -52,7 +61,7 @@ export interface ImportPlan {
 export interface ImportEnvironment {
   readonly clock: Clock;
   readonly progress: Progress;
-  /** Aborted when the user wants to stop. */
+  /** Aborted when the user wants to stop, or with the reason HANGUP. */
   readonly signal: AbortSignal;
 }
 
@@ -104,7 +113,7 @@ class ImportRun {
   readonly #environment: ImportEnvironment;
   readonly #problems: Problems;
   readonly #copied: CopyTotals = { bytes: 0, keys: 0, skipped: 0, expired: 0 };
-  readonly #followed = { commands: 0 };
+  readonly #followed: FollowTotals = { commands: 0, lastWriteMs: -Infinity };
   readonly #compared = { compared: 0, changing: 0, onlyInTarget: 0 };
   /** The first one also writes what follows after the snapshot. */
   #writers: readonly [TargetWriter, ...TargetWriter[]];
@@ -157,7 +166,8 @@ class ImportRun {
   result(failure: CommandError | null): ImportResult {
     const { keys, skipped, expired } = this.#copied;
     const lostReplies = sum(this.#writers.map((writer) => writer.lostReplies));
-    return { keys, skipped, expired, ...this.#followed, ...this.#compared, lostReplies, problems: this.#problems, failure };
+    const { commands } = this.#followed;
+    return { keys, skipped, expired, commands, ...this.#compared, lostReplies, problems: this.#problems, failure };
   }
 
   close(): void {
@@ -183,14 +193,15 @@ class ImportRun {
     const open = stats.isFile() ? fileReader : check;
     if (existing !== null) await this.#withCleanup(() => this.#copy(open(file), stats.size, existing));
     if (this.#plan.compare === 0) return;
-    await this.#comparing(async () => compareFile(open(file), existing !== 'none', await this.#verifyParts(this.#target)));
+    const extraKeys = existing === 'none' ? 'ignore' : this.#extraKeys;
+    await this.#comparing(async () => compareFile(open(file), extraKeys, await this.#verifyParts(this.#target)));
   }
 
   async fromServer(source: Endpoint): Promise<void> {
     const taken = await this.#foreignPauses();
     const control = this.#steady(source);
     if (this.#plan.compareOnly) {
-      await this.#compare(source, (await this.#isShard(control)) ? 'ignore' : 'problem');
+      await this.#compare(source, (await this.#isShard(control)) ? 'ignore' : this.#extraKeys);
       return;
     }
     await this.#learnShards();
@@ -209,7 +220,7 @@ class ImportRun {
 
   async #replicate(source: Endpoint, control: SteadyConnection, existing: ExistingKeys, ttlPause: TtlPause): Promise<void> {
     // The other shards of a cluster are imported into the same target.
-    const extraKeys = (await this.#isShard(control)) ? 'ignore' : existing === 'none' ? 'problem' : 'count';
+    const isShard = await this.#isShard(control);
     const keys = this.#plan.selection.hasPatterns ? await KeyFinder.learn(control) : null;
     const { clock, progress } = this.#environment;
     const replica = await Replica.connect({ source, clock, spoolFolder: tmpdir(), warn: (text) => progress.say(text) });
@@ -228,7 +239,7 @@ class ImportRun {
       target: this.#writers[0],
       database: streamDatabase,
       selection: this.#plan.selection,
-      ownsTarget: extraKeys === 'problem',
+      ownsTarget: !isShard && existing === 'none',
       problems: this.#problems,
       totals: this.#followed,
     });
@@ -236,13 +247,18 @@ class ImportRun {
     following.catch(() => undefined);
     try {
       await Promise.race([following, this.#untilUpToDate(control, replica)]);
-      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, extraKeys)]);
+      if (this.#plan.compare > 0) await Promise.race([following, this.#compare(source, isShard ? 'ignore' : this.#extraKeys)]);
+      if (!this.#plan.once) await Promise.race([following, this.#untilQuiet(control, replica)]);
     } finally {
       replica.close();
       // No write may arrive after the TTLs were restored.
       await Promise.allSettled([following]);
     }
     await following;
+  }
+
+  get #extraKeys(): ExtraKeys {
+    return this.#plan.allowsOtherKeys || this.#plan.existing === 'skip' ? 'count' : 'problem';
   }
 
   /** Warns if the source has only a part of the keys. */
@@ -375,10 +391,33 @@ class ImportRun {
     }
     const offset = await offsetOf(control);
     if (!this.#plan.once) progress.say(`${bytesText(Math.max(0, offset - replica.applied))} behind; finishing`);
-    while (replica.applied < offset) {
-      if (!(await pause(clock, CATCH_UP_POLL_MS, this.#closing.signal))) return;
-    }
+    await this.#untilApplied(replica, offset);
+    if (!this.#plan.once && signal.reason === HANGUP) throw this.#stoppedEarly('the terminal was closed');
+  }
+
+  async #untilApplied(replica: Replica, offset: number): Promise<void> {
+    while (replica.applied < offset) if (!(await pause(this.#environment.clock, CATCH_UP_POLL_MS, this.#closing.signal))) return;
     await this.#evictions.check();
+  }
+
+  /** A live import is only complete if the applications have stopped before it ends. */
+  async #untilQuiet(control: SteadyConnection, replica: Replica): Promise<void> {
+    const { clock } = this.#environment;
+    for (let waits = 0; ; waits += 1) {
+      const { lastWriteMs } = this.#followed;
+      const leftMs = lastWriteMs + QUIET_MS - clock.monotonicMs();
+      if (leftMs <= 0) return;
+      if (waits === QUIET_WAITS_MAX) throw this.#stoppedEarly('the source still takes writes');
+      if (!(await pause(clock, leftMs, this.#closing.signal))) return;
+      await this.#untilApplied(replica, await offsetOf(control));
+      if (this.#followed.lastWriteMs === lastWriteMs) return;
+    }
+  }
+
+  #stoppedEarly(cause: string): CommandError {
+    this.#isCopied = true;
+    const advice = 'empty the target, start the import again, and stop your applications before you end it';
+    return new CommandError(EXIT_FAILED, `${cause}, so the target lacks all later writes; ${advice}`);
   }
 
   /** Users must know what is missing before they stop their applications. */

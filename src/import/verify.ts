@@ -23,6 +23,7 @@ const RETRY_MS = 500;
 const TTL_DIFFERENCE_MS_MAX = 5_000;
 /** Hash fields that expire within this time aren't compared. It is longer than all tries. */
 const FIELD_TTL_MS_MIN = 10_000;
+const OTHER_KEYS_ADVICE = '; --allow-other-keys accepts that';
 const NO_CONTENT = new Digest().text;
 
 export interface VerifyParts {
@@ -84,11 +85,7 @@ async function selectBoth(
 }
 
 /** Compares the keys of an RDB file with those of a server. */
-export async function compareFile(
-  read: () => Promise<Buffer | null>,
-  countsExtraKeys: boolean,
-  parts: VerifyParts,
-): Promise<void> {
+export async function compareFile(read: () => Promise<Buffer | null>, extraKeys: ExtraKeys, parts: VerifyParts): Promise<void> {
   const parser = new RdbParser();
   const comparison = new FileComparison(parts);
   while (!parser.isAtEnd && !parts.signal.aborted) {
@@ -99,7 +96,14 @@ export async function compareFile(
   }
   await comparison.finish();
   // A lower bound, because the names in the file may not fit into memory.
-  if (countsExtraKeys) parts.totals.onlyInTarget = Math.max(0, (await countTargetKeys(parts)) - comparison.keys);
+  const count = extraKeys === 'ignore' ? 0 : Math.max(0, (await countTargetKeys(parts)) - comparison.keys);
+  if (extraKeys === 'count') parts.totals.onlyInTarget = count;
+  else if (count > 0)
+    parts.problems.add({
+      database: 0,
+      key: null,
+      reason: `the target has at least ${count} keys that the file lacks${OTHER_KEYS_ADVICE}`,
+    });
 }
 
 async function countTargetKeys(parts: VerifyParts): Promise<number> {
@@ -310,6 +314,7 @@ function differenceOf(source: Summary, target: Summary): string | null {
   if ([source, target].every(({ type, digest }) => type === 'none' || (type === 'hash' && digest === NO_CONTENT))) return null;
   if (target.type === 'none') return 'missing in the target';
   // A read replica hides an expired key before its primary deletes it.
-  if (source.type === 'none') return target.ttlMs !== null && target.ttlMs <= 0 ? null : 'missing in the source';
+  if (source.type === 'none')
+    return target.ttlMs !== null && target.ttlMs <= 0 ? null : `missing in the source${OTHER_KEYS_ADVICE}`;
   return `is a ${source.type} in the source and a ${target.type} in the target`;
 }

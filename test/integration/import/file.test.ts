@@ -56,7 +56,18 @@ test('--verify counts the selected keys that are not in the file', async () => {
   const target = await startQuorate();
   for (const command of ['MSET a 1 a2 1 other 1', 'SELECT 3', 'SET a 1']) await target.run(command);
   writeFileSync(file, snapshot());
-  const { out } = await runQuorate(['import', file, '--to', target.address, '--replace', '--verify', '--json', '--key', 'a*']);
+  const { out } = await runQuorate([
+    'import',
+    file,
+    '--to',
+    target.address,
+    '--replace',
+    '--verify',
+    '--allow-other-keys',
+    '--json',
+    '--key',
+    'a*',
+  ]);
   expect(JSON.parse(out)).toMatchObject({ onlyInTarget: 2, problems: 0 });
 });
 
@@ -112,3 +123,16 @@ test('--skip-existing does not ask for keys that are not selected', async () => 
   const { code } = await importThrough(target.address, 'EXISTS', (_, client) => client.write('-NOPERM no\r\n'), '--key', 'b*');
   expect(code).toBe(0);
 });
+
+test.each([['--replace', '--verify'], ['--verify-only']])(
+  '%s fails if the target has keys that the file lacks',
+  async (...options) => {
+    const target = await startQuorate();
+    writeFileSync(file, snapshot());
+    await runQuorate(['import', file, '--to', target.address]);
+    const verify = () => runQuorate(['import', file, '--to', target.address, ...options]);
+    expect(await verify()).toMatchObject({ code: 0 });
+    await target.run('SET deleted-since 1');
+    expect(await verify()).toMatchObject({ code: 1, out: expect.stringContaining('--allow-other-keys') });
+  },
+);

@@ -159,3 +159,14 @@ test('if the target stays unreachable during the comparison, the import says wha
   expect(ran.err).toContain(new URL(proxy.address).host);
   expect(await target.run('KEYS *')).toBe('a');
 });
+
+test('an import that is ended while an application still writes fails, and restores the TTLs', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  await source.run('SET lock mine EX 9000');
+  const finish = await startImport([source.address, '--to', target.address], { target, key: 'lock' });
+  await source.run('INCR orders');
+  const application = setInterval(() => void source.run('INCR orders'), 50);
+  const result = await finish().finally(() => clearInterval(application));
+  expect(result).toMatchObject({ code: 1, err: expect.stringContaining('still takes writes') });
+  expect(await target.run('PEXPIRETIME lock')).toBe(await source.run('PEXPIRETIME lock'));
+});

@@ -113,10 +113,12 @@ test('an import does not count as an application whose keys span several slots',
   expect(await target.run('INFO quorate')).toMatch(/commands:1\r\n.*command:mget\r\n.*client:127\.0\.0\.1:\d+/);
 });
 
-test('--replace --verify counts the keys that only the target has', async () => {
+test('keys that only the target has fail --replace --verify, unless they are allowed', async () => {
   const [source, target] = await Promise.all([startRedis(), startQuorate()]);
   await Promise.all([source.run('SET a 1'), target.run('MSET a 0 b 0 c 0')]);
-  const { code, out } = await runQuorate(['import', source.address, '--to', target.address, '--once', '--replace', '--verify']);
+  const words = ['import', source.address, '--to', target.address, '--once', '--replace', '--verify'];
+  expect(await runQuorate(words)).toMatchObject({ code: 1, out: expect.stringMatching(/"b".*--allow-other-keys/) });
+  const { code, out } = await runQuorate([...words, '--allow-other-keys']);
   expect([code, out]).toEqual([0, expect.stringMatching(/ 2 keys .*only in the target/)]);
 });
 

@@ -6,7 +6,10 @@ import { buildProgram } from '../../support/program.ts';
 import { eventually } from '../../support/system.ts';
 import { startProxy, startQuorate, startRedis } from './import-servers.ts';
 
-test.each(['SIGINT', 'SIGHUP'] as const)('after %s, an import finishes even if its output is closed', async (signal) => {
+test.each([
+  ['SIGINT', 0],
+  ['SIGHUP', 1],
+] as const)('after %s, an import cleans up even if its output is closed, and exits with %d', async (signal, code) => {
   const [source, target] = await Promise.all([startRedis(), startQuorate()]);
   const proxy = await startProxy(target);
   await source.run('SET session ann EX 1000');
@@ -22,7 +25,7 @@ test.each(['SIGINT', 'SIGHUP'] as const)('after %s, an import finishes even if i
     };
     await source.run('SET last 1');
     child.kill(signal);
-    expect(await once(child, 'exit')).toEqual([0, null]);
+    expect(await once(child, 'exit')).toEqual([code, null]);
     expect(await target.run('GET last')).toBe('1');
     expect(await target.run('PEXPIRETIME session')).toBe(await source.run('PEXPIRETIME session'));
   } finally {
