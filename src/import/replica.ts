@@ -2,6 +2,7 @@
  * Connects to a Redis or Valkey server as a replica. The server sends a full copy of its data, then every command that changes it. They are
  * stored in separate spools. After a lost connection, replication continues where it stopped.
  */
+import { READS_JSON } from '../redis/replication/json-commands.ts';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
@@ -141,7 +142,7 @@ export class Replica {
     if (greeting.startsWith('-')) throw new CommandError(EXIT_FAILED, `${source.label} refused: ${greeting.slice(1)}`);
     // Old servers reject some of these options, and then use a format that every replica supports.
     await this.#ask(['REPLCONF', 'listening-port', '0']);
-    await this.#ask(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+    await this.#ask(['REPLCONF', 'capa', 'eof', 'capa', 'psync2', 'capa', READS_JSON]);
     await this.#ask(['REPLCONF', 'version', VALKEY_VERSION]);
     // A small snapshot and the first commands can arrive with the reply, and are then processed before this function continues.
     const isResuming = this.#hasSnapshot;

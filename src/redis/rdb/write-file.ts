@@ -26,6 +26,8 @@ export interface RdbContent {
   readonly hasFunctions: boolean;
   /** For a server without a JSON module. */
   readonly omitsJson?: boolean;
+  /** Called for each JSON document that is written. */
+  readonly onJson?: () => void;
 }
 
 /** The first bytes of a file. Their number is the same for all versions. */
@@ -115,6 +117,7 @@ function* writeFile(
       if (entry && !keyspace.isExpired(entry) && !(omitsJson === true && entry.type === JSON_TYPE)) {
         const form = formOf(visibleAt(keyspace.nowMs, entry.value), dialect);
         version = Math.max(version, form.version);
+        if (entry.type === JSON_TYPE) content.onJson?.();
         yield* writeKey(out, entry.key, entry.deadlineMs, form);
       }
       keyspace.settle();

@@ -19,6 +19,7 @@ const BLOCK_BYTES = 64 * 1024;
 /** An entry is joined, applied, encoded and appended. */
 const COPIES_PER_ENTRY = 4;
 const NO_MEMORY = 'the member has no memory for its commands';
+const FIRST_JSON = 'a JSON document was written; it is sent in a full copy, which a replica without a JSON module rejects';
 
 export interface FeedReader {
   /** It has taken everything before this. */
@@ -50,6 +51,9 @@ export class Feed implements EntryListener {
   /** The bytes from `#start` on. Only the last block isn't full. */
   #blocks: Buffer[] = [];
   #start = 0;
+  /** Where the last commands for a JSON document begin. */
+  #jsonOffset = -1;
+  #mayCarryJson = true;
 
   /** @param bytesMax how far a reader may fall behind */
   constructor(member: RunningMember, id: string, bytesMax: number, memory: MemoryBudget) {
@@ -69,6 +73,15 @@ export class Feed implements EntryListener {
   copy(): Keyspace | null {
     this.#output.forgetDatabase();
     return this.#translator?.keyspace.fork() ?? null;
+  }
+
+  /**
+   * A replica without a JSON module would skip a document, and still acknowledge all later writes. Only a full copy with a document shows
+   * that it has the module. So call this if the copy at this offset had none, before the replica gets any command.
+   */
+  forbidJson(offset: number): void {
+    this.#mayCarryJson = false;
+    if (this.#jsonOffset >= offset) this.end(FIRST_JSON);
   }
 
   has(offset: number): boolean {
@@ -139,6 +152,8 @@ export class Feed implements EntryListener {
     if (!hasSameSlots) return 'the shards or their slots have changed';
     const commands = this.#output.take();
     if (!commands) return `the commands for one entry exceed the limit of ${this.#bytesMax} bytes`;
+    if (translator.hasChangedJson && !this.#mayCarryJson) return FIRST_JSON;
+    if (translator.hasChangedJson) this.#jsonOffset = this.offset;
     if (commands.length > 0) this.#append(commands);
     return null;
   }

@@ -6,6 +6,9 @@ import type { Step } from '../../store/json/text.ts';
 import type { JsonValue } from '../../store/values/json.ts';
 import type { Words } from '../rdb/restore.ts';
 
+/** The capability with which a replica says that it reads JSON documents. Redis and Valkey don't say so, but `quorate import` does. */
+export const READS_JSON = 'quorate-json';
+
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 const pathOf = (steps: readonly Step[]): Buffer => bytesOf(`$${steps.map((step) => `[${step}]`).join('')}`);
 const childAt = (value: Json, step: Step): Json => present(childOf(value, step), 'the place of the last change exists');

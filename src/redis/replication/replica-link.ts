@@ -93,8 +93,9 @@ export class ReplicaLink implements FeedReader {
    * Encodes the copy as fast as the replica takes it, and then ends its fork.
    *
    * @param endMark 40 characters; null if the replica needs the length first, for which the file is encoded twice
+   * @param beforeEnd called once all of it is encoded
    */
-  async spoolCopy(keyspace: Keyspace, content: CopyContent, endMark: string | null): Promise<void> {
+  async spoolCopy(keyspace: Keyspace, content: CopyContent, endMark: string | null, beforeEnd: () => void): Promise<void> {
     const end = (): void => this.close('the disk has no room for the data that writes have replaced');
     const release = this.#parts.holders.addReader(end);
     const encode = content.hasLateSignature === true ? exportCopy : rdbFile;
@@ -115,6 +116,7 @@ export class ReplicaLink implements FeedReader {
         await nextTurn();
         if (this.#isClosed) return;
       }
+      beforeEnd();
       if (endMark !== null) await this.#copy.add(Buffer.from(endMark));
       this.#copy.end();
     } finally {

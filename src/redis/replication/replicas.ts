@@ -34,6 +34,8 @@ export interface SyncRequest {
   readonly address: string;
   readonly content: CopyContent;
   readonly knowsEndMark: boolean;
+  /** It has announced READS_JSON. */
+  readonly readsJson: boolean;
   /** It wants no commands after the copy. */
   readonly isCopyOnly: boolean;
   /** A cluster client expects only the keys of this shard. */
@@ -168,9 +170,17 @@ export class Replicas {
     const [id, offset] = [feed?.id ?? random.hex(ID_DIGITS), copy || !resume ? (feed?.offset ?? 0) : resume.offset];
     if (feed) link.join(feed, offset);
     this.#log.info({ event: 'replica-connected', address, isFullCopy: copy !== null }, 'a replica has connected');
-    if (copy) link.spoolCopy(copy, request.content, request.knowsEndMark ? random.hex(ID_DIGITS) : null).catch(link.fail);
+    if (copy) this.#spoolCopy(link, request, copy, () => feed?.forbidJson(offset)).catch(link.fail);
     this.#send(link, request, copy ? `+FULLRESYNC ${id} ${offset}` : `+CONTINUE ${id}`, copy !== null).catch(link.fail);
     return null;
+  }
+
+  /** @param onNoJson called before the replica gets any command, unless it is known to read JSON documents */
+  async #spoolCopy(link: ReplicaLink, request: SyncRequest, copy: Keyspace, onNoJson: () => void): Promise<void> {
+    const known = { readsJson: request.readsJson };
+    const content = { ...request.content, onJson: () => (known.readsJson = true) };
+    const endMark = request.knowsEndMark ? this.#node.ports.random.hex(ID_DIGITS) : null;
+    await link.spoolCopy(copy, content, endMark, () => known.readsJson || onNoJson());
   }
 
   async #send(link: ReplicaLink, request: SyncRequest, answer: string, isFullCopy: boolean): Promise<void> {

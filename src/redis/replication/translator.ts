@@ -38,6 +38,8 @@ export class Translator extends ChangeRecorder {
   readonly keyspace: Keyspace;
   /** The number of keys that were changed. */
   changedKeys = 0;
+  /** Whether the last entry has changed a JSON document. */
+  hasChangedJson = false;
   readonly #state: StateMachine;
   readonly #output: CommandOutput;
   readonly #undo = new UndoLog();
@@ -56,6 +58,7 @@ export class Translator extends ChangeRecorder {
 
   /** Adds the commands for the next entry to the output. */
   translate(index: number, payload: Uint8Array): void {
+    this.hasChangedJson = false;
     this.keyspace.beginRecording(this.#undo, this);
     this.#state.apply(index, payload);
     this.keyspace.endRecording();
@@ -135,6 +138,7 @@ export class Translator extends ChangeRecorder {
   }
 
   *#commandsFor(key: Buffer, before: Entry | undefined, value: Value, deadlineMs: number | null): Iterable<Words> {
+    this.hasChangedJson ||= typeOf(value) === JSON_TYPE;
     const edits = value instanceof Collection ? this.#edits(key, before, value) : patches(key, before, value);
     if (edits) {
       yield* edits;

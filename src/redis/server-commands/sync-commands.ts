@@ -8,6 +8,7 @@ import type { ClientState } from '../sessions/client-state.ts';
 import { ADMIN_FLAGS, localCommand, NOT_AN_INTEGER, parseInteger, SYNTAX_ERROR } from './local-command.ts';
 import type { Handler, Handlers, LocalContext } from './local-command.ts';
 import { LATE_SIGNATURE } from '../replication/export-copy.ts';
+import { READS_JSON } from '../replication/json-commands.ts';
 
 /** For commands that wait for other servers or for the disk. */
 export const NOT_IN_TRANSACTION = errorReply('ERR Command not allowed inside a transaction');
@@ -25,6 +26,7 @@ class ReplicaOptions {
   hasFunctions = true;
   omitsJson = false;
   hasLateSignature = false;
+  readsJson = false;
   /** Only Valkey tells its version. */
   dialect: Dialect = 'redis';
 }
@@ -45,6 +47,7 @@ function setOption(options: ReplicaOptions, name: string, word: Buffer): Reply |
     case 'capa':
       options.knowsEndMark ||= text === 'eof';
       options.hasLateSignature ||= text === LATE_SIGNATURE;
+      options.readsJson ||= text === READS_JSON;
       return null;
     case 'version':
       options.dialect = dialectOfValkey(text);
@@ -89,10 +92,10 @@ async function serveReplica({ client, environment }: LocalContext, words: readon
   if (nextOffset === null) return NOT_AN_INTEGER;
   if (optionAt(words, 3) === 'FAILOVER') return errorReply('ERR PSYNC FAILOVER cannot be sent to a master.');
   if (!copies || !takeOver || (await copies.catchUp())) return NOT_READY;
-  const { port, knowsEndMark, isCopyOnly, ...content } = optionsByClient.get(client) ?? new ReplicaOptions();
+  const { port, knowsEndMark, isCopyOnly, readsJson, ...content } = optionsByClient.get(client) ?? new ReplicaOptions();
   return copies.replicas.serve({
     address: port === null ? client.address : client.address.replace(/\d+$/, String(port)),
-    ...{ content, knowsEndMark, isCopyOnly, takeOver },
+    ...{ content, knowsEndMark, isCopyOnly, readsJson, takeOver },
     isClusterClient: service.cluster !== null,
     resume: name === 'psync' ? { id: argumentAt(words, 1).toString('latin1', 0, SHOWN_BYTES_MAX), offset: nextOffset - 1 } : null,
     isAllowed: () => !client.user?.permissions.denial(name, null, words),
