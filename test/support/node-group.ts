@@ -59,6 +59,8 @@ export interface GroupMember {
   /** Errors that would have stopped the process. */
   readonly fatal: string[];
   readonly logged: LogEvent[];
+  /** The fields of its errors, as JSON. */
+  readonly errors: string[];
 }
 
 export class NodeGroup {
@@ -99,6 +101,7 @@ export class NodeGroup {
       busyMs: 0,
       fatal: [],
       logged: [],
+      errors: [],
     }));
   }
 
@@ -163,6 +166,10 @@ export class NodeGroup {
     const opened = await openDataFolder(member.disk, random);
     assert(opened.ok, 'the folder opens');
     const log = ({ event }: LogFields): void => void member.logged.push(event);
+    const error = (fields: LogFields): void => {
+      member.errors.push(JSON.stringify(fields));
+      log(fields);
+    };
     const node = new StorageNode({
       catalog: CATALOG,
       config: {
@@ -191,7 +198,7 @@ export class NodeGroup {
         openNetwork: async (handler) => this.#open(member, handler),
       },
       dataFolder: opened.value,
-      log: { debug: log, info: log, warn: log, error: log },
+      log: { debug: log, info: log, warn: log, error },
       fatal: (reason) => member.fatal.push(reason),
     });
     member.node = node;

@@ -4,7 +4,7 @@ import type { Disk } from '../../disk/disk.ts';
 import { NO_PAGE, PAGE_BYTES } from '../../pages/layout.ts';
 import type { Reference } from '../../pages/layout.ts';
 import type { PageDamagedError } from '../../pages/page-file.ts';
-import { describeGap } from '../../store/content/walk.ts';
+import { describeGap, withoutKey } from '../../store/content/walk.ts';
 import type { ContentGap } from '../../store/content/walk.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { Log } from '../log.ts';
@@ -63,7 +63,8 @@ export class Damage {
     if (!this.isKnown) return null;
     if (this.arePagesMissing) return 'the file of pages is missing, incomplete or outdated';
     const shown = this.pages.map(
-      ({ number, reason, content }) => `page ${number} is damaged: ${reason}${content === null ? '' : ` (it holds ${content})`}`,
+      ({ number, reason, content }) =>
+        `page ${number} is damaged: ${reason}${content === null ? '' : ` (it holds ${withoutKey(content)})`}`,
     );
     return [...shown.slice(0, SHOWN_PAGES_MAX), ...(shown.length > SHOWN_PAGES_MAX ? ['and further pages'] : [])].join('; ');
   }
@@ -77,6 +78,7 @@ export class Damage {
     for (const { number, stamp } of this.pages) if (!isCheckpoint || stamp === 0) this.#pages.delete(number);
     this.#missingPage = NO_PAGE;
     await this.recheck(pages);
+    for (const page of this.pages) this.#logContent(page);
     if (!isCheckpoint) return;
     const roots = contentParts(offlineKeyspace).flatMap(({ kind, tree }) =>
       kind === 'keys' || kind === 'rows'
@@ -127,8 +129,15 @@ export class Damage {
   onGap(gap: ContentGap): void {
     const { page, reason, part } = gap;
     const found = { ...page, reason, content: describeGap(gap), isFlawed: !part.tree.pages.cache.damaged.has(page.number) };
+    const isNew = this.#pages.get(page.number)?.content !== found.content;
     if (this.#has(page)) this.#pages.set(page.number, found);
     else this.#add(found);
+    if (isNew && this.#has(page)) this.#logContent(found);
+  }
+
+  #logContent({ number, content }: DamagedPage): void {
+    if (content !== null)
+      this.#log.error({ event: 'disk-damaged', found: `page ${number} holds ${content}` }, 'a damaged page holds data');
   }
 
   /** The member has other pages now. */

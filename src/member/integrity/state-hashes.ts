@@ -125,9 +125,9 @@ const MEANINGS: Readonly<Record<Divergence['verdict'], string>> = {
   'unlike-primary': 'the primary site has a different state',
 };
 
-/** For status, logs and the evidence on disk. */
+/** For the status, which needs no credentials. So only the log and the evidence on disk name keys (rule S19). */
 export function describeDivergence({ index, featureLevel, verdict, hashes, content }: Divergence): string {
   const said = hashes.map(({ id, hash, name }) => `${name ?? id}: ${hash}`).join(', ');
-  const where = content ? ` in ${content.part}${content.keys.length > 0 ? `, such as ${content.keys.join(', ')}` : ''}` : '';
+  const where = content ? ` in ${content.part}${content.keys.length > 0 ? ", of which the member's log names some" : ''}` : '';
   return `at entry ${index} (feature level ${featureLevel}), ${MEANINGS[verdict]}${where}: ${said}`;
 }

@@ -114,6 +114,11 @@ export function describeGap({ part, isInRecord, count, from, to }: ContentGap): 
   return `${isEstimate ? 'about ' : ''}${count} ${part.kind === 'rows' ? 'rows ' : ''}of ${part.name}${slots}`;
 }
 
+/** A result of `describeGap` for those without credentials. Names are data: they often hold a token (rule S19). */
+export function withoutKey(description: string): string {
+  return description.replace(/^"[^"]*"/, "a key, which the member's log names,");
+}
+
 /** The whole of a short key, and the head of a long one. */
 export function keyHeadOf({ bytes, keyStart, payloadStart, hasLongKey }: Place): Buffer {
   return bytes.subarray(keyStart, hasLongKey ? keyStart + KEY_HEAD_BYTES : payloadStart);

@@ -41,20 +41,21 @@ test('a pass runs by itself while keys change and expire, and not again that day
   for (const member of group.members) expect([reportOf(member), member.node?.divergence]).toEqual([report, null]);
 });
 
-test.each(['value', 'deadline'] as const)('a member that has stored a wrong %s halts, and names the key', async (what) => {
-  const { group, leader, reportOf } = await start();
-  const victim = present(group.followers()[0], 'of three');
-  plantBug(group, victim, what);
-  await group.run(leader(), 'SET', 'the\nkey', 'value', 'EX', '1000');
-  expect([victim, leader()].map((member) => group.servingOf(member).check.request())).toEqual([false, true]);
-  await group.until('it halts', () => Boolean(victim.node?.halt));
-  expect(victim.node?.halt).toMatchObject({
-    reason: 'StateDiverged',
-    message: expect.stringContaining('such as "the\\x0akey":'),
-  });
-  expect(reportOf(leader()).comparedAt).toBeNull();
-  expect(await group.run(leader(), 'GET', 'the\nkey')).toBe('value');
-});
+test.each(['value', 'deadline'] as const)(
+  'a member that has stored a wrong %s halts, and names the key only in its log',
+  async (what) => {
+    const { group, leader, reportOf } = await start();
+    const victim = present(group.followers()[0], 'of three');
+    plantBug(group, victim, what);
+    await group.run(leader(), 'SET', 'the\nkey', 'value', 'EX', '1000');
+    expect([victim, leader()].map((member) => group.servingOf(member).check.request())).toEqual([false, true]);
+    await group.until('it halts', () => Boolean(victim.node?.halt));
+    expect(victim.node?.halt).toMatchObject({ reason: 'StateDiverged', message: expect.not.stringContaining('x0akey') });
+    expect(victim.errors.join()).toContain('the\\\\x0akey');
+    expect(reportOf(leader()).comparedAt).toBeNull();
+    expect(await group.run(leader(), 'GET', 'the\nkey')).toBe('value');
+  },
+);
 
 test('a bug that all followers have is found', async () => {
   const { group, leader } = await start();
@@ -63,7 +64,8 @@ test('a bug that all followers have is found', async () => {
   await group.run(first, 'SET', 'key', 'value');
   group.servingOf(first).check.request();
   await group.until('it is reported', () => Boolean(first.node?.divergence));
-  expect(first.node?.divergence).toContain('in the keys of database 0, such as "key"');
+  expect(first.node?.divergence).toContain('in the keys of database 0');
+  expect(first.errors.join()).toContain(JSON.stringify(['"key"']));
 });
 
 test('a pass waits for a voter that is down, and the next leader continues it', async () => {

@@ -259,7 +259,9 @@ describe('S32: giving up', () => {
       const member = present(group.members[0], 'of one');
       damageKey(member, 55);
       await foundByAll(group);
-      expect(statusOf(member).damage?.message).toContain('"long" among the keys');
+      expect(statusOf(member).damage?.message).toContain("a key, which the member's log names, among the keys");
+      expect(JSON.stringify(statusOf(member))).not.toContain('long');
+      expect(member.errors.join()).toContain('\\"long\\" among the keys');
       expect(await giveUp(group)).toEqual({ ok: false, reason: 'cannot-give-up' });
       if (words.length === 1) flipBit(member);
       expect(await group.run(member, ...words)).toMatch(/^(1|OK)$/);
