@@ -15,6 +15,9 @@ import { answerPause, askForPause, PAUSE_SUBCOMMANDS } from './pause-command.ts'
 const NAME_BYTES_MAX = 64 * 1024;
 /** What one member adds to CLIENT LIST on another: about 15,000 clients. The lists of a shard must fit into one frame. */
 const LISTING_BYTES_MAX = 4 * 1024 * 1024;
+const LISTING_TOO_LONG = errorReply(
+  `ERR the list of another member exceeds ${LISTING_BYTES_MAX} bytes; select clients with a filter, or list those of one member inside MULTI`,
+);
 const NO_SUCH_CLIENT = errorReply('ERR No such client');
 const clientTypes = new Set(['normal', 'master', 'replica', 'slave', 'pubsub']);
 
@@ -244,7 +247,9 @@ const askOtherMembers: NonNullable<Handlers['ask']> = (context, words) => {
     if (own.type === 'verbatim') {
       const key = `${service.cluster !== null} ${words.slice(2).join(' ')}`;
       const isGone = (): boolean => !registry.byId(client.id);
-      registry.listings.call(key, send, ({ names }) => done({ type: 'verbatim', text: own.text + names.join('') }), isGone);
+      const finish = ({ counts: [tooLong = 0], names }: ChannelResult): void =>
+        done(tooLong > 0 ? LISTING_TOO_LONG : { type: 'verbatim', text: own.text + names.join('') });
+      registry.listings.call(key, send, finish, isGone);
     } else if (own.type === 'error' && own !== NO_SUCH_CLIENT) done(own);
     else
       send(({ counts: [others = 0], isPartial }) => {
@@ -271,11 +276,6 @@ function partlyKilled(count: number): Reply {
   return errorReply(`ERR a member didn't answer, so its clients may still be connected (closed on the others: ${count})`);
 }
 
-function firstLines(text: string): Buffer {
-  const bytes = Buffer.from(text.slice(0, LISTING_BYTES_MAX));
-  return bytes.subarray(0, bytes.lastIndexOf('\n', LISTING_BYTES_MAX - 1) + 1);
-}
-
 /** Runs the command of another member's client. The caller's member also gets the call, but has run the command already. */
 export function answerOtherMember(registry: ClientRegistry, { origin, words }: ClientsCall): ChannelResult {
   const name = subcommandOf(words);
@@ -283,7 +283,10 @@ export function answerOtherMember(registry: ClientRegistry, { origin, words }: C
   const writers = answerPause(registry, name, words);
   if (writers) return writers;
   const result = origin === registry.identity ? undefined : memberHandlers.get(name)?.(registry, null, words);
-  return { counts: [result ? countOf(result) : 0], names: result?.type === 'verbatim' ? [firstLines(result.text)] : [] };
+  if (result?.type !== 'verbatim') return { counts: [result ? countOf(result) : 0], names: [] };
+  // For a list, the count is that of the members whose list is too long.
+  const isTooLong = Buffer.byteLength(result.text) > LISTING_BYTES_MAX;
+  return { counts: [Number(isTooLong)], names: isTooLong ? [] : [Buffer.from(result.text)] };
 }
 
 // prettier-ignore

@@ -138,14 +138,15 @@ describe('three members on loopback', () => {
     await eventually('the member is ready again', async () => (await cluster.status(far))?.ready ?? false);
   });
 
-  test('a very long CLIENT LIST of another member is cut off after a line', async () => {
+  test('a very long CLIENT LIST of another member is an error, not a part', async () => {
     const [near, far] = cluster.members as [LocalMember, LocalMember];
     const named = Array.from({ length: 70 }, () => connect(far));
     await Promise.all(named.map((client) => client.client('SETNAME', 'n'.repeat(64 * 1024))));
-    const listed = String(await connect(near).client('LIST'));
+    const listed = await connect(near).client('LIST').catch(String);
+    const selected = await connect(near).client('LIST', 'ID', await named[0]!.client('ID'));
     for (const client of named) client.disconnect();
-    expect(listed.match(/ name=n+ .* lib-ver=\S*\n/g)).toHaveLength(63);
-    expect(listed.endsWith('\n')).toBe(true);
+    expect(listed).toContain('the list of another member exceeds');
+    expect(String(selected).match(/ name=n+ /g)).toHaveLength(1);
   });
 
   test('on SIGTERM, the leader first transfers leadership, then exits normally', async () => {
