@@ -56,6 +56,7 @@ export function showInBlock(place: Place, block: Buffer, at: number): Place {
 
 export function searchBlock(block: Buffer, order: number, key: Buffer, start: number, end: number): Place | null {
   const place = new Place();
+  place.isCold = true;
   for (let at = 0; at < block.length && showInBlock(place, block, at).order <= order; at = place.end)
     if (place.order === order && compareKeys(block, place.keyStart, place.payloadStart, key, start, end) === 0) return place;
   return null;

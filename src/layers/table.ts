@@ -205,7 +205,7 @@ export class Table {
     const { order, bytes, keyStart, payloadStart } = found;
     if (version !== this.#version || !pages.isOpen || pages.cache.writeError) return;
     if (top.missingFor(order, bytes, keyStart, payloadStart) || top.locate(order, bytes, keyStart, payloadStart)) return;
-    const { touchedCount } = pages;
+    const [{ touchedCount }, { changedBytes }] = [pages, this.warmth];
     const record = this.format.withPages(found, pages);
     const length = record.end - record.payloadStart;
     const copy = this.putInTop(tableKeyOf(found), record.tag, length, record.references, this.weigh(record), 0);
@@ -215,6 +215,7 @@ export class Table {
     // The copy is no part of an open entry, so that entry must not change its pages in place.
     if (record.references > 0) pages.savepoint();
     pages.touchedCount = touchedCount;
+    this.warmth.changedBytes = changedBytes;
   }
 
   /** Stores a record without references. The caller must write the payload at once. After a damaged or cold page, no key has changed. */
@@ -331,7 +332,9 @@ export class Table {
     const before = this.locateInTop(key);
     const weightBefore = before ? this.weigh(before) : 0;
     // A key that was only copied for this write has been used once.
-    if (!before || before.isCopy) this.warmth.onAdded(key.position);
+    const isFirstChange = !before || before.isCopy;
+    if (isFirstChange) this.warmth.onAdded(key.position);
+    this.warmth.changedBytes += isFirstChange ? weight : Math.max(0, weight - weightBefore);
     const place = this.top.put(tag, payloadLength, references);
     this.count(key.position, addedKeys, before ? 0 : 1, weight - weightBefore);
     return place;

@@ -14,6 +14,8 @@ export class Warmth {
   mayCopy = false;
   /** The changes that have needed a record from the layers. Its user resets it. */
   coldChanges = 0;
+  /** What changes have left for the hand to cool, in total. A short change of a cold key counts with its whole value. */
+  changedBytes = 0;
   /** For each hash of an order: the moment of its last use, and whether it was also used at an earlier one. */
   #uses = new Uint8Array(0);
   #moment = 1;

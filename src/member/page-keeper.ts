@@ -106,12 +106,18 @@ export class PageKeeper {
     });
   }
 
-  onTick(): void {
-    const { store, memory, limits, replica } = this.#parts;
+  /** Call this between operations. */
+  resizeCache(): void {
+    const { store, memory, limits } = this.#parts;
     // It may have shrunk since the last tick, and must not grow back into that memory.
     memory.cacheBytes = Math.min(memory.cacheBytes, store.cache.bytes);
     store.cache.resize(Math.min(limits.cacheBytesMax, memory.cacheBytesMax));
     memory.cacheBytes = store.cache.bytes;
+  }
+
+  onTick(): void {
+    const { store, replica } = this.#parts;
+    this.resizeCache();
     store.freeEnded();
     if (this.#isTrimming) this.#trimFile();
     if (!this.#isScanning && replica.state.isScanningEvictable) void this.#scanEvictable(replica.state);

@@ -18,6 +18,8 @@ export class Place {
   payloadStart = 0;
   end = 0;
   flags = 0;
+  /** A lookup has found it in a layer (src/layers), and not in a leaf. */
+  isCold = false;
 
   show(page: Page, at: number): this {
     return this.showRecord(page.bytes, startAt(page, at), leafOrderAt(page, at), flagsAt(page, at));

@@ -11,8 +11,10 @@ import {
   REPLY_ELEMENT_BYTES,
   LONG_REPLY_BYTES_MAX,
   SCRIPT_MEMORY_BYTES_MAX,
+  UNCHECKED_BYTES,
   VALUE_BYTES_MAX,
 } from './limits.ts';
+import { NoMemoryForEntry } from './entry-space.ts';
 import { BYTES_PER_ELEMENT } from './pace.ts';
 import { ReplyBudget } from './reply-budget.ts';
 import { OUT_OF_MEMORY, TOO_MANY_CHANGES, TOO_MANY_MESSAGES, NO_MEMORY_FOR_VALUE } from './errors.ts';
@@ -75,9 +77,6 @@ export interface Budget {
 export const SCRIPT_TIMED_OUT = errorReply(
   'ERR the script exceeded its time limit; nothing was changed; do less at a time, or raise spec.limits.scriptSecondsMax or --script-seconds-max',
 );
-
-/** Changes and messages up to this size always fit. */
-const UNCHECKED_BYTES = 1024 * 1024;
 
 /** Only one member runs the command, and can undo it. So nothing is limited but memory, and the time of scripts. */
 export class CommandBudget implements Budget {
@@ -176,7 +175,16 @@ export class CommandBudget implements Budget {
   checkChanges(): void {
     const { recordedBytes } = this.#keyspace;
     // They are copied into the entry, and followers join its parts.
-    if (recordedBytes > UNCHECKED_BYTES && recordedBytes > this.workingBytes / 2) this.stop ??= TOO_MANY_CHANGES;
+    if (recordedBytes > UNCHECKED_BYTES && recordedBytes > this.workingBytes / 2) {
+      this.onNoMemory();
+      this.stop ??= TOO_MANY_CHANGES;
+    }
+  }
+
+  /** Call this before a script or transaction fails for lack of memory. @throws NoMemoryForEntry if it can run again with more */
+  onNoMemory(): void {
+    if (!this.#isForReads && this.stop === null && this.#keyspace.pace.supervisor.mayBorrowCache?.())
+      throw new NoMemoryForEntry();
   }
 
   hasRoom(bytes: number): boolean {
@@ -253,6 +261,7 @@ export class CommandBudget implements Budget {
   readonly #mayContinue = (): boolean => this.stop === null && this.#keyspace.pace.supervisor.mayScriptContinue();
 
   endScript({ reply, isStopped, isInterrupted }: RunResult): Reply {
+    if (isStopped && !isInterrupted) this.onNoMemory();
     if (isStopped) this.stop ??= isInterrupted ? SCRIPT_TIMED_OUT : reply;
     return this.stop ?? reply;
   }

@@ -7,8 +7,8 @@ import { INTEGER_BYTES, writeInteger } from '../pages/record.ts';
 import { EMPTY_ROOT } from '../pages/tree.ts';
 import type { Tree, TreeRoot } from '../pages/tree.ts';
 import { Deadlines, SWEEP_LISTED_MS } from './deadlines.ts';
-import { Entry, entryBytes, HAS_DEADLINE } from './entry.ts';
-import type { KeyRecord } from './entry.ts';
+import { Entry, entryBytes, HAS_DEADLINE, KeyRecord } from './entry.ts';
+import type { RecordFacts } from './entry.ts';
 import type { KeyFilter } from './eviction/settings.ts';
 import { positionOfSlot, slotAt } from './key.ts';
 import type { Key } from './key.ts';
@@ -57,7 +57,7 @@ const EMPTY: DatabaseRoots = {
 };
 
 /** Its place in `fieldDeadlines`. */
-export function listedMsOf(record: KeyRecord | undefined): number | null {
+export function listedMsOf(record: RecordFacts | undefined): number | null {
   const deadlineMs = record?.fieldDeadlineMs ?? null;
   return deadlineMs !== null && record?.type === 'hash' ? Math.min(deadlineMs, SWEEP_LISTED_MS - 1) : deadlineMs;
 }
@@ -119,14 +119,15 @@ export class Database {
   /**
    * Gives a key another record, or none. The caller looks after the pages of both values. Returns the accounted bytes that this adds. The
    * deadlines change last, so that an undo is possible after any damaged page.
+   *
+   * @param after an undo only has the facts of a cold record. Nothing has cooled since that was read, so its layer still has it (rule S34)
    */
-  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): number {
+  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | RecordFacts | undefined): number {
     const { records, dataBytes } = this;
     const name = { position: key.position, keyBytes: key.bytes, keyStart: 0, keyEnd: key.bytes.length };
     if (!after) records.remove(name);
-    // Only an undo brings such a record, and nothing has cooled since it was read (rule S34).
-    else if (after.lacksPages) records.uncover(name);
-    else records.putRecord(name, after);
+    else if (after instanceof KeyRecord) records.putRecord(name, after);
+    else records.uncover(name);
     const [beforeMs, afterMs] = [before?.deadlineMs ?? null, after?.deadlineMs ?? null];
     if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);
     if (after) this.#account(key, entryBytes(key.bytes.length, after.length, afterMs !== null), afterMs !== null);

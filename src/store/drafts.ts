@@ -13,7 +13,7 @@ import type { ChainLink } from './changes/entry.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
 import type { Command } from './command.ts';
-import { REPLY_UNWANTED } from './errors.ts';
+import { DISK_FULL, REPLY_UNWANTED } from './errors.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import { LeaderExecutor } from './executor.ts';
 import type { PausedScript } from './executor.ts';
@@ -31,8 +31,9 @@ import type { StateHash } from './state-hash.ts';
 import type { ReplySink } from '../base/words.ts';
 import type { DirectCall } from './direct.ts';
 import type { Journal } from '../pages/journal.ts';
-import { ANY_ROOM } from './entry-space.ts';
+import { ANY_ROOM, NoSpaceForEntry } from './entry-space.ts';
 import type { EntryRoom } from './entry-space.ts';
+import { Warmth } from '../layers/warmth.ts';
 import { COLD } from './read-ahead.ts';
 
 /** What the rest of a member may know about the state after an entry, once that is committed. */
@@ -74,10 +75,15 @@ export interface SealedEntry {
   readonly index: number | null;
   /** That of the state after it. */
   readonly hash: StateHash;
+  /** See `Warmth.changedBytes`. */
+  readonly changedBytes?: number;
 }
 
 /** The disk space that entries may still need: to be undone, and in the log. */
 type Uncommitted = Readonly<Record<'undoBytes' | 'loggedBytes', number>>;
+
+/** They grow with an operation that takes space. */
+type Sizes = Readonly<Record<'dataBytes' | 'warmedCount', number>>;
 
 interface Draft extends Uncommitted {
   readonly undo: UndoLog;
@@ -101,11 +107,14 @@ export class Drafts {
   #spareUndo: UndoLog | null = null;
   /** The size of the changes of all entries before the open one. */
   #earlierBytes = 0;
+  readonly #warmth: Warmth;
+  #changedBytesBefore = 0;
 
   constructor(keyspace: Keyspace, calls: ScriptCalls, format2: Format2Executor) {
     this.#keyspace = keyspace;
     this.#executor = new LeaderExecutor(keyspace, calls);
     this.#format2 = format2;
+    this.#warmth = Warmth.of(keyspace.pages);
   }
 
   get isEmpty(): boolean {
@@ -151,6 +160,11 @@ export class Drafts {
     return { undoBytes, loggedBytes };
   }
 
+  /** The earlier records that the sealed ones hold in memory. */
+  get undoMemoryBytes(): number {
+    return this.#sealed.reduce((sum, { undo }) => sum + undo.bytes, 0);
+  }
+
   /** It grows with each change, also across entries. */
   get recordedBytes(): number {
     return this.#earlierBytes + this.#recorder.out.length;
@@ -170,6 +184,7 @@ export class Drafts {
     this.#committed ??= factsOf(keyspace);
     const undo = this.#spareUndo ?? new UndoLog();
     this.#spareUndo = null;
+    this.#changedBytesBefore = this.#warmth.changedBytes;
     // Until the feature level rises, members may go back to release 0.2.0, so the log must hold commands (rule S16).
     const logsCommands = keyspace.featureLevel === 1;
     keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
@@ -190,8 +205,9 @@ export class Drafts {
     const { commands } = present(this.#open, 'operations run in an open entry');
     if (commands) return commands.run(operation, origin);
     const lengthBefore = this.recordedBytes;
+    const sizes = this.#sizesBefore(operation);
     const reply = this.#executor.run(operation, isWanted);
-    return reply === REPLY_UNWANTED || reply === COLD ? reply : this.#end(reply, origin, lengthBefore);
+    return reply === REPLY_UNWANTED || reply === COLD ? reply : this.#end(reply, origin, lengthBefore, sizes);
   }
 
   /** Like `run`, for a direct write (direct.ts). */
@@ -202,16 +218,27 @@ export class Drafts {
   /** Like `run`, for a script that takes long. Only at feature level 2 and above. */
   start(script: Command, origin?: Origin): PausedScript {
     const lengthBefore = this.recordedBytes;
+    const sizes = this.#sizesBefore(script);
     const resume = this.#executor.start(script);
     return () => {
       const reply = resume();
-      return reply && this.#end(reply, origin, lengthBefore);
+      return reply && this.#end(reply, origin, lengthBefore, sizes);
     };
   }
 
-  #end(reply: Reply, origin: Origin | undefined, lengthBefore: number): Reply {
+  /** Null unless the operation must take no space. The others are the leader's own, or know whether they add data. */
+  #sizesBefore({ type }: Operation): Sizes | null {
+    const { dataBytes, entrySpace } = this.#keyspace;
+    const isOfKeys = type === 'command' || type === 'transaction' || type === 'blocking';
+    return entrySpace.room.isExhausted && isOfKeys ? { dataBytes, warmedCount: entrySpace.warmedCount } : null;
+  }
+
+  #end(reply: Reply, origin: Origin | undefined, lengthBefore: number, before: Sizes | null): Reply {
+    const { dataBytes, entrySpace } = this.#keyspace;
     this.logOutcome(reply, origin, lengthBefore);
-    if (this.recordedBytes > lengthBefore) this.#keyspace.entrySpace.check();
+    if (this.recordedBytes > lengthBefore) entrySpace.check();
+    if (before && (dataBytes > before.dataBytes || entrySpace.warmedCount > before.warmedCount))
+      throw new NoSpaceForEntry(true, DISK_FULL);
     return reply;
   }
 
@@ -248,7 +275,12 @@ export class Drafts {
       undoBytes: keyspace.entrySpace.touchedBytes,
       loggedBytes,
     });
-    return { payloads, index: commands && keyspace.index, hash: facts.hash };
+    return {
+      payloads,
+      index: commands && keyspace.index,
+      hash: facts.hash,
+      changedBytes: this.#warmth.changedBytes - this.#changedBytesBefore,
+    };
   }
 
   /** The first entry of a term begins a branch of the history. So does a new role, because the other site may have had the same term. */

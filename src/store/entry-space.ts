@@ -1,9 +1,11 @@
 /**
- * Keeps the leader's open entry within the disk space that it was given (rule S17). An operation that needs more is stopped while the entry
- * can still be undone: before a key's record changes, or in a shadowed page.
+ * Keeps the leader's open entry within the disk space that it was given, and its undo within the memory (rule S17). An operation that needs
+ * more is stopped while the entry can still be undone: before a key's record changes, or in a shadowed page.
  */
+import type { Reply } from '../base/reply.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Pages } from '../pages/pages.ts';
+import { UNCHECKED_BYTES } from './limits.ts';
 
 export interface EntryRoom {
   /** What every member has room for whenever it applies an entry: for the pages that it touches, and again for its log. */
@@ -14,6 +16,8 @@ export interface EntryRoom {
   readonly logBytes: number;
   /** Commands that add data are refused. */
   readonly isFull: boolean;
+  /** So is every other operation that turns out to add data, or to bring a cold value into the top. The rest is for cooling and deletes. */
+  readonly isExhausted?: boolean;
 }
 
 export const ANY_ROOM: EntryRoom = { entryBytesMax: Infinity, leftBytes: Infinity, logBytes: Infinity, isFull: false };
@@ -26,22 +30,43 @@ export class NoSpaceForEntry extends Error {
   override readonly name = 'NoSpaceForEntry';
   /** If false, the operation may fit once replaced pages and old log are free. */
   readonly isTooLarge: boolean;
+  /** Set if a smaller operation wouldn't fit either. */
+  readonly reply: Reply | undefined;
 
-  constructor(isTooLarge: boolean) {
+  constructor(isTooLarge: boolean, reply?: Reply) {
     super('the disk has no room for the entry');
     this.isTooLarge = isTooLarge;
+    this.reply = reply;
   }
+}
+
+/** The open entry has to be undone. The operation may fit with the memory of the cache. */
+export class NoMemoryForEntry extends Error {
+  override readonly name = 'NoMemoryForEntry';
+
+  constructor() {
+    super('the member has no memory for the entry');
+  }
+}
+
+export interface EntrySizes {
+  readonly loggedBytes: () => number;
+  /** The earlier records that the undo log holds. */
+  readonly undoBytes: () => number;
+  readonly workingBytes: () => number;
 }
 
 export class EntrySpace {
   room = ANY_ROOM;
+  /** How often a change has brought a cold value into the top. */
+  warmedCount = 0;
   readonly #pages: Pages;
-  readonly #loggedBytes: () => number;
+  readonly #sizes: EntrySizes;
   #usedBefore = 0;
 
-  constructor(pages: Pages, loggedBytes: () => number) {
+  constructor(pages: Pages, sizes: EntrySizes) {
     this.#pages = pages;
-    this.#loggedBytes = loggedBytes;
+    this.#sizes = sizes;
   }
 
   begin(room: EntryRoom): void {
@@ -65,17 +90,19 @@ export class EntrySpace {
     return this.#exceedsEntry(LARGE_SHARE) || this.#exceedsLeft(LARGE_SHARE);
   }
 
-  /** @throws NoSpaceForEntry */
+  /** @throws NoSpaceForEntry, NoMemoryForEntry */
   readonly check = (): void => {
     if (this.#exceedsEntry(1) || this.#exceedsLeft(1)) throw new NoSpaceForEntry(this.#exceedsEntry(1));
+    const undoBytes = this.#sizes.undoBytes();
+    if (undoBytes > UNCHECKED_BYTES && undoBytes > this.#sizes.workingBytes()) throw new NoMemoryForEntry();
   };
 
   #exceedsEntry(share: number): boolean {
-    return Math.max(this.touchedBytes, this.#loggedBytes()) > share * this.room.entryBytesMax;
+    return Math.max(this.touchedBytes, this.#sizes.loggedBytes()) > share * this.room.entryBytesMax;
   }
 
   #exceedsLeft(share: number): boolean {
-    const loggedBytes = this.#loggedBytes();
+    const loggedBytes = this.#sizes.loggedBytes();
     const bytes = this.#pages.store.usedBytes - this.#usedBefore + this.touchedBytes + loggedBytes;
     return bytes > share * this.room.leftBytes || loggedBytes > share * this.room.logBytes;
   }

@@ -182,6 +182,9 @@ export class KeyRecord {
   }
 }
 
+/** All that the keyspace counts of a record. For one that is still in its layer, an undo needs nothing else. */
+export type RecordFacts = Pick<KeyRecord, 'type' | 'length' | 'deadlineMs' | 'fieldDeadlineMs'>;
+
 /** It is valid as long as the place is. */
 export function recordAt({ tag, bytes, payloadStart, end, references }: Place): KeyRecord {
   return new KeyRecord(tag, bytes, payloadStart, end, references);
@@ -198,6 +201,8 @@ export class Entry extends KeyRecord {
   readonly position: number;
   readonly keyLength: number;
   readonly pages: Pages;
+  /** Whether the record was only in a layer when it was looked up. */
+  readonly isCold: boolean;
   readonly #handles: CollectionHandles | null;
 
   constructor(place: Place, pages: Pages, handles: CollectionHandles | null = null) {
@@ -206,6 +211,7 @@ export class Entry extends KeyRecord {
     this.position = place.order;
     this.keyLength = place.keyLength;
     this.pages = pages;
+    this.isCold = place.isCold;
     this.#handles = handles;
   }
 

@@ -58,7 +58,7 @@ export const NO_MEMORY_TO_SORT = errorReply(
   'ERR a member has no memory to sort this much; nothing was changed; ask only for the first elements, or raise the memory limit',
 );
 export const TOO_MANY_CHANGES = errorReply(
-  'ERR the changes of this script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
+  'ERR the changes of this command, script or transaction exceed the available memory; nothing was changed; change less at a time, or raise the memory limit',
 );
 export const TOO_MANY_MESSAGES = errorReply('ERR the messages of this script or transaction exceed the available memory');
 export const TRANSACTION_OUT_OF_MEMORY = errorReply(
@@ -73,14 +73,11 @@ export const REPLY_UNWANTED = errorReply('ERR there is no room for the reply; no
 
 export const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
+/** More working memory would avoid these. */
+export const MEMORY_ERRORS: ReadonlySet<Reply> = new Set([NO_MEMORY_FOR_VALUE, NO_MEMORY_TO_SORT, REPLY_TOO_LONG]);
+
 /** A transaction or script that gets one of these can't do what it was meant to. */
-export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([
-  OUT_OF_MEMORY,
-  NO_ROOM_FOR_ARGUMENT,
-  NO_MEMORY_FOR_VALUE,
-  NO_MEMORY_TO_SORT,
-  REPLY_TOO_LONG,
-]);
+export const LIMIT_ERRORS: ReadonlySet<Reply> = new Set([OUT_OF_MEMORY, NO_ROOM_FOR_ARGUMENT, ...MEMORY_ERRORS]);
 
 export function damagedDisk(cause: Error): Reply {
   return errorReply(`ERR the disk of this member is damaged: ${cause.message}`);

@@ -12,6 +12,7 @@ import {
   damagedDisk,
   DISK_FULL,
   LIMIT_ERRORS,
+  MEMORY_ERRORS,
   NO_DISK_FOR_CHANGE,
   NO_ROOM_FOR_ARGUMENT,
   OUT_OF_MEMORY,
@@ -503,6 +504,7 @@ export class LeaderExecutor extends Executor {
     // A producer's script often begins with a counter, which must not open the reserve for its job.
     budget.hasHeadroom ||= keyspace.hasChanged && (!budget.usesReserve || this.#reserve.hasDrained);
     const reply = budget.withOwnReply(() => this.runCommand(command));
+    if (reply.type === 'error' && MEMORY_ERRORS.has(reply)) budget.onNoMemory();
     if (reply.type === 'error' && keyspace.hasChanged && LIMIT_ERRORS.has(reply)) budget.stop = reply;
     return reply;
   }

@@ -48,6 +48,11 @@ export class KeyCursor {
     return (this.tag & (IS_LARGE | HAS_TREES)) === 0;
   }
 
+  /** Whether the record of a key that exists is only in a layer. */
+  get isCold(): boolean {
+    return this.#place?.isCold === true;
+  }
+
   /** For a hash that exists. */
   get hasFieldDeadlines(): boolean {
     const { bytes, valueStart } = this;

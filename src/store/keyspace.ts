@@ -22,7 +22,7 @@ import type { Database, DatabaseRoots } from './database.ts';
 import { Databases } from './databases.ts';
 import type { DatabasesInverse } from './databases.ts';
 import { buildRecord, Entry, typeOfTag } from './entry.ts';
-import type { KeyRecord } from './entry.ts';
+import type { KeyRecord, RecordFacts } from './entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
 import { Expiry } from './expiry.ts';
 import { hasNoFieldLeft } from './field-expiry.ts';
@@ -132,7 +132,11 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.#databases = new Databases(pages);
     this.#values = new StoredValues(pages, this.pace);
     this.spaces = new Spaces(pages);
-    this.entrySpace = new EntrySpace(pages, () => this.changes?.out.length ?? 0);
+    this.entrySpace = new EntrySpace(pages, {
+      loggedBytes: () => this.changes?.out.length ?? 0,
+      undoBytes: () => this.#undo?.bytes ?? 0,
+      workingBytes: () => this.pace.supervisor.commandBytes(),
+    });
   }
 
   /** Number of keys in all databases, including expired keys that weren't removed yet. */
@@ -384,7 +388,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.#needsRevision = false;
   }
 
-  /** The recorder for a change of a key; null unless changes are recorded. @throws NoSpaceForEntry */
+  /** The recorder for a change of a key; null unless changes are recorded. @throws NoSpaceForEntry, NoMemoryForEntry */
   #recorder(): ChangeRecorder | null {
     this.pages.checkSpace?.();
     if (this.#needsRevision) this.nextRevision();
@@ -553,6 +557,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     const { exists } = key;
     this.#recorder()?.putShort(key, value, start, end, deadlineMs);
     this.#undo?.addShort(key);
+    if (exists && key.isCold) this.entrySpace.warmedCount += 1;
     this.#databases.dataBytes += this.databaseAt(key.database).storeShort(key, value, start, end, deadlineMs, this.revision);
     if (deadlineMs !== null) this.expiry.expect(deadlineMs);
     if (this.shard) this.slotWrites.add(slotAt(key.position));
@@ -587,6 +592,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     // If this operation has stored the collection, the inverse of that already restores the key.
     const hasInverse = before?.revision === this.revision && before.type !== 'string' && value instanceof Collection;
     if (!hasInverse) this.#undo?.addRecord(key, before);
+    if (before?.isCold) this.entrySpace.warmedCount += 1;
     const stored = this.#values.store(value, before);
     this.#replace(key, before, buildRecord(stored, deadlineMs, this.revision));
     this.#changed(before ? REPLACED : ADDED, key, stored.content, deadlineMs);
@@ -605,7 +611,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.changes?.out.number(count);
   }
 
-  #replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | undefined): void {
+  #replace(key: Key, before: KeyRecord | undefined, after: RecordFacts | undefined): void {
     this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after);
     if (!after) return;
     const { deadlineMs, fieldDeadlineMs } = after;
@@ -624,7 +630,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   }
 
   /** Undoes a change of a key. The journal looks after the pages of its values. */
-  revertRecord(key: Key, earlier: KeyRecord | undefined): void {
+  revertRecord(key: Key, earlier: RecordFacts | undefined): void {
     this.#replace(key, this.held(key), earlier);
   }
 

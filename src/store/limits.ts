@@ -103,6 +103,9 @@ export const SNAPSHOT_CHUNK_BYTES = 64 * KIB;
 
 export const SCRIPT_MEMORY_BYTES_MAX = 1024 * MIB;
 
+/** Values, changes and messages up to this size always fit into the memory. */
+export const UNCHECKED_BYTES = MIB;
+
 /** What a command may use outside of a member, however much data there is. */
 export const COMMAND_BYTES_MIN = 128 * MIB;
 

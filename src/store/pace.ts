@@ -17,6 +17,8 @@ export interface Supervisor {
   monotonicMs(): number;
   /** The memory that the command may use for its work, its changes and its reply (rule S17). */
   commandBytes(): number;
+  /** Whether that would be more for a write that is undone, and runs again with the memory of the cache. */
+  mayBorrowCache?(): boolean;
   /** Whether unread replies pile up on any member. */
   isCongested(): boolean;
   /** How many clients of all members would get a message. */

@@ -2,8 +2,11 @@
  * Lets a command that builds a collection give up as soon as that is too large, if possible before it reads any element. Entries of
  * format 2 only check the finished result (rule S16).
  */
-import type { Collection } from '../../store/collection.ts';
+import type { Reply } from '../../base/reply.ts';
+import { Collection } from '../../store/collection.ts';
+import { NO_MEMORY_FOR_VALUE } from '../../store/errors.ts';
 import type { KeyspaceView } from '../../store/command.ts';
+import type { Key } from '../../store/key.ts';
 import type { Combination } from './collections.ts';
 
 /** Whether a result may grow to this length, as counted towards the limit for data. */
@@ -28,6 +31,27 @@ export function storedLimit({ budget }: KeyspaceView): ResultLimit {
 export function repliedLimit({ budget }: KeyspaceView, trees: number): ResultLimit {
   const bytesMax = trees * (budget.workingBytes ?? Infinity);
   return (bytes) => bytes <= bytesMax;
+}
+
+/**
+ * Opens the sources of a combination. Each packed one is a copy in memory, and they may take half of that. Otherwise, or if `open`
+ * returns an error, the result is the error to reply.
+ */
+export function openSources<Value extends Collection>(
+  { budget }: KeyspaceView,
+  keys: readonly Key[],
+  open: (key: Key) => Value | Reply,
+): readonly Value[] | Reply {
+  const sources: Value[] = [];
+  let bytes = 0;
+  for (const key of keys) {
+    const source = open(key);
+    if (!(source instanceof Collection)) return source;
+    bytes += source.packed?.bytes.length ?? 0;
+    if (budget.hasMemory?.(2 * bytes) === false) return NO_MEMORY_FOR_VALUE;
+    sources.push(source);
+  }
+  return sources;
 }
 
 /** More than a member's record counts for, apart from the member itself. */

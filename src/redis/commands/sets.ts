@@ -27,7 +27,7 @@ import {
 import type { Combination } from './collections.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { directAddition } from './direct-collections.ts';
-import { combinedBytesMin, isSmallEdit, repliedLimit, storedLimit } from './result-limits.ts';
+import { combinedBytesMin, isSmallEdit, openSources, repliedLimit, storedLimit } from './result-limits.ts';
 import { KeptBytes } from './selection.ts';
 import type { Reply } from '../../base/reply.ts';
 import { asBuffer } from '../../base/bytes.ts';
@@ -190,6 +190,10 @@ function parseSmove(command: CommandArguments, keys: readonly Key[]): Action {
   });
 }
 
+function setsAt(view: KeyspaceView, keys: readonly Key[]): readonly SetValue[] | Reply {
+  return openSources(view, keys, (key) => collectionAt(view, key, SetValue));
+}
+
 function* membersOfAll(sets: readonly SetValue[]): Generator<Buffer, void, undefined> {
   for (const set of sets) yield* set.from();
 }
@@ -213,7 +217,8 @@ function* combine(kind: Combination, sets: readonly SetValue[]): Generator<Buffe
 function parseCombination(kind: Combination): CommandDefinition['parse'] {
   return (_command, keys) =>
     read((view) => {
-      const sets = keys.map((key) => collectionAt(view, key, SetValue));
+      const sets = setsAt(view, keys);
+      if ('type' in sets) return sets;
       if (!repliedLimit(view, 1)(combinedBytesMin(kind, sets))) return REPLY_TOO_LONG;
       if (!view.budget.spendElements(elementsOf(kind, sets))) return ELEMENTS_EXCEEDED;
       const kept = new KeptBytes();
@@ -232,7 +237,8 @@ function parseStoredCombination(kind: Combination): CommandDefinition['parse'] {
     const name = argumentAt(command, 0).toString('latin1').toLowerCase();
     return growingWrite((writer) => {
       if (sources.some((key) => (writer.find(key)?.type ?? 'set') !== 'set')) return WRONG_TYPE;
-      const sets = sources.map((key) => collectionAt(writer, key, SetValue));
+      const sets = setsAt(writer, sources);
+      if ('type' in sets) return sets;
       const targetAt = sources.findIndex(({ bytes }) => bytes.equals(target.bytes));
       if (isSmallEdit(writer, kind, sets, targetAt))
         return combineInPlace(writer, kind, target, sets.toSpliced(targetAt, 1), name);
@@ -280,8 +286,8 @@ function parseSintercard(command: CommandArguments, keys: readonly Key[]): Actio
     limit = given;
   }
   return read((view) => {
-    const sets = keys.map((key) => collectionAt(view, key, SetValue));
-    return intersectionSize(view, sets, limit);
+    const sets = setsAt(view, keys);
+    return 'type' in sets ? sets : intersectionSize(view, sets, limit);
   });
 }
 

@@ -16,7 +16,7 @@ import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
 import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
 import { withNewOptions } from './new-options.ts';
-import { combinedBytesMin, isSmallEdit, repliedLimit, storedLimit } from './result-limits.ts';
+import { combinedBytesMin, isSmallEdit, openSources, repliedLimit, storedLimit } from './result-limits.ts';
 import type { ResultLimit } from './result-limits.ts';
 import { portions } from '../../store/collection.ts';
 
@@ -81,9 +81,7 @@ interface Source {
   score(member: Buffer): number | undefined;
 }
 
-/** Null if the key has another type. */
-function sourceAt(view: KeyspaceView, key: Key): Source | null {
-  const value = view.find(key)?.value ?? new SortedSetValue(view.pages);
+function sourceOf(value: SortedSetValue | SetValue): Source {
   if (value instanceof SortedSetValue)
     return {
       size: value.size,
@@ -92,7 +90,6 @@ function sourceAt(view: KeyspaceView, key: Key): Source | null {
       members: () => value.from(),
       score: (member) => value.score(member),
     };
-  if (!(value instanceof SetValue)) return null;
   return {
     size: value.size,
     length: value.length,
@@ -106,15 +103,13 @@ function* scored(set: SetValue): Generator<Scored, void, undefined> {
   for (const member of set.from()) yield { member, score: 1 };
 }
 
-/** Null if a key has another type. */
-function sourcesAt(view: KeyspaceView, keys: readonly Key[]): readonly Source[] | null {
-  const sources: Source[] = [];
-  for (const key of keys) {
-    const source = sourceAt(view, key);
-    if (!source) return null;
-    sources.push(source);
-  }
-  return sources;
+/** Or the error to reply. */
+function sourcesAt(view: KeyspaceView, keys: readonly Key[]): readonly Source[] | Reply {
+  const values = openSources(view, keys, (key) => {
+    const value = view.find(key)?.value ?? new SortedSetValue(view.pages);
+    return value instanceof SortedSetValue || value instanceof SetValue ? value : WRONG_TYPE;
+  });
+  return 'type' in values ? values : values.map(sourceOf);
 }
 
 /** As in Redis, infinities that cancel each other out become 0, and so does an infinite score with the weight 0. */
@@ -265,7 +260,7 @@ function parseCombination(kind: Combination): ReturnType<typeof withNewOptions> 
     if ('type' in options) return invalid(options);
     return read((view) => {
       const sources = sourcesAt(view, keys);
-      if (!sources) return WRONG_TYPE;
+      if ('type' in sources) return sources;
       if (!view.budget.spendElements(elementsOf(kind, sources))) return ELEMENTS_EXCEEDED;
       const result = combine(view, kind, sources, options, repliedLimit(view, TREES));
       return result ? scoredReply(view, result.from(), options.withScores) : REPLY_TOO_LONG;
@@ -281,7 +276,7 @@ function parseStoredCombination(kind: Combination): ReturnType<typeof withNewOpt
     const event = argumentAt(command, 0).toString('latin1').toLowerCase();
     return growingWrite((writer) => {
       const sources = sourcesAt(writer, keys.slice(1));
-      if (!sources) return WRONG_TYPE;
+      if ('type' in sources) return sources;
       const [target, sets] = [keyAt(keys, 0), sources.map(({ value }) => value)];
       const at = keys.slice(1).findIndex(({ bytes }) => bytes.equals(target.bytes));
       if (
@@ -313,7 +308,7 @@ function parseZintercard(command: CommandArguments, keys: readonly Key[]): Actio
   }
   return read((view) => {
     const sources = sourcesAt(view, keys);
-    if (!sources) return WRONG_TYPE;
+    if ('type' in sources) return sources;
     return intersectionSize(view, sources.map(withoutScores), limit);
   });
 }
