@@ -19,6 +19,8 @@ import { unlessDamaged } from '../pages/page-file.ts';
 import { tableKeyOf } from './table.ts';
 import { readEach, readPatiently } from '../pages/attempts.ts';
 import { assert } from '../base/assert.ts';
+import { Sample } from './outdated.ts';
+import type { SampleSizes } from './outdated.ts';
 import { ranksOfUnchanged, removeUnchanged } from './leaving.ts';
 
 /** A range is far too large at this multiple of its limit. */
@@ -35,8 +37,10 @@ export interface CoolingLimits {
   readonly mergedBytesMax: number;
   /** The same for a range that is far too large. It must split in time, because a merge has it all in memory. */
   readonly splitBytesMax?: number;
-  /** A range with a higher share of outdated records becomes one layer. */
+  /** A range with a higher share of outdated records, before or after compression, becomes one layer. */
   readonly deadShareMax: number;
+  /** So does a typical range of a table whose outdated records need a sample (outdated.ts). */
+  readonly takesSamples?: boolean;
   /** Which records leave the top. With `none`, they only do so in a range that is merged anyway. */
   readonly cools: 'none' | 'unused' | 'all';
 }
@@ -71,12 +75,13 @@ export class Cooling {
   /** How many of the newest layers it replaces. */
   #mergedCount: number;
   #built: readonly NewLayer[] | null = null;
+  #sample: SampleSizes | null = null;
 
   /** Plans the step. It changes nothing, so it can run as an attempt. @throws PageDamagedError */
   constructor(table: Table, start: number, limits: CoolingLimits) {
     [this.#table, this.#generation, this.#limits, this.#start] = [table, table.generation, limits, start];
     const range = table.directory.rangeAt(start);
-    const isWasteful = (range.layers[0]?.deadBytes ?? 0) > limits.deadShareMax * rawBytesOf(range.layers);
+    const isWasteful = this.#isWasteful(range);
     const end = Math.min(range.last + 1, table.warm.end);
     this.end = limits.cools === 'none' && !isWasteful ? end : this.#collect(end);
     this.isPartial = range.layers.length > 0 && this.end <= range.last;
@@ -87,6 +92,16 @@ export class Cooling {
   /** The approximate size of its output, before compression. */
   get rawBytes(): number {
     return this.#recordBytes + rawBytesOf(this.#range.layers.slice(0, this.#mergedCount));
+  }
+
+  #isWasteful({ layers }: Range): boolean {
+    const { outdated, totals } = this.#table.directory;
+    const { deadShareMax, takesSamples = false } = this.#limits;
+    const deadBytes = layers[0]?.deadBytes ?? 0;
+    if (deadBytes === 0) return false;
+    const rawShare = deadBytes / rawBytesOf(layers);
+    if (takesSamples && outdated.needsSample && 2 * rawShare >= totals.deadBytes / totals.rawBytes) return true;
+    return Math.max(rawShare, outdated.storedBytesOf(deadBytes) / storedBytesOf(layers)) > deadShareMax;
   }
 
   /** Returns the first order that it hasn't visited. */
@@ -154,7 +169,7 @@ export class Cooling {
     let [rawBytes, readBytes, count] = [this.#recordBytes, 0, 0];
     const fill = rawBytes > 0 ? (rawBytes + rawBytesOf(layers)) / rangeBytesMax : 0;
     const isTooLarge = fill > 1 - spread(layers.at(-1)) / 4;
-    const storedBytes = layers.reduce((sum, { data }) => sum + data.length, 0);
+    const storedBytes = storedBytesOf(layers);
     const takesAll = (isWasteful || isTooLarge) && storedBytes <= (fill > OVERSIZE_FACTOR ? splitBytesMax : mergedBytesMax);
     for (const layer of layers) {
       readBytes += layer.data.length;
@@ -187,6 +202,8 @@ export class Cooling {
       [new ListSource(records), ...merged.map((layer) => new LayerSource(pages, layer))],
       this.#range.last,
     );
+    const sample = isWhole && (this.#range.layers[0]?.deadBytes ?? 0) > 0 ? new Sample() : null;
+    merge.onHidden = sample?.add ?? null;
     const parts = isWhole ? Math.max(1, Math.round((2 * this.rawBytes) / this.#limits.rangeBytesMax)) : 1;
     const built = await buildLayers(merge, this.#range, {
       dropsMarks: isWhole,
@@ -194,6 +211,7 @@ export class Cooling {
       deflate,
     });
     for (const { data } of merged) freeMemory(data);
+    if (sample) this.#sample = await sample.measure(deflate);
     await this.#read(() => {
       if (!this.#rangeNow() || this.#leaving.length === 0) return;
       for (const cursor = new Cursor(top, top.rankOf(this.#start)); cursor.next() && cursor.order < this.end;)
@@ -262,6 +280,7 @@ export class Cooling {
       table.onLayersChanged();
       table.directory.replace(range, this.#mergedCount, built, Math.max(0, (range.layers[0]?.deadBytes ?? 0) - freedBytes));
     }
+    if (this.#sample) table.directory.outdated.onSample(this.#sample);
     for (const { data } of built) freeMemory(data);
     // New records soon fill this room again, so it is no reason for the tidier to run.
     const { releasedBytes } = table.pages.looseness;
@@ -271,6 +290,10 @@ export class Cooling {
     for (const order of this.#keptOrders) table.warmth.forget(order);
     return true;
   }
+}
+
+function storedBytesOf(layers: readonly Layer[]): number {
+  return layers.reduce((sum, { data }) => sum + data.length, 0);
 }
 
 function rawBytesOf(layers: readonly Layer[]): number {

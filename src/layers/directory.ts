@@ -13,6 +13,7 @@ import { BLOB_PAGE_BYTES, blobPageBytes, EMPTY_BLOB, writeBlob } from '../pages/
 import { NO_KEY } from '../pages/branch.ts';
 import type { TreeRoot } from '../pages/tree.ts';
 import { Cursor } from '../pages/cursor.ts';
+import { Outdated } from './outdated.ts';
 import type { NewLayer } from './builder.ts';
 import { Tree } from '../pages/tree.ts';
 import type { Blob } from '../pages/blob.ts';
@@ -90,10 +91,12 @@ function keyFor(depth: number): Buffer {
 export class Directory {
   readonly tree: Tree;
   readonly totals: LayerTotals;
+  readonly outdated: Outdated;
 
   constructor(pages: Pages, root: TreeRoot, totals: LayerTotals) {
     this.tree = new Tree(pages, { isShadowed: false, weigh: null }, root);
     this.totals = { ...totals };
+    this.outdated = new Outdated(this.totals);
   }
 
   get isEmpty(): boolean {
@@ -135,6 +138,7 @@ export class Directory {
     const added = Math.max(deadBytes, -readInteger(bytes, at));
     writeInteger(bytes, at, readInteger(bytes, at) + added);
     this.totals.deadBytes += added;
+    this.outdated.onAdded(added);
   }
 
   /**

@@ -43,13 +43,15 @@ export class Hand {
     this.#parts = parts;
   }
 
-  /** Of all tables. `warmBytes` only covers what has been counted. */
-  get totals(): LayerTotals & { warmBytes: number; isCounted: boolean } {
-    const totals = { ...NO_TOTALS, warmBytes: 0, isCounted: true };
+  /** Of all tables. `warmBytes` only covers what has been counted, and `outdatedBytes` is what `deadBytes` take on disk. */
+  get totals(): LayerTotals & { warmBytes: number; isCounted: boolean; outdatedBytes: number; needsSample: boolean } {
+    const totals = { ...NO_TOTALS, warmBytes: 0, isCounted: true, outdatedBytes: 0, needsSample: false };
     for (const { directory, warm } of this.#parts.tables()) {
       for (const name of TOTAL_NAMES) totals[name] += directory.totals[name];
       totals.warmBytes += warm.bytes;
       totals.isCounted &&= isComplete(warm);
+      totals.outdatedBytes += directory.outdated.storedBytes;
+      totals.needsSample ||= directory.outdated.needsSample;
     }
     return totals;
   }

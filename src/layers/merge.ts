@@ -118,6 +118,8 @@ export class Merge {
   readonly #pages: Pages;
   readonly #sources: readonly Source[];
   readonly #last: number;
+  /** Gets the records that newer ones hide. */
+  onHidden: ((place: Place) => void) | null = null;
   #current: Source | null = null;
 
   /** @param sources newest first */
@@ -133,7 +135,9 @@ export class Merge {
       if (source.order > this.#last) continue;
       const comparison: number = best ? source.order - best.order || this.#keyOf(source).compare(this.#keyOf(best)) : -1;
       if (comparison < 0) best = source;
-      else if (comparison === 0) source.advance();
+      if (comparison !== 0) continue;
+      this.onHidden?.(source.place());
+      source.advance();
     }
     this.#current = best;
     return best?.place() ?? null;

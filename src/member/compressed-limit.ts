@@ -24,10 +24,7 @@ export function storedBytesOf(
   pageBytes = pages.counts.own * PAGE_BYTES,
 ): number {
   let bytes = pageBytes;
-  for (const { directory } of tables) {
-    const { totals } = directory;
-    bytes -= totals.pageBytes * Math.min(1, totals.deadBytes / Math.max(1, totals.rawBytes));
-  }
+  for (const { directory } of tables) bytes -= directory.outdated.storedBytes;
   return Math.max(0, Math.ceil(bytes));
 }
 

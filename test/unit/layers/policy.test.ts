@@ -16,7 +16,14 @@ import { LoadCooler } from '../../../src/store/load-cooler.ts';
 
 const MIB = 2 ** 20;
 const ROOM = { cacheBytes: 256 * MIB, volumeBytes: 20_000 * MIB, pageBytes: 2000 * MIB, freeBytes: 1000 * MIB };
-const TOTALS = { ...NO_TOTALS, rawBytes: 5000 * MIB, warmBytes: 200 * MIB, isCounted: true };
+const TOTALS = {
+  ...NO_TOTALS,
+  rawBytes: 5000 * MIB,
+  warmBytes: 200 * MIB,
+  isCounted: true,
+  outdatedBytes: 0,
+  needsSample: false,
+};
 
 test('data that fits the cache gets no layers, unless it crowds the volume', () => {
   const [totals, room] = [
