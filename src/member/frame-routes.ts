@@ -14,6 +14,8 @@ import type { SnapshotReceiver } from './snapshots/receiver.ts';
 import type { SnapshotSender } from './snapshots/sender.ts';
 import type { StandbyScripts } from './standby-scripts.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
+import type { BlockedPart } from './writes/blocked-part.ts';
+import type { WaiterProbes } from './writes/waiter-probes.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
 import { NO_SNAPSHOT } from './integrity/page-repair.ts';
@@ -26,6 +28,8 @@ import type { Damage } from './integrity/damage.ts';
 export interface FrameTargets {
   readonly replica: Replica;
   readonly commands: CommandHandler;
+  readonly blocked: BlockedPart;
+  readonly probes: WaiterProbes;
   readonly reads: ReadHandler;
   readonly replicas: WaitHandler;
   readonly membership: MembershipWatch;
@@ -73,6 +77,13 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'read-index-answer':
       targets.reads.onIndexAnswer(from.id, frame);
+      if (frame.index === null) targets.probes.onAnswer(from.id, frame.request, true);
+      return;
+    case 'waiter-probe':
+      targets.blocked.onProbe(from, frame);
+      return;
+    case 'waiter-answer':
+      targets.probes.onAnswer(from.id, frame.request, frame.isAlive);
       return;
     case 'replicas-request':
       targets.replicas.onRequest(from, frame);

@@ -35,6 +35,8 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
 
 /** Interval of the periodic work of a member. */
 export const TICK_MS = 50;
+/** Members that support this feature level answer probes, and number their messages. Neither changes what is stored. */
+export const DELIVERY_LEVEL = 6;
 /** How long a message waits for the other members to confirm that their clients got it. */
 export const CHANNEL_TIMEOUT_MS = 1000;
 /**

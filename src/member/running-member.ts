@@ -13,7 +13,6 @@ import { FullHandover } from './membership/full-handover.ts';
 import { ChannelPart } from './channels/channel-part.ts';
 import { SubscriberCounts } from './channels/subscriber-counts.ts';
 import { BlockedPart } from './writes/blocked-part.ts';
-import { FailedWaiters } from './writes/failed-waiters.ts';
 import { CommandHandler } from './writes/command-handler.ts';
 import { CommitTimes } from './writes/commit-times.ts';
 import { FEATURE_LEVEL_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
@@ -184,7 +183,6 @@ export class RunningMember implements PeerHandler {
   readonly #subscribers: SubscriberCounts;
   readonly #changes: ChangeSource;
   readonly #scripts: StandbyScripts;
-  readonly #failedWaiters: FailedWaiters;
   readonly #sender: SnapshotSender;
   readonly #receiver: SnapshotReceiver;
   readonly #taker: SnapshotTaker;
@@ -298,8 +296,8 @@ export class RunningMember implements PeerHandler {
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
     this.#lastIndexAtStart = this.replica.status.lastIndex;
     this.commitTimes = new CommitTimes(clock);
-    this.#failedWaiters = new FailedWaiters(this.replica, this.commands);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
+    this.leader.probes.confirmOwn = (waiters, done) => this.blocked.confirm(waiters, done);
     this.reads = new ReadHandler(this.leader, leaderParts, this.commands);
     this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock, parts.memory);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
@@ -311,16 +309,8 @@ export class RunningMember implements PeerHandler {
     this.#changes = new ChangeSource(replica, this.reads, parts.subscriptions.keyChanges);
     this.#scripts = new StandbyScripts(replica);
     this.replica.register(this.#scripts, this.shards, this.#changes);
-    // In this order, so that the blocked commands of failed members and departed clients are removed before writes are proposed.
-    this.replica.register(
-      this.#failedWaiters,
-      this.blocked,
-      this.channels,
-      this.commands,
-      commands.forwarder,
-      this.leader,
-      this.commitTimes,
-    );
+    // In this order, so that the blocked commands of departed clients are removed before writes are proposed.
+    this.replica.register(this.blocked, this.channels, this.commands, commands.forwarder, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     const differences: StateHashEvents = {
@@ -414,6 +404,8 @@ export class RunningMember implements PeerHandler {
     const { reads, replicas, membership, channels, watchdog } = this;
     const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
     const others = {
+      blocked: this.blocked,
+      probes: this.leader.probes,
       memory: this.memory,
       volumes: this.#peerVolumes,
       damage,
@@ -560,14 +552,13 @@ export class RunningMember implements PeerHandler {
 
   onFrame(from: PeerAddress, frame: PeerFrame, sentAtMs: number): void {
     if (this.#stopped) return;
-    this.#failedWaiters.onReachable(from.id);
     this.replica.onFrame(from, frame, sentAtMs);
   }
 
   onUnreachable(id: MemberId): void {
     this.replica.onUnreachable(id);
     this.commands.forwarder.onUnreachable(id);
-    this.#failedWaiters.onUnreachable(id);
+    this.leader.probes.onUnreachable(id);
     this.channels.onUnreachable(id);
     this.#scripts.onUnreachable(id);
     this.reads.onUnreachable(id);
@@ -576,7 +567,7 @@ export class RunningMember implements PeerHandler {
 
   onInboundClosed(id: MemberId): void {
     this.commands.forwarder.onUnreachable(id);
-    this.#failedWaiters.onUnreachable(id);
+    this.leader.probes.onUnreachable(id);
   }
 
   onSignOfLife(id: MemberId): void {
@@ -683,7 +674,6 @@ export class RunningMember implements PeerHandler {
     this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
     this.commands.expire(nowMs);
     this.blocked.expire();
-    this.#failedWaiters.expire();
     this.channels.expire(nowMs);
     this.#scripts.expire();
     this.#subscribers.onTick();

@@ -333,6 +333,11 @@ export class StateMachine {
     return this.drafts.committed.announcements;
   }
 
+  /** The same for the leader's open entry. */
+  get latestAnnouncements(): readonly Announcement[] {
+    return this.#keyspace.announcements;
+  }
+
   /** What the last committed entry changed; null if it ran while the keys weren't listed. */
   get changedKeys(): ChangedKeys | null {
     return this.drafts.committed.changedKeys;

@@ -26,6 +26,7 @@ import { keysBytes, operationBytes, partsBytes } from '../writes/operations.ts';
 import type {
   Arrival,
   Capabilities,
+  ClientLink,
   Executed,
   OrderedRun,
   ShardService,
@@ -123,10 +124,10 @@ export class ClientCalls implements ShardService {
   /** Ends the wait of the blocked command, if there is one. */
   #stopWaiting: StopWaiting | null = null;
 
-  constructor(target: RequestTarget, holding: HeldCallsTimer) {
+  constructor(target: RequestTarget, holding: HeldCallsTimer, via?: ClientLink) {
     this.#target = target;
     this.#holding = holding;
-    this.#ticket = { connection: target.memory.replies.nextConnection(), grantedBytes: 0 };
+    this.#ticket = { connection: target.memory.replies.nextConnection(), grantedBytes: 0, via };
   }
 
   executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
@@ -241,7 +242,7 @@ export class ClientCalls implements ShardService {
         this.#target.clock.schedule(0, release);
         return;
       }
-      this.#send(first, term, { connection: this.#ticket.connection, grantedBytes }, release);
+      this.#send(first, term, { ...this.#ticket, grantedBytes }, release);
       for (const call of later) this.#send(call, term);
     });
   }

@@ -54,6 +54,14 @@ export interface Ticket {
   readonly connection: number;
   /** The room that this member keeps for the replies of the request. The leader counts it down. */
   grantedBytes: number;
+  /** Stays on this member. Undefined unless the client is connected to another shard. */
+  readonly via?: ClientLink | undefined;
+}
+
+/** The connection to the member of another shard that a client uses. */
+export interface ClientLink {
+  /** Finds out whether that member is alive now (rule S35). It may call back at once. */
+  probe(done: (isAlive: boolean) => void): void;
 }
 
 /** Facts about the node for INFO, HELLO and TIME. */

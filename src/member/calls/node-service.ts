@@ -13,7 +13,16 @@ import type { WriteGaps } from './write-gaps.ts';
 import { ClientCalls, HeldCallsTimer } from './client-calls.ts';
 import type { ClientRequest, RequestTarget } from './client-calls.ts';
 import { describeHalt } from './outcome-reply.ts';
-import type { Arrival, Capabilities, Executed, NodeFacts, OutcomeCallback, ShardService, Ticket } from './command-service.ts';
+import type {
+  Arrival,
+  Capabilities,
+  ClientLink,
+  Executed,
+  NodeFacts,
+  OutcomeCallback,
+  ShardService,
+  Ticket,
+} from './command-service.ts';
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
@@ -44,8 +53,8 @@ export class NodeService implements RequestTarget, LocalNode {
     this.#holding = new HeldCallsTimer(this.clock);
   }
 
-  connectLocally(): ShardService {
-    return new ClientCalls(this, this.#holding);
+  connectLocally(via?: ClientLink): ShardService {
+    return new ClientCalls(this, this.#holding, via);
   }
 
   shards(): ShardPart | null {

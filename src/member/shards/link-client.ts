@@ -124,9 +124,16 @@ export class LinkClient implements ShardLinkEvents {
     const message = decodeMessage(keepReceived(bytes), this.#catalog);
     if (message.type === 'answer') this.#finish(message.id, message.outcome);
     else if (message.type === 'part') this.#finish(message.id, message.outcome, message.span);
-    else if (message.type === 'notice') this.#changed((this.notice = message.notice));
+    else if (message.type === 'notice') this.#onNotice(message.notice);
+    else if (message.type === 'probe') this.#send(message);
     else if (message.type === 'changes') this.#changes.publish(message.names, false);
     else if (message.type !== 'ping') throw new MalformedBytesError(`unexpected ${message.type} from another shard`);
+  }
+
+  #onNotice(notice: Notice): void {
+    if (!this.notice && notice.sendsProbes) this.#send({ type: 'probe', number: 0 });
+    this.notice = notice;
+    this.#changed(notice);
   }
 
   onProgress(): void {

@@ -4,6 +4,9 @@ import type { SlotMap } from '../../base/slots.ts';
 import { keepReceived } from '../../net/peer/length-prefix.ts';
 import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
 import { outcomeBytes } from '../writes/forwarding.ts';
+import { OpenProbes } from '../writes/open-probes.ts';
+import type { ProbeCallback } from '../writes/open-probes.ts';
+import type { ClientLink } from '../calls/command-service.ts';
 import { Gate } from './gate.ts';
 import { PING_MS, SILENCE_MS } from './limits.ts';
 import { decodeMessage, isBlocking, messageParts, runOf } from './requests.ts';
@@ -21,11 +24,13 @@ interface ServedStream {
   readonly gate: Gate;
   open: number;
   isBlocked: boolean;
+  /** This member has ended the wait, so the other one has to repeat the command. */
+  isReleased: boolean;
   /** Since it last had no open request. */
   replyBytes: number;
 }
 
-export class LinkServer implements ShardLinkEvents, ChangeListener {
+export class LinkServer implements ShardLinkEvents, ChangeListener, ClientLink {
   readonly #link: ShardLink;
   readonly #node: LocalNode;
   readonly #shards: ShardPart;
@@ -37,6 +42,9 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
   #sentMap: SlotMap | null = null;
   /** Changes of keys were dropped because the link was full. */
   #hasDroppedChanges = false;
+  readonly #probes = new OpenProbes();
+  /** The number of the last probe; null unless the other member answers them. */
+  #probed: number | null = null;
   isClosed = false;
 
   constructor(link: ShardLink, node: LocalNode, shards: ShardPart) {
@@ -55,7 +63,10 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     this.#sentNotice = { leader, isStopping };
     if (hasClaims) this.#sentMap = map;
     const claims = hasClaims ? map.claims : [];
-    this.#send({ type: 'notice', notice: { shard: number, leader, isStopping, claims, sendsChanges: true, takesRuns: true } });
+    this.#send({
+      type: 'notice',
+      notice: { shard: number, leader, isStopping, claims, sendsChanges: true, takesRuns: true, sendsProbes: true },
+    });
   }
 
   changed(names: KeyNames): void {
@@ -64,16 +75,34 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     this.#hasDroppedChanges = isFull;
   }
 
-  /** The blocked commands of a member that has failed must not consume elements. */
+  probe(done: ProbeCallback): void {
+    if (this.#probed === null || this.isClosed) {
+      done(!this.isClosed);
+      return;
+    }
+    this.#probed += 1;
+    this.#send({ type: 'probe', number: this.#probed });
+    this.#probes.add(this.#probed, (isAlive) => {
+      if (!isAlive) this.releaseWaiting();
+      done(isAlive);
+    });
+  }
+
+  /** Called on every tick. */
   expire(nowMs: number): void {
+    this.#probes.tick();
     if (nowMs - this.#receivedAtMs >= SILENCE_MS) this.#link.destroy();
     else if (this.#hasDroppedChanges) this.changed(null);
   }
 
-  /** This member is stopping, so blocked commands continue on another one. */
+  /** The other member repeats its blocked commands: elsewhere if this one is stopping, and later if it is silent itself. */
   releaseWaiting(): void {
     this.notify();
-    for (const { gate, isBlocked } of this.#streams.values()) if (isBlocked) gate.stopWaiting('timeout');
+    for (const stream of this.#streams.values()) {
+      if (!stream.isBlocked || stream.isReleased) continue;
+      stream.isReleased = true;
+      stream.gate.stopWaiting('timeout');
+    }
   }
 
   onMessage(bytes: Buffer): void {
@@ -82,6 +111,10 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     switch (message.type) {
       case 'ping':
         this.#send(message);
+        break;
+      case 'probe':
+        this.#probed ??= 0;
+        this.#probes.answer(message.number, true);
         break;
       case 'request':
         this.#onRequest(message);
@@ -115,6 +148,7 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     this.#shards.changes.forget(this);
     for (const { gate } of this.#streams.values()) gate.close();
     this.#streams.clear();
+    this.#probes.failAll();
   }
 
   #onRequest({ id, stream: number, round, request }: Message & { readonly type: 'request' }): void {
@@ -128,12 +162,12 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     // members that are full of requests for each other would wait for ever.
     const isCrowded = this.#node.admission.isFullLocally && this.#running > 0 && request.type !== 'shard';
     const answer: ShardCallback = (given, part) => {
-      const isReleased = this.#shards.isStopping && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
+      const isReleased = stream.isReleased && mayBlock && given.type === 'replied' && given.reply.type === 'null-array';
       const outcome: ShardOutcome = isReleased ? { type: 'deferred', repeated: gate.repeatedOf(request) } : this.#signed(given);
       if (outcome.type === 'deferred' || request.type === 'describe' || request.type === 'covering') this.notify(true);
       stream.open -= part?.count ?? count;
       stream.replyBytes = stream.open === 0 ? 0 : stream.replyBytes + (outcome.type === 'replied' ? outcomeBytes(outcome) : 0);
-      if (mayBlock) stream.isBlocked = false;
+      if (mayBlock) stream.isBlocked = stream.isReleased = false;
       this.#running -= part?.count ?? running;
       this.#send(part ? { type: 'part', id, outcome, span: spanOf(part) } : { type: 'answer', id, outcome });
     };
@@ -154,9 +188,10 @@ export class LinkServer implements ShardLinkEvents, ChangeListener {
     const known = this.#streams.get(number);
     if (known) return known;
     const stream = {
-      gate: new Gate(this.#node, this.#node.connectLocally()),
+      gate: new Gate(this.#node, this.#node.connectLocally(this)),
       open: 0,
       isBlocked: false,
+      isReleased: false,
       replyBytes: 0,
     };
     this.#streams.set(number, stream);

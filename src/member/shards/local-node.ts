@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ShardService } from '../calls/command-service.ts';
+import type { ClientLink, ShardService } from '../calls/command-service.ts';
 import type { Admission } from '../writes/admission.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { Catalog } from '../../store/catalog.ts';
@@ -16,7 +16,7 @@ export interface LocalNode {
   /** Null while the member has no open data. */
   shards(): ShardPart | null;
   /** A connection to this member's own shard. */
-  connectLocally(): ShardService;
+  connectLocally(via?: ClientLink): ShardService;
   mayDiscardWrites(): boolean;
   unavailableReason(): string;
 }

@@ -96,10 +96,14 @@ export interface Notice {
   readonly sendsChanges?: boolean;
   /** It knows runs, unlike release 0.4.0. */
   readonly takesRuns?: boolean;
+  /** It knows the message `probe`, unlike release 0.6.0. */
+  readonly sendsProbes?: boolean;
 }
 
 export type Message =
   | { readonly type: 'ping' }
+  /** The member that has connected sends it back (rule S35). It sends number 0 unasked, to say that it will. */
+  | { readonly type: 'probe'; readonly number: number }
   | {
       readonly type: 'request';
       readonly id: number;
@@ -118,7 +122,18 @@ export type Message =
   | { readonly type: 'changes'; readonly names: KeyNames };
 
 /** The order defines their codes. */
-const MESSAGES = ['ping', 'request', 'stop-waiting', 'close', 'answer', 'notice', 'watch-changes', 'changes', 'part'] as const;
+const MESSAGES = [
+  'ping',
+  'request',
+  'stop-waiting',
+  'close',
+  'answer',
+  'notice',
+  'watch-changes',
+  'changes',
+  'part',
+  'probe',
+] as const;
 const REQUESTS = [
   'command',
   'transaction',
@@ -147,6 +162,9 @@ export function messageParts(message: Message): BytePart[] {
       break;
     case 'stop-waiting':
       writer.uint53(message.stream).boolean(message.reply === 'error');
+      break;
+    case 'probe':
+      writer.uint53(message.number);
       break;
     case 'close':
       writer.uint53(message.stream);
@@ -196,6 +214,8 @@ export function decodeMessage(bytes: Buffer, catalog: Catalog): Message {
       };
     case 'stop-waiting':
       return { type, stream: reader.uint53(), reply: reader.boolean() ? 'error' : 'timeout' };
+    case 'probe':
+      return { type, number: reader.uint53() };
     case 'close':
       return { type, stream: reader.uint53() };
     case 'answer': {

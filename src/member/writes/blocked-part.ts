@@ -1,7 +1,7 @@
 /**
  * Blocked commands of this member's clients, such as BLPOP on an empty list. The log decides who gets which element, and every
  * member learns the result by applying the log, so the reply comes from this member's own state. That's why a change of the
- * leader doesn't affect a blocked client. If this member fails, the leader removes its commands (failed-waiters.ts).
+ * leader doesn't affect a blocked client. If this member fails, the leader removes its commands (waiter-probes.ts).
  */
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
 import type { WaiterId } from '../../store/announcement.ts';
@@ -14,13 +14,17 @@ import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { isBlockedReply } from '../calls/outcome-reply.ts';
 import type { Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
+import type { WaiterProbe } from '../../net/peer/frame.ts';
+import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { CommandHandler } from './command-handler.ts';
+import type { ProbeCallback } from './open-probes.ts';
 
 interface Blocked {
   readonly command: Command;
   readonly done: OutcomeCallback;
+  readonly via: Ticket['via'];
   /** The term in which it was last submitted. */
   term: number;
   /** The command is in the log, and waits there. */
@@ -64,10 +68,32 @@ export class BlockedPart implements ReplicaComponent {
     const { timeoutMs } = waitOf(command);
     const deadlineMs = timeoutMs === 0 ? Number.POSITIVE_INFINITY : this.#replica.timeMs() + timeoutMs;
     const progress = { term: 0, submissions: 0, isWaiting: false, hasWaited: false, isCovered: false, ending: null };
-    const blocked = { command, done, deadlineMs, ...progress };
+    const blocked = { command, done, via: ticket?.via, deadlineMs, ...progress };
     this.#open.set(request, blocked);
     this.#submit(request, blocked, ticket);
     return (reply) => this.#stop(request, reply);
+  }
+
+  onProbe(from: PeerAddress, { request, appliedIndexMin, waiters }: WaiterProbe): void {
+    const answer: ProbeCallback = (isAlive) =>
+      void this.#replica.network.send(from, 'control', { type: 'waiter-answer', request, isAlive });
+    if (this.#replica.appliedIndex < appliedIndexMin) answer(false);
+    else this.confirm(waiters, answer);
+  }
+
+  /** Finds out whether the clients of all these commands still wait, also those of other shards (rule S35). It may call back at once. */
+  confirm(waiters: WaiterProbe['waiters'], done: ProbeCallback): void {
+    const open = waiters.flatMap(({ process, request }) => (process === this.#process && this.#open.get(request)) || []);
+    const links = new Set(open.flatMap(({ via }) => via ?? []));
+    let areAlive = open.length === waiters.length;
+    let missing = links.size;
+    if (missing === 0) done(areAlive);
+    for (const link of links)
+      link.probe((isAlive) => {
+        areAlive &&= isAlive;
+        missing -= 1;
+        if (missing === 0) done(areAlive);
+      });
   }
 
   /** Called on every tick. */

@@ -133,10 +133,10 @@ export class CommandHandler implements ReplicaComponent {
     return this.#arrived.length + this.#writes.length > 0 || !this.#cold.isEmpty;
   }
 
-  /** Removes a member's blocked commands before any waiting write runs. Only for the leader, during a turn. */
-  forgetWaiters(member: string, done: OutcomeCallback): void {
+  /** Removes a member's blocked commands before any waiting write runs (rule S35). */
+  #forgetWaiters(member: string): void {
     const writes = [...this.#cold.take(), ...this.#writes];
-    this.#writes = [{ operation: { type: 'forget-waiters', member, currentProcess: 0 }, done }];
+    this.#writes = [{ operation: { type: 'forget-waiters', member, currentProcess: 0 }, done: () => undefined }];
     for (const write of writes) {
       if (write.operation.type !== 'blocking' || write.operation.waiter.member !== member) this.#writes.push(write);
       else write.done({ type: 'refused', code: 'LOADING', message: 'the leader lost its connection to this member' });
@@ -174,6 +174,7 @@ export class CommandHandler implements ReplicaComponent {
     }
     if (status.term !== this.#term) this.#refuseUnsent('the leader changed');
     this.#term = status.term;
+    for (const member of this.#leader.probes.takeDue()) if (status.role === 'leader') this.#forgetWaiters(member);
     if (status.role === 'leader') this.#runWaiting();
     else if (status.leader && this.#writes.length === 0) this.#forward(status.leader, status);
     else this.#refuseUnsent(status.leader ? 'this member no longer leads' : 'this member currently has no leader');

@@ -29,6 +29,8 @@ import { ReplyGrants } from './reply-grants.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { HANDING_OVER, LOST, Orphans, Round, UNDONE } from './rounds.ts';
 import type { Failure } from './rounds.ts';
+import { hasElement, WaiterProbes } from './waiter-probes.ts';
+import type { Consent } from './waiter-probes.ts';
 import { WriteThrottler } from './write-pace.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
@@ -82,11 +84,18 @@ const NO_DISK_SPACE: Outcome = {
   message: 'the disk has no room to change this much at once, but smaller commands may fit',
 };
 
+const MEMBER_FAILED: Outcome = {
+  type: 'refused',
+  code: 'LOADING',
+  message: 'the leader cannot reach this member, or this member is too far behind',
+};
+
 /** Clients never get this. */
 const READ_ELSEWHERE = errorReply('ERR another member has to answer');
 
 export class Leader implements ReplicaComponent {
   readonly admission: Admission;
+  readonly probes: WaiterProbes;
   /** Called when the state has gone back, or may be read again after a script. */
   onStateChanged: () => void = () => undefined;
   /** Called in their order for operations of `execute` that the log didn't take. They have to run again before all later ones. */
@@ -140,6 +149,7 @@ export class Leader implements ReplicaComponent {
     this.#replica = parts.replica;
     this.#clock = parts.ports.clock;
     this.admission = parts.admission;
+    this.probes = new WaiterProbes(parts.replica, parts.numbers);
     this.#throttle = new WriteThrottler(parts.admission);
     this.#grants = new ReplyGrants(parts.memory);
   }
@@ -183,7 +193,7 @@ export class Leader implements ReplicaComponent {
       return { count: operation.type === 'run' ? operation.run.count : 1, replyBytes: 0 };
     }
     const count = operation.type === 'run' ? operation.run.count : 1;
-    const outcome = waiting.outcome ?? (this.#awaitsHandover(waiting) ? HANDING_OVER : null);
+    const outcome = waiting.outcome ?? this.#refusalOf(waiting);
     if (outcome) {
       this.#holdReply(waiting, outcome === HANDING_OVER ? this.#sendOn(waiting) : outcome);
       return { count, replyBytes: 0 };
@@ -199,6 +209,12 @@ export class Leader implements ReplicaComponent {
       this.#postpone(waiting, error);
       return { count, replyBytes: 0 };
     }
+  }
+
+  #refusalOf(waiting: WaitingOperation): Outcome | null {
+    const { operation } = waiting;
+    if (operation.type === 'blocking' && this.probes.hasFailed(operation.waiter.member)) return MEMBER_FAILED;
+    return this.#awaitsHandover(waiting) ? HANDING_OVER : null;
   }
 
   /** Undoes the open entry, in which this operation has run out of disk space or met damage. All of them run again, in their order (rule S14). */
@@ -252,6 +268,7 @@ export class Leader implements ReplicaComponent {
     const reply = this.#patiently(waiting, operation, () =>
       type === 'command' ? this.#run(operation, isArriving, hasRoom, origin) : this.#write(operation, origin, hasRoom),
     );
+    if (reply && operation.type === 'blocking' && hasElement(reply)) this.round.takers.push(operation.waiter);
     if (reply) this.#holdReply(waiting, this.#outcomeOf(waiting, reply));
     else if (isArriving || this.#cold) return 0;
     else if (operation.type === 'command') this.#runSlowly(operation, waiting);
@@ -573,12 +590,15 @@ export class Leader implements ReplicaComponent {
     if (!drafts.isOpen) return;
     this.#cursor?.endPart();
     const { round } = this;
+    for (const each of this.#replica.state.latestAnnouncements)
+      if (each.type === 'served' && hasElement(each.reply)) round.takers.push(each.waiter);
     round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
     const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);
     this.#throttle.proposed(bytes);
     this.#roomBytes = this.#parts.volume.mayRun() ? this.#roomBytes - bytes : 0;
     this.#closed.push(round);
     this.#current = null;
+    if (round.takers.length > 0) round.consent = this.probes.ask(round.takers);
   }
 
   /** Call this in each turn before operations run, and before entries are applied. */
@@ -591,8 +611,10 @@ export class Leader implements ReplicaComponent {
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
     this.#continueIfDrained();
     const { limits, memory, volume } = this.#parts;
-    const isWaiting =
-      this.#unfit !== null || this.#onDrained.length > 0 || this.#closed.some(({ entry, index }) => entry && index === 0);
+    // Operations continue behind an entry that waits for its probes, so that those of several entries overlap.
+    const unproposed = this.#closed.find(({ entry, index }) => entry && index === 0);
+    const isHeld = unproposed !== undefined && !awaitsConsent(unproposed);
+    const isWaiting = this.#unfit !== null || this.#onDrained.length > 0 || isHeld;
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
     this.#roomBytes =
       isWaiting || !isLeader || !volume.mayRun() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
@@ -662,6 +684,7 @@ export class Leader implements ReplicaComponent {
     for (const round of this.#closed) {
       position += 1;
       if (!round.entry && round.request === 0) this.#confirm(round);
+      if (round.consent && !this.#hasConsent(round, round.consent, position)) return;
       while (round.entry && round.index === 0) {
         const payload = present(round.entry.payloads[round.proposed], 'an entry has an index once all its payloads are proposed');
         if (bytes >= PROPOSED_BYTES_PER_TURN) this.#replica.wake();
@@ -695,6 +718,28 @@ export class Leader implements ReplicaComponent {
     this.#replica.step({ type: 'read', request: round.request, mayBeStale: this.#replica.protocol.isAsynchronous === true });
   }
 
+  /** False if it has to wait, or was undone (rule S35). */
+  #hasConsent(round: Round, consent: Consent, position: number): boolean {
+    if (awaitsConsent(round)) return false;
+    round.consent = null;
+    // Operations may have waited in this turn.
+    if (this.#roomBytes <= 0) this.#replica.wake();
+    if (consent.declined.length === 0) return true;
+    this.probes.onDeclined(consent);
+    this.#runAgainFrom(position);
+    return false;
+  }
+
+  /** Undoes the closed rounds from a position on, and the current one. None of them may be in the log. */
+  #runAgainFrom(position: number): void {
+    this.#roomBytes = 0;
+    const rounds = this.#takeRounds(position);
+    this.#undo(rounds.filter(({ entry }) => entry).length);
+    if (!this.#replica.isBroken) this.#replica.state.recheckWaiters();
+    this.onStateChanged();
+    for (const each of rounds) each.end(UNDONE);
+  }
+
   /** False if it has to wait, or was undone. */
   #proposePayload(round: Round, payload: Buffer, position: number): boolean {
     const expectedIndex = round.entry?.index ?? null;
@@ -707,12 +752,8 @@ export class Leader implements ReplicaComponent {
       this.#proposedAtMs = this.#clock.monotonicMs();
       return true;
     }
-    this.#roomBytes = 0;
-    if (answer?.type === 'refused' && answer.reason === 'busy') return false;
-    const rounds = this.#takeRounds(position);
-    this.#undo(rounds.filter(({ entry }) => entry).length);
-    this.onStateChanged();
-    for (const each of rounds) each.end(UNDONE);
+    if (answer?.type === 'refused' && answer.reason === 'busy') this.#roomBytes = 0;
+    else this.#runAgainFrom(position);
     return false;
   }
 
@@ -759,6 +800,7 @@ export class Leader implements ReplicaComponent {
     this.#throttle.tick(bytesPerSecondMax, nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
     this.#grants.tick(nowMs);
+    this.probes.onTick();
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }
 
@@ -773,6 +815,10 @@ export class Leader implements ReplicaComponent {
     if (this.#term !== null) this.#resign();
     this.#orphans.endAll({ type: 'unknown', message });
   }
+}
+
+function awaitsConsent({ consent }: Round): boolean {
+  return consent !== null && consent.missing > 0 && consent.declined.length === 0;
 }
 
 function isUndoable(error: unknown): error is NoSpaceForEntry | PageDamagedError {

@@ -6,10 +6,12 @@
  * members may still have the older entry, and either of them can be committed (Raft paper, figure 8).
  */
 import type { Entry } from '../../consensus/core.ts';
+import type { WaiterId } from '../../store/announcement.ts';
 import type { SealedEntry } from '../../store/drafts.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import { ORPHAN_WAIT_MS } from '../limits.ts';
+import type { Consent } from './waiter-probes.ts';
 
 /** Null if the replies are valid. Otherwise what the clients get instead. */
 export type Failure = Exclude<Outcome, { readonly type: 'replied' }> | null;
@@ -39,6 +41,10 @@ export class Round {
   readonly waiters: ((failure: Failure) => void)[] = [];
   /** Null while it is open, and if there are only reads. */
   entry: SealedEntry | null = null;
+  /** The blocking commands that have found an element at once. */
+  readonly takers: WaiterId[] = [];
+  /** What the entry waits for before it is proposed; null if it hands out no elements (rule S35). */
+  consent: Consent | null = null;
   /** How many of the entry's payloads are in the log. */
   proposed = 0;
   /** The index of the last one; 0 until they all are. */

@@ -174,6 +174,15 @@ export interface StandbyScriptFrame {
   readonly bytes: Uint8Array;
 }
 
+/** The leader asks whether these blocked commands can get elements: see src/member/writes/waiter-probes.ts. Since release 0.7.0. */
+export interface WaiterProbe {
+  readonly type: 'waiter-probe';
+  readonly request: number;
+  /** A member that hasn't applied this entry is too far behind. */
+  readonly appliedIndexMin: number;
+  readonly waiters: readonly { readonly process: number; readonly request: number }[];
+}
+
 export type PeerFrame =
   /**
    * A message of the replication protocol that the cluster has used since the entry `since` (rule S23). Empty `bytes` ask for a
@@ -204,6 +213,8 @@ export type PeerFrame =
   | VolumeFrame
   | HealthFrame
   | DigestFrame
+  | WaiterProbe
+  | { readonly type: 'waiter-answer'; readonly request: number; readonly isAlive: boolean }
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   | StandbyScriptFrame
@@ -281,6 +292,8 @@ const typeCodes = {
   volume: 25,
   health: 26,
   digest: 27,
+  'waiter-probe': 30,
+  'waiter-answer': 31,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -381,6 +394,13 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'volume':
       writer.float64(frame.spareBytes).boolean(frame.isFull).boolean(frame.isBinding);
+      return;
+    case 'waiter-probe':
+      writer.uint53(frame.request).uint53(frame.appliedIndexMin);
+      for (const { process, request } of frame.waiters) writer.uint53(process).uint53(request);
+      return;
+    case 'waiter-answer':
+      writer.uint53(frame.request).boolean(frame.isAlive);
       return;
     case 'busy':
       writer.uint32(frame.forMs);
@@ -490,6 +510,10 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return readDigest(reader);
     case typeCodes.volume:
       return { type: 'volume', spareBytes: readAmount(reader), isFull: reader.boolean(), isBinding: reader.boolean() };
+    case typeCodes['waiter-probe']:
+      return readWaiterProbe(reader);
+    case typeCodes['waiter-answer']:
+      return { type: 'waiter-answer', request: reader.uint53(), isAlive: reader.boolean() };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['snapshot-request']:
@@ -524,6 +548,13 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
     default:
       throw new MalformedBytesError(`peer frame type ${code} is unknown`);
   }
+}
+
+function readWaiterProbe(reader: ByteReader): WaiterProbe {
+  const [request, appliedIndexMin] = [reader.uint53(), reader.uint53()];
+  const waiters: WaiterProbe['waiters'][number][] = [];
+  while (reader.remaining > 0) waiters.push({ process: reader.uint53(), request: reader.uint53() });
+  return { type: 'waiter-probe', request, appliedIndexMin, waiters };
 }
 
 function readHealth(reader: ByteReader): HealthFrame {
