@@ -9,6 +9,7 @@ import type { Key } from '../store/key.ts';
 import type { Reply } from '../base/reply.ts';
 import type { Access } from '../users/commands.ts';
 import type { ScriptCaller } from './restricted-scripts.ts';
+import type { KeysReadBy } from './tracking/script-reads.ts';
 import type { DirectCommand } from '../store/direct.ts';
 
 /** The positions of the first and last key, and the distance between keys; see CommandInformation. */
@@ -55,8 +56,19 @@ export const FAST_WRITE = ['write', 'fast'];
 export const GROW = ['write', 'denyoom'];
 export const FAST_GROW = ['write', 'denyoom', 'fast'];
 
-/** See `CommandDefinition.parse`. @param caller restricts what a script may call */
-export type Parse = (words: CommandArguments, keys: readonly Key[], database: number, caller?: ScriptCaller) => Action;
+/**
+ * See `CommandDefinition.parse`.
+ *
+ * @param caller restricts what a script may call
+ * @param keysReadBy makes a script report the keys that it reads
+ */
+export type Parse = (
+  words: CommandArguments,
+  keys: readonly Key[],
+  database: number,
+  caller?: ScriptCaller,
+  keysReadBy?: KeysReadBy,
+) => Action;
 
 /** The groups of COMMAND DOCS, with their titles on the compatibility page and the ACL categories of their commands. */
 export const GROUPS = {

@@ -55,6 +55,7 @@ import { resultError, sizeError } from '../store/format-2/sizes.ts';
 import { VALUE_BYTES_MAX } from '../store/limits.ts';
 import type { Permissions } from '../users/permissions.ts';
 import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
+import { reportingDefinitions, reportingOpcodeOf } from './tracking/script-reads.ts';
 import { absoluteDeadlineOf } from './commands/deadline.ts';
 import { errorReply } from '../base/reply.ts';
 import { wordCode } from '../base/words.ts';
@@ -127,7 +128,8 @@ const definitions = rows.map((row): CommandDefinition & CommandDescription & { r
 
 /** Indexed by opcode; unused opcodes are undefined. */
 const byOpcode: (CommandDefinition | undefined)[] = [];
-for (const definition of [...definitions, ...restrictedDefinitions(definitions, definitionOf)])
+const logged = [...definitions, ...restrictedDefinitions(definitions, definitionOf)];
+for (const definition of [...logged, ...reportingDefinitions(logged, (words) => definitionOf(words, Infinity))])
   byOpcode[definition.opcode] = definition;
 
 /** By lower-case name. */
@@ -205,6 +207,12 @@ export function restrictScript(command: Command, featureLevel: number, permissio
   const words = restrictedArguments(command.arguments, featureLevel, permissions, isNewer);
   if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
   return new Command(definition, words, command.keys, command.database);
+}
+
+/** Returns a script that reports the keys that it reads (tracking/script-reads.ts); null for other commands. */
+export function reportingScript({ definition, arguments: words, keys, database }: Command): Command | null {
+  const variant = byOpcode[reportingOpcodeOf(definition) ?? 0];
+  return variant ? new Command(variant, words, keys, database) : null;
 }
 
 const WRONG_ARITY = errorReply('ERR Wrong number of args calling Redis command from script');

@@ -52,16 +52,16 @@ export function sentArguments({ definition, arguments: words }: Command): Comman
 export function restrictedDefinitions(
   definitions: readonly (CommandDefinition & { readonly parse: Parse })[],
   find: (words: CommandArguments, featureLevel: number) => CommandDefinition | undefined,
-): readonly CommandDefinition[] {
+): readonly (CommandDefinition & { readonly parse: Parse })[] {
   return definitions.flatMap((definition) => {
     const opcode = RESTRICTED_OPCODES.get(definition.name);
     if (opcode === undefined) return [];
-    const parse: CommandDefinition['parse'] = (words, keys, database) => {
+    const parse: Parse = (words, keys, database, _caller, keysReadBy) => {
       const featureLevel = Number(textOf(argumentAt(words, words.length - 2)));
       const permissions = permissionsOf(argumentAt(words, words.length - 1).toString());
       if (permissions === null) return invalid(SYNTAX_ERROR);
       const caller: ScriptCaller = { permissions, find: (called) => find(called, featureLevel) };
-      return definition.parse(words.slice(0, -ADDED_ARGUMENTS), keys, database, caller);
+      return definition.parse(words.slice(0, -ADDED_ARGUMENTS), keys, database, caller, keysReadBy);
     };
     return [{ ...definition, opcode, arity: definition.arity - ADDED_ARGUMENTS, parse }];
   });

@@ -253,8 +253,6 @@ export class Command {
   readonly keys: readonly Key[];
   /** The number of the database that it runs in. */
   readonly database: number;
-  /** For a script: gets each command that it calls, if it runs on this member and outside of a transaction. */
-  onCall: ((called: Command) => void) | null = null;
   #action: Action | null = null;
 
   constructor(definition: CommandDefinition, parts: CommandArguments, keys: readonly Key[], database = 0) {

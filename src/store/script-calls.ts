@@ -36,15 +36,13 @@ export class ScriptCalls {
     const refusal = scriptRefusal(prepared, (this.#slot ??= slotOfOperation(this.#operation)));
     if (refusal && this.#keyspace.shard?.isSharded) return refusal;
     if (refusal) this.crossSlot += 1;
-    if (this.#operation.type === 'command') this.#operation.onCall?.(prepared);
     return prepared;
   }
 
   /** Like `prepare`, for the direct path; null if the command has to take the general one. Call `ranDirectly` if it runs. */
   prepareDirect(words: Words, script: ScriptAccess): DirectCall | null {
     const { catalog, featureLevel, shard } = this.#keyspace;
-    const isWatched = this.#operation.type === 'command' && this.#operation.onCall !== null;
-    const definition = featureLevel === 1 || isWatched ? null : catalog.directDefinitionOf(words);
+    const definition = featureLevel === 1 ? null : catalog.directDefinitionOf(words);
     if (!definition || (definition.direct.isWrite && script.isReadOnly)) return null;
     const call = this.#direct?.words === words ? this.#direct : (this.#direct = new DirectCall(words));
     if (!call.prepare(definition.direct, script.database) || !script.allowsKey(definition.name, words)) return null;

@@ -35,7 +35,7 @@ const WRITES = errorReply('ERR Can not execute a script with write flag using *_
 
 /** FCALL and FCALL_RO. */
 function parseFcall(isReadOnly: boolean): Parse {
-  return (command, _keys, database, caller): Action => {
+  return (command, _keys, database, caller, keysReadBy): Action => {
     const given = parseScriptArguments(command);
     if ('type' in given) return invalid(given === NOT_AN_INTEGER ? WRONG_KEY_COUNT : given);
     const name = textOf(argumentAt(command, 1)).toLowerCase();
@@ -45,7 +45,7 @@ function parseFcall(isReadOnly: boolean): Parse {
       if (!library || !found) return NO_FUNCTION;
       const readsOnly = found.flags.includes('no-writes');
       if (isReadOnly && !readsOnly) return WRITES;
-      return runScript(view, database, readsOnly, caller, {
+      return runScript(view, database, readsOnly, caller, keysReadBy, {
         run: (host, options) => scriptEngine().runFunction(library, found.name, given.keys, given.values, host, options),
         start: (host, options) => scriptEngine().startFunction(library, found.name, given.keys, given.values, host, options),
       });

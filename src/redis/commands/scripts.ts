@@ -17,6 +17,8 @@ import { scriptEngine, sha1 } from '../../store/scripts.ts';
 import type { Scripts } from '../../store/scripts.ts';
 import { sortDenied } from '../../users/permissions.ts';
 import type { ScriptCaller } from '../restricted-scripts.ts';
+import { ScriptReads } from '../tracking/script-reads.ts';
+import type { KeysReadBy } from '../tracking/script-reads.ts';
 import type { Program } from '../../store/budget.ts';
 import { subcommandOf } from './subcommands.ts';
 import { infoForScript } from './script-info.ts';
@@ -80,8 +82,10 @@ class Host implements ScriptHost, ScriptAccess {
   database: number;
   readonly #view: KeyspaceView;
   readonly #caller: ScriptCaller | undefined;
+  readonly #reads: ScriptReads | undefined;
 
-  constructor(view: KeyspaceView, database: number, isReadOnly: boolean, caller: ScriptCaller | undefined) {
+  constructor(view: KeyspaceView, database: number, isReadOnly: boolean, caller: ScriptCaller | undefined, reads?: ScriptReads) {
+    this.#reads = reads;
     this.#view = view;
     this.#caller = caller;
     this.database = database;
@@ -98,7 +102,7 @@ class Host implements ScriptHost, ScriptAccess {
   }
 
   callDirect(words: Words, out: ReplySink): boolean {
-    return this.#view.directFromScript(words, out, this);
+    return !this.#reads && this.#view.directFromScript(words, out, this);
   }
 
   call(words: readonly Buffer[]): Reply {
@@ -129,6 +133,7 @@ class Host implements ScriptHost, ScriptAccess {
         // While the script runs, no other member is known to have its writes.
         return words.length === 3 ? integerReply(0) : WRONG_COUNT;
       default:
+        this.#reads?.onCall(words);
         return this.#view.callFromScript(words, this.database, this.isReadOnly);
     }
   }
@@ -144,21 +149,24 @@ export function runScript(
   database: number,
   isReadOnly: boolean,
   caller: ScriptCaller | undefined,
+  keysReadBy: KeysReadBy | undefined,
   program: Program,
 ): Reply {
-  return view.budget.runScript(program, new Host(view, database, isReadOnly, caller), () => view.draw(2 ** 32));
+  const reads = keysReadBy && new ScriptReads(keysReadBy);
+  const host = new Host(view, database, isReadOnly, caller, reads);
+  return view.budget.runScript(reads?.reporting(program) ?? program, host, () => view.draw(2 ** 32));
 }
 
 /** EVAL, EVALSHA and their read-only variants. */
 function parseEval(isSha: boolean, isReadOnly: boolean): Parse {
-  return (command, _keys, database, caller): Action => {
+  return (command, _keys, database, caller, keysReadBy): Action => {
     const given = parseScriptArguments(command);
     if ('type' in given) return invalid(given);
     const text = argumentAt(command, 1);
     const run = (view: KeyspaceView, source: Buffer, sha: string): Reply => {
       const script = readScript(source);
       const readsOnly = isReadOnly || (script.ok && (script.value.flags?.includes('no-writes') ?? false));
-      return runScript(view, database, readsOnly, caller, {
+      return runScript(view, database, readsOnly, caller, keysReadBy, {
         run: (host, options) => scriptEngine().run({ source, sha }, given.keys, given.values, host, options),
         start: (host, options) => scriptEngine().start({ source, sha }, given.keys, given.values, host, options),
       });

@@ -45,8 +45,12 @@ export interface OrderedCalls {
   inOrder(phase: Phase, bytes: number, copiedBytes: number, begin: () => void): void;
   /** Returns the callback to pass to the service; `reply` converts the outcome to a reply. */
   begin(phase: Phase, bytes: number, copiedBytes: number, reply: (outcome: Outcome) => Reply): OutcomeCallback;
-  /** For a transaction that has just begun: tracks its keys for client-side caching. Returns the callback to use instead of `done`. */
-  track(commands: QueuedCommands, mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback;
+  /** For a transaction that has just begun: tracks its keys for client-side caching. Returns what to use instead. */
+  track(
+    commands: QueuedCommands,
+    mayChangeTracking: boolean,
+    done: OutcomeCallback,
+  ): { readonly commands: QueuedCommands; readonly done: OutcomeCallback };
   /** Parses no further command until the returned function is called. */
   pause(): () => void;
   /** Closes the connection once the open commands are answered. */
@@ -277,6 +281,7 @@ export class SessionTransactions {
       done(outcome);
       proceed?.();
     };
-    this.#service.write(operation, this.#calls.track(operation.commands, transaction.mayChangeTracking, finish));
+    const tracked = this.#calls.track(operation.commands, transaction.mayChangeTracking, finish);
+    this.#service.write({ ...operation, commands: tracked.commands }, tracked.done);
   }
 }

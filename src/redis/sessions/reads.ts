@@ -121,5 +121,5 @@ export class SessionReads {
 }
 
 function kept(read: Command | Run): () => Command | Run {
-  return read instanceof Run ? () => read : keepCommand(read, read.onCall === null);
+  return read instanceof Run ? () => read : keepCommand(read, true);
 }

@@ -15,6 +15,7 @@ import type { SessionReads } from './reads.ts';
 import type { OrderedCalls } from './multi.ts';
 import type { SessionWaits } from './waits.ts';
 import { copiedBytesMax, readKeyCount } from './copied-bytes.ts';
+import type { QueuedCommands } from '../../store/queued-commands.ts';
 import type { Run } from '../../store/run.ts';
 import type { InputRuns } from './input-runs.ts';
 import type { SessionOutput } from './output.ts';
@@ -69,9 +70,7 @@ export class SessionSubmissions {
     const isWrite = prepared.action.type === 'write';
     const begin = (): OutcomeCallback => this.begin('executed', bytes, 0, outcomeReply, isWrite);
     if (mayRun && this.#executeNow(isWrite ? prepared : { type: 'read-after-write', command: prepared }, begin)) return;
-    // Behind writes, a script would go to the leader, and this member wouldn't see which keys it reads.
-    const isAlone = isBlocking || (isTracked && prepared.definition.isScript && prepared.action.type === 'read');
-    const phase = isAlone ? 'alone' : phaseOf(prepared);
+    const phase = isBlocking ? 'alone' : phaseOf(prepared);
     // Most commands start at once, which needs no closures.
     if (!mustWait && this.#window.admits(phase, bytes)) this.#submit(phase, bytes, copiedBytes, prepared);
     else this.#submitLater(phase, bytes, copiedBytes, keepCommand(prepared, mustWait));
@@ -126,23 +125,26 @@ export class SessionSubmissions {
       this.#waits.block(command, done);
       return;
     }
-    const remember = tracker?.track([command], this.#output.replies.newest);
+    const tracked = tracker?.track([command], false, this.#output.replies.newest, tracker.writing([command], false, done));
+    const sent = tracked?.commands[0] ?? command;
     if (!isWrite && !this.#window.hasWrites) {
-      this.#reads.read(command, done, copiedBytes, remember);
+      this.#reads.read(sent, tracked?.done ?? done, copiedBytes, tracked?.remember);
       return;
     }
-    remember?.();
-    if (isWrite) service.write(command, tracker?.writing([command], false, done) ?? done);
-    else service.write({ type: 'read-after-write', command }, done);
+    tracked?.remember();
+    service.write(isWrite ? sent : { type: 'read-after-write', command: sent }, tracked?.done ?? done);
   }
 
-  trackTransaction(queued: Iterable<Command>, mayChangeTracking: boolean, done: OutcomeCallback): OutcomeCallback {
+  trackTransaction(queued: QueuedCommands, mayChangeTracking: boolean, done: OutcomeCallback): ReturnType<OrderedCalls['track']> {
     const client = this.#client;
-    if (!client.tracker && !mayChangeTracking) return done;
+    if (!client.tracker && !mayChangeTracking) return { commands: queued, done };
     const commands = [...queued];
-    if (mayChangeTracking) this.#output.replies.newest.afterwards = () => client.tracker?.invalidateReads(commands);
-    else client.tracker?.track(commands, this.#output.replies.newest)();
-    return client.tracker?.writing(commands, true, done) ?? done;
+    const slot = this.#output.replies.newest;
+    const written = client.tracker?.writing(commands, true, done) ?? done;
+    if (mayChangeTracking) slot.afterwards = () => client.tracker?.invalidateReads(commands);
+    const tracked = mayChangeTracking ? null : client.tracker?.track(commands, true, slot, written);
+    tracked?.remember();
+    return tracked ?? { commands: queued, done: written };
   }
 
   /** Reserves a place for the reply; the returned callback fills it and continues with waiting commands. */

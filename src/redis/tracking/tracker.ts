@@ -2,18 +2,19 @@
  * Client-side caching for one connection. A key is remembered before its read runs, so no later change is missed. Its invalidation waits
  * for the replies of earlier reads, so it never arrives before a value that it invalidates.
  */
-import { bulkReply, integerReply } from '../../base/reply.ts';
+import { arrayReply, bulkReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { OutcomeCallback } from '../../member/calls/command-service.ts';
 import type { KeyNames } from '../../store/changed-keys.ts';
 import type { Command } from '../../store/command.ts';
-import { commandTable } from '../command-table.ts';
+import { commandTable, reportingScript } from '../command-table.ts';
 import type { LocalContext } from '../server-commands/local-command.ts';
 import type { ClientState } from '../sessions/client-state.ts';
 import type { ReplySlot } from '../sessions/reply-queue.ts';
 import { OwnWrites } from './own-writes.ts';
 import { PendingNames } from './pending-names.ts';
 import { sendInvalidation } from './redirects.ts';
+import { reportingOpcodeOf, SCRIPT_READS_LEVEL, splitReport } from './script-reads.ts';
 import type { TrackingTable } from './tracking-table.ts';
 
 export interface TrackingOptions {
@@ -23,6 +24,14 @@ export interface TrackingOptions {
   readonly noLoop: boolean;
   /** The ID of the client that gets the invalidations; null for this one. */
   readonly redirect: number | null;
+}
+
+/** What replaces the commands of a tracking client, and their callback. */
+export interface Tracked {
+  readonly commands: readonly Command[];
+  readonly done: OutcomeCallback;
+  /** Call this before they run: the later, the fewer changes that they already see are reported. */
+  readonly remember: () => void;
 }
 
 const GET = Buffer.from('get');
@@ -35,6 +44,10 @@ function namesOf({ keys }: Command): readonly string[] {
 function readNamesOf(command: Command): readonly string[] {
   const { isScript, flags } = command.definition;
   return isScript || flags.includes('readonly') ? namesOf(command) : [];
+}
+
+function runsScript(command: Command | undefined): boolean {
+  return command !== undefined && reportingOpcodeOf(command.definition) !== null;
 }
 
 export class Tracker {
@@ -93,35 +106,52 @@ export class Tracker {
   }
 
   /**
-   * Call when commands start that may read keys. Returns a function to call before they run: the later, the fewer changes that they
-   * already see are reported.
+   * Call when commands start that may read keys.
    *
    * @param slot the place of their reply
    */
-  track(commands: readonly Command[], slot: ReplySlot): () => void {
+  track(commands: readonly Command[], isTransaction: boolean, slot: ReplySlot, done: OutcomeCallback): Tracked {
     const isTracked = this.#tracksCurrent;
     const names = isTracked ? commands.flatMap(readNamesOf) : [];
-    const scripts = isTracked ? commands.filter(({ definition }) => definition.isScript) : [];
-    // A slow script that only reads continues on a clone. So a key that it doesn't declare may have changed before it reads that key.
-    const changed = scripts.some(({ action }) => action.type === 'read') ? new PendingNames() : null;
-    if (names.length > 0 || scripts.length > 0) this.#holdUntil(slot, changed);
-    if (this.options.mode === 'bcast') return () => undefined;
-    for (const script of scripts) {
-      script.onCall = (called) => {
-        const read = readNamesOf(called);
-        this.#remember(read);
-        if (changed?.isEmpty === false) this.invalidate(read.filter((name) => changed.has(name)));
-      };
-    }
-    return () => {
-      this.#remember(names);
+    const hasScripts = isTracked && commands.some(runsScript);
+    const needsReports = hasScripts && this.options.mode !== 'bcast';
+    const level = this.#context.environment.service.capabilities()?.featureLevel ?? 1;
+    // A key that a script doesn't declare may have changed again by the time it is reported.
+    const changed = needsReports && level >= SCRIPT_READS_LEVEL ? new PendingNames() : null;
+    if (names.length > 0 || hasScripts) this.#holdUntil(slot, changed);
+    const remember = (): void => {
+      if (this.options.mode !== 'bcast') this.#remember(names);
       if (changed) this.#table.collectChanges(this, changed);
+      else if (needsReports) this.invalidateAll();
     };
+    if (!changed) return { commands, remember, done };
+    const unwrap = (report: Reply, at: number): Reply => (runsScript(commands[at]) ? this.#takeReport(report, changed) : report);
+    const unwrapAll = (reply: Reply): Reply => (reply.type === 'array' ? arrayReply(reply.items.map(unwrap)) : reply);
+    return {
+      commands: commands.map((command) => reportingScript(command) ?? command),
+      remember,
+      done: (outcome) => {
+        if (outcome.type !== 'replied') done(outcome);
+        else done({ type: 'replied', reply: isTransaction ? unwrapAll(outcome.reply) : unwrap(outcome.reply, 0) });
+      },
+    };
+  }
+
+  /** Returns the script's own reply. */
+  #takeReport(report: Reply, changed: PendingNames): Reply {
+    const { reply, names } = splitReport(report);
+    if (names === null) this.invalidateAll();
+    else {
+      this.#remember(names);
+      this.invalidate(names.filter((name) => changed.has(name)));
+    }
+    return reply;
   }
 
   /** For reads that can't be tracked. Call it after their reply, so that the client doesn't keep that. */
   invalidateReads(commands: readonly Command[]): void {
-    this.invalidate(commands.flatMap(readNamesOf));
+    if (commands.some(runsScript)) this.invalidateAll();
+    else this.invalidate(commands.flatMap(readNamesOf));
   }
 
   /**

@@ -93,7 +93,7 @@ export class TrackingTable implements ChangeListener {
     return this.#trackers.get(tracker)?.has(name) === true;
   }
 
-  /** Adds the keys that change in this member's shard to `names`, until `stopCollecting` or the tracker's end. */
+  /** Adds the keys that change to `names`, until `stopCollecting` or the tracker's end. */
   collectChanges(tracker: Tracker, names: PendingNames): void {
     if (this.#trackers.has(tracker)) this.#collected.set(names, tracker);
   }
@@ -103,8 +103,8 @@ export class TrackingTable implements ChangeListener {
   }
 
   changed(names: KeyNames, isOwnShard: boolean): void {
-    if (isOwnShard) for (const collected of this.#collected.keys()) collected.add(names);
     const concerns = (tracker: Tracker): boolean => isOwnShard || tracker.usesAllShards;
+    for (const [collected, tracker] of this.#collected) if (concerns(tracker)) collected.add(names);
     if (names === null) {
       for (const tracker of [...this.#trackers.keys()].filter(concerns)) {
         this.#forgetKeysOf(tracker);

@@ -1,5 +1,5 @@
 /** Sessions on real members, where the answer depends on the state of the cluster. */
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { errorReply } from '../../../../src/base/reply.ts';
 import { NodeService } from '../../../../src/member/calls/node-service.ts';
@@ -73,6 +73,38 @@ test.each(['leader', 'follower'])('a slow script on a %s invalidates a key that 
   expect(await reply).toBe(`*2\r\n$1\r\n1\r\n$1\r\n7\r\n${invalidation('price')}`);
   await group.run(leader, 'SET', 'stock', '6');
   expect(await ask()).toBe(invalidation('stock'));
+});
+
+const READ = `"return redis.call('GET', ARGV[1])"`;
+const READ_AND_WRITE = `"redis.call('INCR', KEYS[1]) return redis.call('GET', ARGV[1])"`;
+const LIBRARY = `"#!lua name=shop\\nredis.register_function('get', function(_, names) return redis.call('GET', names[1]) end)"`;
+
+describe.each(['leader', 'follower'])('on a %s, a key that a script reads without declaring it is tracked', (role) => {
+  test.each([
+    { lines: [`EVAL_RO ${READ} 0 price`], reply: '$1\r\n1\r\n' },
+    { lines: [`EVAL ${READ_AND_WRITE} 1 views price`], reply: '$1\r\n1\r\n' },
+    { lines: [`FUNCTION LOAD ${LIBRARY}`, 'FCALL get 0 price'], reply: '$1\r\n1\r\n' },
+    { lines: ['MULTI', 'LRANGE none 0 1', `EVAL_RO ${READ} 0 price`, 'EXEC'], reply: '*2\r\n*0\r\n$1\r\n1\r\n' },
+  ])('after $lines', async ({ lines, reply }) => {
+    const group = await NodeGroup.create(3);
+    const leader = present(group.leader(), 'a leader');
+    const ask = connect(group, role === 'leader' ? leader : present(group.followers()[0], 'a follower'));
+    const outputs: string[] = [];
+    for (const line of ['HELLO 3', 'SET price 1', 'GET price', 'CLIENT TRACKING ON', ...lines]) outputs.push(await ask(line));
+    expect(outputs.at(-1)?.replace(invalidation('views'), '')).toBe(reply);
+    await group.run(leader, 'MSET', 'unread', '1', 'price', '2');
+    expect(await ask()).toBe(invalidation('price'));
+  });
+});
+
+test.each([
+  { why: 'reads too many keys to name them', level: 6, script: "for i = 1, 9000 do redis.call('GET', i) end return 1" },
+  { why: 'may run on a member of release 0.6.0', level: 5, script: 'return 1' },
+])('all keys are invalidated after a script that $why', async ({ level, script }) => {
+  const group = await NodeGroup.create(3, {}, undefined, undefined, level);
+  const ask = connect(group, present(group.followers()[0], 'a follower'));
+  for (const line of ['HELLO 3', 'CLIENT TRACKING ON']) await ask(line);
+  expect(await ask(`EVAL "${script}" 0`)).toBe(`:1\r\n${ALL_INVALID}`);
 });
 
 test('S16: at feature level 1, keys are tracked, and newer server commands say to raise the level', async () => {
