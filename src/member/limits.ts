@@ -39,6 +39,8 @@ export const TICK_MS = 50;
 export const DELIVERY_LEVEL = 6;
 /** How long a message waits for the other members to confirm that their clients got it. */
 export const CHANNEL_TIMEOUT_MS = 1000;
+/** A message counts as lost if it hasn't arrived this long after a member has learned of it. More than HOLD_MS, and than an election takes. */
+export const MESSAGE_LATE_MS = 3000;
 /**
  * A client is disconnected if it holds memory for a long command or reply, and transfers less than this many bytes in this time. A
  * reply is sent in parts of this size.

@@ -11,6 +11,7 @@ import type { PeerIdentity, RefusalCode } from '../net/peer/handshake.ts';
 import { AdminHandler } from './membership/admin-handler.ts';
 import { FullHandover } from './membership/full-handover.ts';
 import { ChannelPart } from './channels/channel-part.ts';
+import { DeliveryWatch } from './channels/delivery-watch.ts';
 import { SubscriberCounts } from './channels/subscriber-counts.ts';
 import { BlockedPart } from './writes/blocked-part.ts';
 import { CommandHandler } from './writes/command-handler.ts';
@@ -181,6 +182,7 @@ export class RunningMember implements PeerHandler {
   readonly #pages: MemberPages;
   readonly #hashes: StateHashes;
   readonly #subscribers: SubscriberCounts;
+  readonly #delivery: DeliveryWatch;
   readonly #changes: ChangeSource;
   readonly #scripts: StandbyScripts;
   readonly #sender: SnapshotSender;
@@ -302,13 +304,15 @@ export class RunningMember implements PeerHandler {
     this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock, parts.memory);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
-    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, new Relay(parts.target), this.watchdog);
+    this.channels = new ChannelPart(this.replica, numbers, clock, parts.subscriptions, this.watchdog);
+    const relay = new Relay(parts.target);
+    this.#delivery = new DeliveryWatch({ ...parts, replica, numbers, clock, relay, shard: parts.config.shard });
     this.#subscribers = new SubscriberCounts(this.replica, numbers, parts.subscriptions, this.watchdog);
     const { commands, waitingReads } = this;
     this.shards = new ShardPart({ ...parts, replica, commands, waitingReads, random: parts.ports.random });
     this.#changes = new ChangeSource(replica, this.reads, parts.subscriptions.keyChanges);
     this.#scripts = new StandbyScripts(replica);
-    this.replica.register(this.#scripts, this.shards, this.#changes);
+    this.replica.register(this.#scripts, this.shards, this.#changes, this.#delivery);
     // In this order, so that the blocked commands of departed clients are removed before writes are proposed.
     this.replica.register(this.blocked, this.channels, this.commands, commands.forwarder, this.leader, this.commitTimes);
     this.replica.register(this.reads, this.waitingReads, this.replicas, this.admin, this.#subscribers);
@@ -609,6 +613,7 @@ export class RunningMember implements PeerHandler {
     this.commands.abandon('this member is stopping');
     this.blocked.abandon('this member is stopping');
     this.channels.abandon();
+    this.#delivery.abandon();
     this.#changes.abandon();
     this.#subscribers.abandon();
     this.reads.abandon('this member is stopping');
@@ -675,6 +680,7 @@ export class RunningMember implements PeerHandler {
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.channels.expire(nowMs);
+    this.#delivery.onTick(nowMs);
     this.#scripts.expire();
     this.#subscribers.onTick();
     this.reads.expire(nowMs);

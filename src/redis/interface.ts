@@ -8,6 +8,7 @@ import { ClientServer } from './sessions/client-server.ts';
 import { clientPasswords } from '../member/secrets.ts';
 import { NodeService } from '../member/calls/node-service.ts';
 import { Copies } from './replication/copies.ts';
+import { pauseQuestion } from './server-commands/pause-command.ts';
 import { RoutedCalls } from './shards/routed-calls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { User } from '../users/user.ts';
@@ -82,6 +83,7 @@ export class RedisInterface implements Interface {
     });
     this.registry = this.#server.registry;
     this.registry.hidesPasswordHashes = config.s3Port !== undefined;
+    node.subscriptions.firstQuestion = pauseQuestion(this.registry);
     node.subscriptions.answerClientsCall = (call) =>
       call.words[1]?.toString() === FAILOVER_CALL ? answerFailover(node) : answerOtherMember(this.registry, call);
     this.#sentinel =

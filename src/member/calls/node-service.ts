@@ -116,8 +116,8 @@ export class NodeService implements RequestTarget, LocalNode {
   }
 
   capabilities(): Capabilities | null {
-    const { serving } = this.#node;
-    return serving?.knowsFeatureLevel ? serving.replica.state : null;
+    const { serving, subscriptions } = this.#node;
+    return serving?.knowsFeatureLevel && subscriptions.firstQuestion === null ? serving.replica.state : null;
   }
 
   facts(): NodeFacts | null {

@@ -1,19 +1,36 @@
 /** Calls that a member sends to all members to publish a message, or to reach their subscriptions, clients or scripts, and their results. */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import type { Watchdog } from '../watchdog.ts';
+import { readPosition, writePosition } from './message-streams.ts';
+import type { Position } from './message-streams.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
+/** The request number of a frame whose calls get no answer. */
+export const UNANSWERED = 0;
+
+interface Message {
+  readonly channel: Buffer;
+  readonly message: Buffer;
+  /** The position of its sender's stream before it. Releases before 0.7.0 send none, and ignore it. */
+  readonly previous?: Position;
+}
+
+/** Returns the number of receivers. */
+export type MessageCall =
+  | (Message & { readonly type: 'publish'; readonly isSharded: boolean })
+  /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
+  | (Message & { readonly type: 'event' });
+
 export type ChannelCall =
-  /** Returns the number of receivers. */
-  | { readonly type: 'publish'; readonly isSharded: boolean; readonly channel: Buffer; readonly message: Buffer }
+  | MessageCall
   /** Returns the number of subscribers of each channel. */
   | { readonly type: 'count'; readonly isSharded: boolean; readonly channels: readonly Buffer[] }
   /** Returns the channels with subscribers. */
   | { readonly type: 'channels'; readonly isSharded: boolean; readonly pattern: Buffer | null }
   /** Returns the patterns with subscribers. */
   | { readonly type: 'patterns' }
-  /** A keyspace notification from another shard. As in Redis Cluster, cluster clients only get those of the shard that they are connected to. */
-  | { readonly type: 'event'; readonly channel: Buffer; readonly message: Buffer }
+  /** See delivery-watch.ts. It is sent as a `clients` call without an origin, which earlier releases pass on and ignore. */
+  | { readonly type: 'positions'; readonly bytes: Buffer }
   /** Returns the number of scripts that were stopped. It is sent as a `clients` call without words, which release 0.2.0 answers with 0. */
   | { readonly type: 'kill-scripts' }
   | ClientsCall;
@@ -40,6 +57,8 @@ export interface ChannelResult {
   readonly names: readonly Buffer[];
   /** Some member didn't answer in time, or couldn't be reached. */
   readonly isPartial?: boolean;
+  /** Only for a message of this member: no majority has it, so its loss could go unnoticed (rule S36). */
+  readonly isUnconfirmed?: boolean;
 }
 
 /** Stands for an answer that is missing. */
@@ -47,10 +66,16 @@ export const NO_RESULT: ChannelResult = { counts: [], names: [], isPartial: true
 
 const TYPES = ['publish', 'count', 'channels', 'patterns', 'event', 'clients'] as const;
 
+const NO_ORIGIN = Buffer.alloc(0);
+const POSITIONS_WORDS = [Buffer.from('client'), Buffer.from('positions')];
+/** The flags of an encoded result. */
+const PARTIAL = 1;
+const UNCONFIRMED = 2;
+
 export function encodeCalls(calls: readonly ChannelCall[]): Buffer {
   const writer = new ByteWriter(1024).uint32(calls.length);
   for (const call of calls) {
-    const type = call.type === 'kill-scripts' ? 'clients' : call.type;
+    const type = call.type === 'kill-scripts' || call.type === 'positions' ? 'clients' : call.type;
     writer.uint8(TYPES.indexOf(type)).boolean('isSharded' in call && call.isSharded);
     const parts = partsOf(call);
     writer.uint32(parts.length);
@@ -68,7 +93,9 @@ function partsOf(call: ChannelCall): readonly Buffer[] {
   switch (call.type) {
     case 'publish':
     case 'event':
-      return [call.channel, call.message];
+      return [call.channel, call.message, ...(call.previous ? [writePosition(new ByteWriter(32), call.previous).view()] : [])];
+    case 'positions':
+      return [NO_ORIGIN, ...POSITIONS_WORDS, call.bytes];
     case 'count':
       return call.channels;
     case 'channels':
@@ -76,7 +103,7 @@ function partsOf(call: ChannelCall): readonly Buffer[] {
     case 'patterns':
       return [];
     case 'kill-scripts':
-      return [Buffer.alloc(0)];
+      return [NO_ORIGIN];
     case 'clients':
       return [Buffer.from(call.origin), ...call.words];
   }
@@ -91,13 +118,14 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
     const isSharded = reader.boolean();
     const parts: Buffer[] = [];
     for (let count = reader.uint32(); count > 0; count -= 1) parts.push(reader.bytes());
-    const [first, second] = parts;
-    if (type === 'publish' && first && second) calls.push({ type, isSharded, channel: first, message: second });
+    const [first, second, third, fourth] = parts;
+    if (type === 'publish' && first && second) calls.push({ type, isSharded, ...messageOf(first, second, third) });
     else if (type === 'count') calls.push({ type, isSharded, channels: parts });
     else if (type === 'channels') calls.push({ type, isSharded, pattern: first ?? null });
-    else if (type === 'event' && first && second) calls.push({ type, channel: first, message: second });
+    else if (type === 'event' && first && second) calls.push({ type, ...messageOf(first, second, third) });
     else if (type === 'patterns') calls.push({ type });
     else if (type === 'clients' && parts.length === 1) calls.push({ type: 'kill-scripts' });
+    else if (type === 'clients' && first?.length === 0 && fourth) calls.push({ type: 'positions', bytes: fourth });
     else if (type === 'clients' && first) calls.push({ type, origin: first.toString(), words: parts.slice(1) });
     else throw new MalformedBytesError('a call about channels is of an unknown kind');
   }
@@ -105,10 +133,14 @@ export function decodeCalls(bytes: Uint8Array): readonly ChannelCall[] {
   return calls;
 }
 
+function messageOf(channel: Buffer, message: Buffer, previous: Buffer | undefined): Message {
+  return previous ? { channel, message, previous: readPosition(new ByteReader(previous)) } : { channel, message };
+}
+
 export function encodeResults(results: readonly ChannelResult[]): Buffer {
   const writer = new ByteWriter(256).uint32(results.length);
-  for (const { counts, names, isPartial = false } of results) {
-    writer.boolean(isPartial).uint32(counts.length);
+  for (const { counts, names, isPartial, isUnconfirmed } of results) {
+    writer.uint8((isPartial ? PARTIAL : 0) | (isUnconfirmed ? UNCONFIRMED : 0)).uint32(counts.length);
     for (const count of counts) writer.uint53(count);
     writer.uint32(names.length);
     for (const name of names) writer.bytes(name);
@@ -121,12 +153,12 @@ export function decodeResults(bytes: Uint8Array): readonly ChannelResult[] {
   const reader = new ByteReader(bytes);
   const results: ChannelResult[] = [];
   for (let left = reader.uint32(); left > 0; left -= 1) {
-    const isPartial = reader.boolean();
+    const flags = reader.uint8();
     const counts: number[] = [];
     for (let count = reader.uint32(); count > 0; count -= 1) counts.push(reader.uint53());
     const names: Buffer[] = [];
     for (let count = reader.uint32(); count > 0; count -= 1) names.push(Buffer.from(reader.bytes()));
-    results.push(isPartial ? { counts, names, isPartial } : { counts, names });
+    results.push({ counts, names, ...flagsOf((flags & PARTIAL) > 0, (flags & UNCONFIRMED) > 0) });
   }
   reader.end();
   return results;
@@ -138,7 +170,11 @@ export function answerCall(
   call: ChannelCall,
   scripts?: Pick<Watchdog, 'killScripts'>,
 ): ChannelResult {
+  if ('previous' in call) subscriptions.delivery?.onMessage(call.previous);
   switch (call.type) {
+    case 'positions':
+      subscriptions.delivery?.onReport(call.bytes);
+      return { counts: [], names: [] };
     case 'kill-scripts':
       return { counts: [scripts?.killScripts() ?? 0], names: [] };
     case 'publish':
@@ -163,5 +199,14 @@ export function mergeResults(left: ChannelResult, right: ChannelResult): Channel
   const names = new Map([...left.names, ...right.names].map((name) => [name.toString('latin1'), name]));
   const longer = left.counts.length >= right.counts.length ? left : right;
   const counts = longer.counts.map((_, at) => (left.counts[at] ?? 0) + (right.counts[at] ?? 0));
-  return { counts, names: [...names.values()], ...(left.isPartial || right.isPartial ? { isPartial: true } : {}) };
+  const flags = flagsOf(
+    left.isPartial === true || right.isPartial === true,
+    left.isUnconfirmed === true || right.isUnconfirmed === true,
+  );
+  return { counts, names: [...names.values()], ...flags };
+}
+
+/** Only those that are set. */
+export function flagsOf(isPartial: boolean, isUnconfirmed: boolean): Pick<ChannelResult, 'isPartial' | 'isUnconfirmed'> {
+  return { ...(isPartial && { isPartial }), ...(isUnconfirmed && { isUnconfirmed }) };
 }

@@ -1,21 +1,21 @@
 /**
  * Publish/subscribe for the whole cluster: clients get the messages of all members, whichever member they are connected to. Messages
- * go directly to the other members, without the log. As in Redis, they are lost to clients that are not connected at that moment,
- * and to the clients of a member that can't be reached.
+ * go directly to the other members, without the log. As in Redis, they are lost to clients that are not connected at that moment.
+ * A member that misses one disconnects its subscribers (delivery-watch.ts).
  *
  * Messages that a transaction or a script publishes, and keyspace notifications, come with the log entry that causes them. Calls
  * name the newest such entry, and wait for it (`HeldCalls`).
  */
 import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
+import { isQuorum } from '../../consensus/quorum.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
 import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../net/peer/frame.ts';
-import { CHANNEL_TIMEOUT_MS } from '../limits.ts';
+import { CHANNEL_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { Relay } from '../shards/relay.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import {
@@ -25,12 +25,14 @@ import {
   decodeResults,
   encodeCalls,
   encodeResults,
+  flagsOf,
   isListing,
   mayListAll,
   mergeResults,
   NO_RESULT,
+  UNANSWERED,
 } from './channel-call.ts';
-import type { ChannelCall, ChannelResult } from './channel-call.ts';
+import type { ChannelCall, ChannelResult, MessageCall } from './channel-call.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 /** The leader announces such entries at once, so a member that keeps up applies them much sooner. */
@@ -53,16 +55,20 @@ const ANSWER_BYTES_MAX = FRAME_BYTES_MAX - 1024;
 
 interface Waiting {
   readonly call: ChannelCall;
-  readonly done: ChannelCallback;
+  /** @param answeredBy includes this member */
+  readonly done: (result: ChannelResult, answeredBy: ReadonlySet<MemberId>) => void;
 }
 
 /** Calls that were sent together, until all members have answered. */
 interface Round {
   readonly missing: Set<MemberId>;
-  /** How many of the other members the results leave out, including those that the round doesn't wait for. */
-  unanswered: number;
+  readonly answeredBy: Set<MemberId>;
+  /** The size of the configuration, including the members that the round doesn't wait for. */
+  readonly members: number;
+  /** It has messages of this member's clients (rule S36). */
+  readonly needsQuorum: boolean;
   readonly askedAtMs: number;
-  readonly callbacks: readonly ChannelCallback[];
+  readonly waiting: readonly Waiting[];
   results: readonly ChannelResult[];
 }
 
@@ -71,12 +77,12 @@ export class ChannelPart implements ReplicaComponent {
   readonly #numbers: RequestNumbers;
   readonly #clock: Clock;
   readonly #subscriptions: Subscriptions;
-  readonly #relay: Relay;
   readonly #watchdog: Pick<Watchdog, 'killScripts'>;
   #waiting: Waiting[] = [];
   readonly #held = new HeldCalls();
   /** As the leader, this member has applied an entry in this turn that published something. */
   #hasPublished = false;
+  #isAskingFirst = false;
   readonly #rounds = new Map<number, Round>();
   /** Members whose last answer is overdue, and when they last missed a deadline. They get messages while their queue has room. */
   readonly #silent = new Map<MemberId, number>();
@@ -86,11 +92,9 @@ export class ChannelPart implements ReplicaComponent {
     numbers: RequestNumbers,
     clock: Clock,
     subscriptions: Subscriptions,
-    relay: Relay,
     watchdog: Pick<Watchdog, 'killScripts'>,
   ) {
     this.#watchdog = watchdog;
-    this.#relay = relay;
     this.#replica = replica;
     this.#numbers = numbers;
     this.#clock = clock;
@@ -98,7 +102,7 @@ export class ChannelPart implements ReplicaComponent {
   }
 
   /** Asks all members. A member that can't be reached or doesn't answer in time isn't counted. */
-  call(call: ChannelCall, done: ChannelCallback): void {
+  call(call: ChannelCall, done: Waiting['done']): void {
     this.#waiting.push({ call, done });
     this.#replica.wake();
   }
@@ -107,7 +111,10 @@ export class ChannelPart implements ReplicaComponent {
   onCalls(from: PeerAddress, { request, afterIndex, bytes }: ChannelCallsFrame): void {
     const calls = decodeCalls(Buffer.from(bytes));
     this.#held.publishedIndex = Math.max(this.#held.publishedIndex, afterIndex);
-    if (calls.length === 0) return;
+    if (request === UNANSWERED) {
+      for (const call of calls) answerCall(this.#subscriptions, call);
+      return;
+    }
     const nowMs = this.#clock.monotonicMs();
     this.#held.add(bytes.length, nowMs, () => {
       const results = encodeResults(calls.map((call) => answerCall(this.#subscriptions, call, this.#watchdog)));
@@ -124,7 +131,7 @@ export class ChannelPart implements ReplicaComponent {
     if (!round?.missing.has(from)) return;
     const results = decodeResults(bytes);
     round.results = round.results.map((result, at) => mergeResults(result, results[at] ?? NO_RESULT));
-    round.unanswered -= 1;
+    round.answeredBy.add(from);
     this.#answered(request, round, from);
   }
 
@@ -135,15 +142,39 @@ export class ChannelPart implements ReplicaComponent {
   /** Called on every tick. */
   expire(nowMs: number): void {
     for (const [request, round] of [...this.#rounds]) {
-      if (nowMs - round.askedAtMs < CHANNEL_TIMEOUT_MS) continue;
+      const lacksQuorum = round.needsQuorum && !this.#isQuorum(round.answeredBy);
+      if (nowMs - round.askedAtMs < (lacksQuorum ? ORPHAN_WAIT_MS : CHANNEL_TIMEOUT_MS)) continue;
       const { members } = this.#replica.status.configuration;
       for (const id of round.missing) this.#silent.set(id, nowMs);
       for (const id of this.#silent.keys()) if (!members.some((member) => member.id === id)) this.#silent.delete(id);
       this.#finish(request, round);
     }
+    this.#askFirstQuestion();
   }
 
-  applied({ kind, index, term }: Entry): void {
+  #askFirstQuestion(): void {
+    const question = this.#subscriptions.firstQuestion;
+    const { leader } = this.#replica.status;
+    if (!question || !leader || this.#isAskingFirst) return;
+    this.#isAskingFirst = true;
+    this.call(question.call, (result, answeredBy) => {
+      this.#isAskingFirst = false;
+      if (!answeredBy.has(leader.id)) return;
+      this.#subscriptions.firstQuestion = null;
+      question.learn(result);
+    });
+  }
+
+  #isQuorum(members: ReadonlySet<MemberId>): boolean {
+    return isQuorum(this.#replica.status.configuration, (voter) => members.has(voter));
+  }
+
+  #isOwnMessage(call: ChannelCall): boolean {
+    return this.#subscriptions.delivery?.isOwn(call) === true;
+  }
+
+  applied(entry: Entry): void {
+    const { kind, index } = entry;
     if (kind !== 'command' || index <= this.#subscriptions.publishedThrough) return;
     const { announcements, notifiedEvents } = this.#replica.state;
     for (const announcement of announcements) {
@@ -151,27 +182,26 @@ export class ChannelPart implements ReplicaComponent {
         this.#held.publishedIndex = Math.max(this.#held.publishedIndex, index);
         this.#hasPublished = this.#replica.status.role === 'leader';
       }
-      if (announcement.type === 'message') this.#publish({ ...announcement, type: 'publish' }, term);
+      if (announcement.type === 'message') this.#publish({ ...announcement, type: 'publish' }, entry);
       else if (announcement.type === 'event') {
         const { database, event, key } = announcement;
         const keyChannel = Buffer.concat([Buffer.from(`__keyspace@${database}__:`), key]);
         if (notifiedEvents.onKeyChannels)
-          this.#publish({ type: 'event', channel: keyChannel, message: Buffer.from(event) }, term);
+          this.#publish({ type: 'event', channel: keyChannel, message: Buffer.from(event) }, entry);
         if (notifiedEvents.onEventChannels)
-          this.#publish({ type: 'event', channel: Buffer.from(`__keyevent@${database}__:${event}`), message: key }, term);
+          this.#publish({ type: 'event', channel: Buffer.from(`__keyevent@${database}__:${event}`), message: key }, entry);
       }
     }
   }
 
-  #publish(call: ChannelCall & { readonly type: 'publish' | 'event' }, term: number): void {
+  #publish(call: MessageCall, entry: Entry): void {
     this.#subscriptions.publish(call.channel, call.message, call.type === 'publish' && call.isSharded);
-    // The leader of an earlier term may have relayed it already.
-    if (term === this.#replica.status.term) this.#relay.send(call);
+    this.#subscriptions.delivery?.relay(call, entry);
   }
 
   settle(status: CoreStatus, appliedIndex: number): void {
     // Followers must know of the entry before their clients get its replies, which use the same lane.
-    if (this.#hasPublished) this.#send(status, 0, []);
+    if (this.#hasPublished) this.#send(status, UNANSWERED, []);
     this.#hasPublished = false;
     const waiting = this.#waiting;
     if (waiting.length === 0 && this.#held.isIdle) return;
@@ -205,11 +235,16 @@ export class ChannelPart implements ReplicaComponent {
       waiting.map(({ call }) => call),
     );
     const askedAtMs = this.#clock.monotonicMs();
+    const askedIds = asked.map((member) => member.id);
+    const awaited = askedIds.filter((each) => this.#waitsFor(each, waiting, askedAtMs));
+    const needsQuorum = waiting.some(({ call }) => this.#isOwnMessage(call));
     const round = {
-      missing: new Set(asked.map((member) => member.id).filter((each) => this.#waitsFor(each, waiting, askedAtMs))),
-      unanswered: configuration.members.filter((member) => member.id !== id).length,
+      missing: new Set(needsQuorum && !this.#isQuorum(new Set([id, ...awaited])) ? askedIds : awaited),
+      answeredBy: new Set([id]),
+      members: 1 + configuration.members.filter((member) => member.id !== id).length,
+      needsQuorum,
       askedAtMs,
-      callbacks: waiting.map(({ done }) => done),
+      waiting,
       results: waiting.map(({ call }) => answerCall(this.#subscriptions, call, this.#watchdog)),
     };
     if (round.missing.size === 0) this.#finish(request, round);
@@ -217,7 +252,7 @@ export class ChannelPart implements ReplicaComponent {
   }
 
   /**
-   * Messages never wait for a silent member. Calls about clients and scripts do, because it may be back, and CLIENT KILL fails without its answer.
+   * Messages wait for a silent member only if there is no majority without it. Calls about clients and scripts do, because it may be back, and CLIENT KILL fails without its answer.
    * Only CLIENT LIST doesn't right after a missed deadline: listings are sent one at a time, and each would take another second.
    */
   #waitsFor(id: MemberId, [first]: readonly Waiting[], nowMs: number): boolean {
@@ -230,7 +265,8 @@ export class ChannelPart implements ReplicaComponent {
   abandon(): void {
     this.#held.release(Number.POSITIVE_INFINITY, this.#clock.monotonicMs());
     for (const [request, round] of [...this.#rounds]) this.#finish(request, round);
-    for (const { done } of this.#waiting.splice(0)) done(NO_RESULT);
+    for (const { call, done } of this.#waiting.splice(0))
+      done({ ...NO_RESULT, ...flagsOf(true, this.#isOwnMessage(call)) }, new Set());
   }
 
   #answered(request: number, round: Round, from: MemberId): void {
@@ -238,11 +274,13 @@ export class ChannelPart implements ReplicaComponent {
     if (round.missing.size === 0) this.#finish(request, round);
   }
 
-  #finish(request: number, { callbacks, results, unanswered }: Round): void {
+  #finish(request: number, { waiting, results, answeredBy, members, needsQuorum }: Round): void {
     this.#rounds.delete(request);
-    for (const [at, done] of callbacks.entries()) {
+    const isPartial = answeredBy.size < members;
+    const lacksQuorum = needsQuorum && isPartial && !this.#isQuorum(answeredBy);
+    for (const [at, { call, done }] of waiting.entries()) {
       const result = results[at] ?? NO_RESULT;
-      done(unanswered > 0 ? { ...result, isPartial: true } : result);
+      done(isPartial ? { ...result, ...flagsOf(true, lacksQuorum && this.#isOwnMessage(call)) } : result, answeredBy);
     }
   }
 }

@@ -5,6 +5,7 @@ import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { KeyChanges } from '../key-changes.ts';
 import type { ChannelResult, ClientsCall } from './channel-call.ts';
+import type { DeliveryWatch } from './delivery-watch.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** `shard`: the channels of SSUBSCRIBE, which are separate from those of SUBSCRIBE. */
@@ -13,6 +14,10 @@ export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
 export interface Subscriber {
   /** Called for each message. @param subscribers how many get the same items */
   push(items: readonly Reply[], subscribers: number): void;
+  /** Closes its connection, which ends its subscriptions. */
+  disconnect(): void;
+  /** The monotonic time of its oldest subscription, or an earlier one. */
+  readonly sinceMs: number;
   readonly isClusterClient?: boolean;
 }
 
@@ -30,6 +35,13 @@ export interface SubscriptionsObserver {
   changed(id: TopicId): void;
   /** Calls `done` later, when the leader knows of all changes so far or doesn't answer. False, without a call, if there is no need to wait. */
   whenCounted(done: () => void): boolean;
+}
+
+/** What a member has to learn from its leader before it runs commands of clients. */
+export interface FirstQuestion {
+  readonly call: ClientsCall;
+  /** Gets the answers of all members that were reached, which include the leader. */
+  learn(result: ChannelResult): void;
 }
 
 interface Topic {
@@ -61,6 +73,9 @@ export class Subscriptions {
     shard: new Map(),
   };
 
+  /** With the number of their subscriptions. */
+  readonly #subscribers = new Map<Subscriber, number>();
+
   /** Entries up to this one were already published to these subscribers, although the member applies them again. */
   publishedThrough = 0;
 
@@ -68,6 +83,14 @@ export class Subscriptions {
   readonly keyChanges = new KeyChanges();
 
   observer: SubscriptionsObserver | null = null;
+
+  /** Null while the member has no open data. */
+  delivery: DeliveryWatch | null = null;
+  /** The member has closed its data before, so it may open them at a later entry. */
+  wasClosed = false;
+
+  /** Set by the server that has the connections; null once it is answered. */
+  firstQuestion: FirstQuestion | null = null;
 
   /** Set by the server that has the connections. */
   answerClientsCall: (call: ClientsCall) => ChannelResult = () => ({ counts: [0], names: [] });
@@ -101,6 +124,7 @@ export class Subscriptions {
       this.#count(topicBytes(kind, text));
     }
     topic.subscribers.add(subscriber);
+    this.#subscribers.set(subscriber, (this.#subscribers.get(subscriber) ?? 0) + 1);
     this.#count(subscriberBytes(text));
     this.observer?.changed(topicId(kind, text));
   }
@@ -108,12 +132,20 @@ export class Subscriptions {
   remove(kind: SubscriptionKind, name: string, subscriber: Subscriber): void {
     const topic = this.#topics[kind].get(name);
     if (!topic?.subscribers.delete(subscriber)) return;
+    const left = (this.#subscribers.get(subscriber) ?? 0) - 1;
+    if (left > 0) this.#subscribers.set(subscriber, left);
+    else this.#subscribers.delete(subscriber);
     this.#count(-subscriberBytes(name));
     if (topic.subscribers.size === 0) {
       this.#topics[kind].delete(name);
       this.#count(-topicBytes(kind, name));
     }
     this.observer?.changed(topicId(kind, name));
+  }
+
+  /** Disconnects those who may have missed a message that was published before this time (rule S36). */
+  disconnect(beforeMs = Infinity): void {
+    for (const subscriber of [...this.#subscribers.keys()]) if (subscriber.sinceMs <= beforeMs) subscriber.disconnect();
   }
 
   /** The number of channels and patterns with subscribers. */

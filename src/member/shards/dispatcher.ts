@@ -295,7 +295,7 @@ function problemOf({ request, shard, heldAtMs, isDeferred }: Call, node: LocalNo
   const slot = slotOfRequest(request);
   const owner = shard ?? (slot === SEVERAL_SLOTS ? undefined : shards?.ownerOf(slot));
   const isDown = shards !== null && owner !== undefined && owner !== shards.number && shards.remote(owner).isDown;
-  // Messages may be lost in a failure, so they needn't wait.
+  // A shard that misses a message disconnects its subscribers (rule S36), so the publisher needn't wait.
   if (isDown && (heldMs >= HOLD_MS || request.type === 'channels')) return `no member of shard ${owner} can be reached`;
   if (heldMs < (isDeferred ? MOVING_HOLD_MS : HOLD_MS)) return null;
   return shards ? `shard ${owner ?? 0} did not accept the command in time` : node.unavailableReason();

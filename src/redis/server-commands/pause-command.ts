@@ -2,6 +2,7 @@
 import { errorReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { ChannelResult } from '../../member/channels/channel-call.ts';
+import type { FirstQuestion } from '../../member/channels/subscriptions.ts';
 import { HOLD_CHECK_MS, ORPHAN_WAIT_MS } from '../../member/limits.ts';
 import { optionAt } from '../../store/arguments.ts';
 import type { ClientRegistry } from '../sessions/client-state.ts';
@@ -10,6 +11,8 @@ import type { AskOthers, LocalContext, Prepare } from './local-command.ts';
 
 /** The second word of the call that counts the connections with open writes. */
 const WRITERS_CALL = 'writers';
+/** The second word of the call that returns a name such as `write 1500` for each paused member: the mode, and the milliseconds left. */
+const PAUSED_CALL = 'paused';
 /** By then, every write has an outcome, even if its leader has failed. */
 const OPEN_WRITES_MS_MAX = 2 * ORPHAN_WAIT_MS;
 
@@ -31,11 +34,26 @@ function parsePause(words: readonly Buffer[]): { readonly mode: 'write' | 'all';
 
 /** Runs on every member, including the caller's. Counts the connections that still write; null for other calls. */
 export function answerPause(registry: ClientRegistry, name: string, words: readonly Buffer[]): ChannelResult | null {
+  if (name === PAUSED_CALL) {
+    const { mode, leftMs } = registry.pause;
+    return { counts: [], names: mode === null ? [] : [Buffer.from(`${mode} ${leftMs}`)] };
+  }
   const pause = name === 'pause' ? parsePause(words) : null;
   if (pause && 'mode' in pause) registry.pause.begin(pause.mode, pause.durationMs);
-  else if (name === 'unpause') registry.pause.end();
+  else if (name === 'unpause') registry.pause.unpause();
   else if (name !== WRITERS_CALL) return null;
   return { counts: [registry.pause.mode === null ? 0 : registry.all().filter((client) => client.isWriting()).length], names: [] };
+}
+
+/** A pause is only in memory, so a member that starts has to ask for it. Restarting all members ends it, as in Redis. */
+export function pauseQuestion({ identity, pause }: ClientRegistry): FirstQuestion {
+  return {
+    call: { type: 'clients', origin: identity, words: [Buffer.from('client'), Buffer.from(PAUSED_CALL)] },
+    learn: ({ names }) => {
+      for (const [mode, leftMs] of names.map((name) => name.toString().split(' ')))
+        if (mode === 'write' || mode === 'all') pause.adopt(mode, Number(leftMs));
+    },
+  };
 }
 
 /** Replies once the writes that were under way have ended, so that the data doesn't change afterwards. */

@@ -13,7 +13,7 @@ import type { ChannelCall, ChannelResult } from '../../member/channels/channel-c
 import type { SubscriptionKind, Subscriber, Subscriptions } from '../../member/channels/subscriptions.ts';
 import type { ClientRegistry, ClientState } from './client-state.ts';
 import type { CommandService } from '../../member/calls/command-service.ts';
-import { NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
+import { describeHalt, NOT_OPEN, outcomeReply } from '../../member/calls/outcome-reply.ts';
 import type { OrderedCalls } from './multi.ts';
 import { unknownSubcommand, wrongArity } from '../server-commands/local-command.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
@@ -27,6 +27,8 @@ const TOO_MANY = errorReply(`ERR a connection can have at most ${SUBSCRIPTIONS_M
 const PATTERN_TOO_LONG = errorReply(`ERR pattern exceeds the limit of ${PATTERN_BYTES_MAX} bytes`);
 
 const NO_ROOM = errorReply('ERR this member has no memory for further subscriptions; unsubscribe, or raise the memory limit');
+
+const UNCONFIRMED = outcomeReply({ type: 'unknown', message: 'the message did not reach a majority of the members' });
 
 const PREFIXES: Readonly<Record<SubscriptionKind, string>> = { channel: '', pattern: 'p', shard: 's' };
 
@@ -57,6 +59,7 @@ export class SessionChannels {
   readonly #push: Push;
   readonly #calls: OrderedCalls;
   readonly #subscriptions: SessionSubscriptions;
+  readonly #subscriber: Subscriber & { sinceMs: number };
   #isClosed = false;
   /** While a change of subscriptions waits for the leader: the messages that must follow its replies. */
   #unconfirmed: { readonly messages: Reply[]; bytes: number; readonly confirm: () => void } | null = null;
@@ -67,10 +70,13 @@ export class SessionChannels {
     this.#registry = registry;
     this.#push = push;
     this.#calls = calls;
-    this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, {
+    this.#subscriber = {
       push: (items, subscribers) => this.#deliver({ type: 'push', items }, subscribers),
+      disconnect: () => client.kill(null),
+      sinceMs: 0,
       isClusterClient: service.cluster !== null,
-    });
+    };
+    this.#subscriptions = new SessionSubscriptions(client, service.subscriptions, this.#subscriber);
   }
 
   get isSubscribed(): boolean {
@@ -152,7 +158,11 @@ export class SessionChannels {
     return () => {
       // A transaction can finish after its connection has closed, and nobody would end its subscriptions.
       if (this.#isClosed) return [];
-      return ends ? this.#subscriptions.unsubscribe(kind, names) : this.#subscriptions.subscribe(kind, names);
+      if (ends) return this.#subscriptions.unsubscribe(kind, names);
+      const halt = this.#service.halt();
+      if (halt) return [outcomeReply({ type: 'refused', code: 'LOADING', message: describeHalt(halt) })];
+      if (!this.isSubscribed) this.#subscriber.sinceMs = this.#registry.nowMs();
+      return this.#subscriptions.subscribe(kind, names);
     };
   }
 
@@ -161,7 +171,9 @@ export class SessionChannels {
     const [, channel, message] = words.map((word) => Buffer.from(word));
     assert(channel !== undefined && message !== undefined, 'the number of arguments was checked before');
     const isSharded = this.#client.lastCommand === 'spublish';
-    this.#call({ type: 'publish', isSharded, channel, message }, ({ counts }) => integerReply(counts[0] ?? 0));
+    this.#call({ type: 'publish', isSharded, channel, message }, ({ counts, isUnconfirmed }) =>
+      isUnconfirmed ? UNCONFIRMED : integerReply(counts[0] ?? 0),
+    );
   }
 
   /** PUBSUB. */

@@ -9,6 +9,7 @@ export class ClientPause {
   mode: 'write' | 'all' | null = null;
   readonly #clock: Clock;
   #untilMs = 0;
+  #hasEnded = false;
   #cancel: () => void = () => undefined;
   /** At most one for each connection. */
   readonly #waiting = new Set<() => void>();
@@ -28,6 +29,17 @@ export class ClientPause {
     this.#untilMs = this.#clock.monotonicMs() + leftMs;
     this.#cancel();
     this.#cancel = this.#clock.schedule(leftMs, () => this.end());
+  }
+
+  /** Takes over the pause of another member, unless CLIENT UNPAUSE has overtaken its answer. */
+  adopt(mode: 'write' | 'all', leftMs: number): void {
+    if (!this.#hasEnded) this.begin(mode, leftMs);
+  }
+
+  /** CLIENT UNPAUSE. */
+  unpause(): void {
+    this.#hasEnded = true;
+    this.end();
   }
 
   end(): void {

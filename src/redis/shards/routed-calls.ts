@@ -9,7 +9,7 @@ import { NO_SLOT } from '../../store/shard/refusals.ts';
 import { seenFrom } from '../../base/address-book.ts';
 import { errorReply, integerReply, NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { decodeResults, mayListAll, mergeResults, NO_RESULT } from '../../member/channels/channel-call.ts';
+import { decodeResults, flagsOf, mayListAll, mergeResults, NO_RESULT } from '../../member/channels/channel-call.ts';
 import type { ChannelCall, ChannelResult } from '../../member/channels/channel-call.ts';
 import type { ChannelCallback } from '../../member/channels/channel-part.ts';
 import type {
@@ -51,6 +51,9 @@ export class RoutedCalls implements CommandService, DispatchRules {
   #isReported = false;
   /** It has written since writes were slowed. Connections that only read keep their pipelines. */
   #isSlowed = false;
+  /** A message that reached only some shards would disconnect the subscribers of the others, so it outlives its connection. */
+  #openMessages = 0;
+  #isClosed = false;
 
   /** @param clusterHost where the client has reached the port for clients of Redis Cluster; null for a plain client */
   constructor(node: LocalNode, clusterHost: string | null) {
@@ -108,16 +111,26 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return () => (isCancelled = true);
   }
 
-  callChannels(call: ChannelCall, done: ChannelCallback): boolean {
+  callChannels(given: ChannelCall, done: ChannelCallback): boolean {
+    // Without the directory, a message would miss the other shards.
+    const delivery = this.#node.shards()?.problem === null ? this.subscriptions.delivery : null;
+    if (given.type === 'publish' && !delivery) return false;
+    const call = given.type === 'publish' && delivery ? delivery.numbered(given) : given;
     const shards = this.#sharded();
     if (!shards || (this.cluster && call.type === 'clients')) return this.#local.callChannels(call, done);
     // Other connections may wait for the same list, so that call must outlive this connection.
     const own = mayListAll(call) ? new Dispatcher(this.#node, this.#node.connectLocally()) : null;
+    const { numbers, number } = shards;
+    const messages = call.type === 'publish' ? 1 : 0;
+    this.#openMessages += messages;
     const finish = (outcomes: readonly Outcome[]): void => {
       own?.close();
-      done(resultOf(outcomes));
+      this.#openMessages -= messages;
+      if (messages > 0 && this.#isClosed) this.close();
+      const isUnconfirmed = messages > 0 && !hasResult(outcomes[numbers.indexOf(number)]);
+      done({ ...resultOf(outcomes), ...flagsOf(false, isUnconfirmed) });
     };
-    this.#ask({ type: 'channels', call }, shards.numbers, finish, own ?? this.#dispatcher);
+    this.#ask({ type: 'channels', call }, numbers, finish, own ?? this.#dispatcher);
     return true;
   }
 
@@ -175,7 +188,8 @@ export class RoutedCalls implements CommandService, DispatchRules {
   }
 
   close(): void {
-    this.#dispatcher.close();
+    this.#isClosed = true;
+    if (this.#openMessages === 0) this.#dispatcher.close();
   }
 
   get subscriptions(): CommandService['subscriptions'] {
@@ -255,6 +269,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
     else this.#dispatcher.send(request, awaitApplied);
   }
 
+  /** The outcomes are in the order of `numbers`. */
   #ask(
     request: ShardRequest,
     numbers: readonly number[],
@@ -262,10 +277,15 @@ export class RoutedCalls implements CommandService, DispatchRules {
     dispatcher = this.#dispatcher,
   ): void {
     const outcomes: Outcome[] = [];
-    const add = (outcome: Outcome): void => {
-      if (outcomes.push(outcome) === numbers.length) done(outcomes);
-    };
-    for (const shard of numbers) dispatcher.send(request, add, shard);
+    let missing = numbers.length;
+    for (const [at, shard] of numbers.entries()) {
+      const add = (outcome: Outcome): void => {
+        outcomes[at] = outcome;
+        missing -= 1;
+        if (missing === 0) done(outcomes);
+      };
+      dispatcher.send(request, add, shard);
+    }
   }
 
   /** Has its own dispatcher, so that a shard that doesn't answer can't hold up the client's next commands. */
@@ -291,6 +311,10 @@ export class RoutedCalls implements CommandService, DispatchRules {
 
 /** Stands for several streams. */
 const NO_STREAM: Stream = { send: () => undefined, stopWaiting: () => undefined, close: () => undefined };
+
+function hasResult(outcome: Outcome | undefined): boolean {
+  return outcome?.type === 'replied' && outcome.reply.type === 'bulk';
+}
 
 /** A shard that didn't answer isn't counted. */
 function resultOf(outcomes: readonly Outcome[]): ChannelResult {

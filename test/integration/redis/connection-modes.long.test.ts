@@ -183,6 +183,27 @@ describe('three members', () => {
     expect(await writer.call('WAITAOF 1 2 0')).toEqual([1, 2]);
   });
 
+  test('a member that restarts during CLIENT PAUSE holds writes from its first moment', async () => {
+    const [leader, follower] = await roles();
+    const admin = await open(leader.clientPort);
+    await admin.call('SET paused before');
+    expect(await admin.call('CLIENT PAUSE 100000 WRITE')).toBe('OK');
+    await cluster.kill(follower);
+    await cluster.start(follower);
+    await eventually('it takes a write', () =>
+      open(follower.clientPort).then(
+        (early) => Boolean(early.call('SET paused early').catch(() => undefined)),
+        () => false,
+      ),
+    );
+    await roles();
+    const [writer, reader] = [await open(follower.clientPort), await open(follower.clientPort)];
+    const written = writer.call('SET paused after');
+    for (let count = 0; count < 20; count += 1) expect(await reader.call('GET paused')).toBe('before');
+    await eventually('all members have ended the pause', async () => (await admin.call('CLIENT UNPAUSE')) === 'OK');
+    expect(await written).toBe('OK');
+  });
+
   test('Sentinel clients find the master and replicas under any name, and follow SENTINEL FAILOVER', async () => {
     const [leader, follower] = await roles();
     const sentinels = [{ host: '127.0.0.1', port: follower.sentinelPort }];
@@ -290,6 +311,16 @@ describe('two shards', () => {
     // A page this long arrives from another member as a lazy list.
     await plain.call(`MSET ${Array.from({ length: 5000 }, (_, at) => `{c}${at} 1`).join(' ')}`);
     expect((await scan(`SLOT ${slot} COUNT 9000`)).sort()).toEqual(['b', '{b}1', '{b}2']);
+  });
+
+  test('a key that a script reads in any shard is invalidated, although it is not declared', async () => {
+    const [client, writer] = [await open(member(1).clientPort), await open(member(2).clientPort)];
+    await client.call('CLIENT TRACKING ON');
+    for (const tag of ['{a}', '{b}']) {
+      expect(await client.call(['EVAL_RO', "return redis.call('EXISTS', ARGV[1])", '1', tag, `${tag}undeclared`])).toBe(0);
+      await writer.call(`SET ${tag}undeclared 1`);
+      await pushed(client, ['invalidate', [`${tag}undeclared`]]);
+    }
   });
 
   test('the keys of another shard are invalidated one by one, and all when that shard is lost', async () => {

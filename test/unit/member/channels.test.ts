@@ -15,7 +15,11 @@ function listen(group: NodeGroup, member: GroupMember, kind: 'channel' | 'patter
   const heard: string[] = [];
   const { subscriptions } = group.connect(member);
   const textOf = (item: Reply): string => (item.type === 'bulk' ? Buffer.from(item.bytes).toString() : item.type);
-  subscriptions.add(kind, Buffer.from(name), { push: (items) => heard.push(items.slice(1).map(textOf).join(' ')) });
+  subscriptions.add(kind, Buffer.from(name), {
+    push: (items) => heard.push(items.slice(1).map(textOf).join(' ')),
+    disconnect: () => heard.push('disconnected'),
+    sinceMs: group.time.monotonicMs(),
+  });
   return heard;
 }
 

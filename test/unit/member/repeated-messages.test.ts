@@ -1,4 +1,4 @@
-/** A rollback applies the log again, while clients stay connected. */
+/** A rollback applies the log again, but not its messages. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import type { Reply } from '../../../src/base/reply.ts';
@@ -10,7 +10,12 @@ test('subscribers get each keyspace notification once, although their member rol
   const heard: string[] = [];
   const { subscriptions } = group.connect(primary);
   const textOf = (item: Reply): string => (item.type === 'bulk' ? Buffer.from(item.bytes).toString() : item.type);
-  subscriptions.add('pattern', Buffer.from('__keyevent*'), { push: (items) => heard.push(items.slice(1).map(textOf).join(' ')) });
+  subscriptions.add('pattern', Buffer.from('__keyevent*'), {
+    push: (items) => heard.push(items.slice(1).map(textOf).join(' ')),
+    // It stands for one that subscribes again at once.
+    disconnect: () => undefined,
+    sinceMs: 0,
+  });
   let isSet = false;
   group.connect(primary).write({ type: 'notify-events', flags: 'KEA' }, () => (isSet = true));
   await group.until('notifications are on', () => isSet);

@@ -6,7 +6,6 @@ import { Subscriptions } from '../../../../src/member/channels/subscriptions.ts'
 import { CHANNEL_TIMEOUT_MS } from '../../../../src/member/limits.ts';
 import type { PeerAddress } from '../../../../src/member/ports.ts';
 import type { Replica } from '../../../../src/member/replica.ts';
-import type { Relay } from '../../../../src/member/shards/relay.ts';
 import type { RequestNumbers } from '../../../../src/member/writes/request-numbers.ts';
 import { FRAME_BYTES_MAX } from '../../../../src/net/peer/frame.ts';
 import { stillClock } from '../../redis/sessions/scripted-service.ts';
@@ -34,7 +33,6 @@ class NearMember {
     { next: () => this.frames.length + 1 } as RequestNumbers,
     { ...stillClock, monotonicMs: () => this.#nowMs },
     this.subscriptions,
-    {} as Relay,
     { killScripts: () => 0 },
   );
 
