@@ -31,6 +31,8 @@ export class ClientConnection {
   #closedBecause: string | null = null;
   /** True if the connection was closed because a command got no reply in time. */
   missedDeadline = false;
+  /** For a connection that subscribes. */
+  onMessage: ((message: string) => void) | null = null;
 
   constructor(network: Network, client: Endpoint, host: string, timeoutMs: number, port: ClientPort = 'client') {
     this.host = host;
@@ -84,6 +86,11 @@ export class ClientConnection {
     this.#unread = this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk]);
     for (let decoded = decodeReply(this.#unread, 0); decoded !== null; decoded = decodeReply(this.#unread, 0)) {
       this.#unread = this.#unread.subarray(decoded.end);
+      const [kind, , message] = decoded.reply.type === 'array' ? decoded.reply.items : [];
+      if (this.onMessage && kind?.type === 'bulk' && kind.bytes.toString() === 'message' && message?.type === 'bulk') {
+        this.onMessage(message.bytes.toString());
+        continue;
+      }
       const pending = this.#pending.shift();
       if (!pending) {
         this.close('a reply without a request');

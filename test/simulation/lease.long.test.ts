@@ -10,7 +10,7 @@ function suspendingPlan(seed: number): Plan {
   const plan = drawFocusedPlan(seed, ['leader-suspended']);
   const clients = { ...plan.clients, clients: 12, thinkMs: 200, keys: 3, deadlineShare: 0 };
   const network = { wireDelayMs: [0.1, 1], slowShare: 0, lossShare: 0 } as const;
-  const quiet = { switches: [], hasEtcd: false, hasQueues: false, settleMs: 8000, faultlessMs: 2000 };
+  const quiet = { switches: [], hasEtcd: false, hasQueues: false, hasDeliveries: false, settleMs: 8000, faultlessMs: 2000 };
   return { ...plan, ...network, ...quiet, clients, protocol: 'Raft', members: 3, bootstrapsFirst: true, leaseShare: 1 };
 }
 

@@ -80,6 +80,7 @@ export class NodeProcess implements Endpoint {
   observed: StorageNode['serving'] = null;
   isHaltSeen = false;
   isAlive = true;
+  resumes = 0;
   #isPaused = false;
   readonly #backlog: (() => void)[] = [];
   readonly #machine: Machine;
@@ -119,6 +120,7 @@ export class NodeProcess implements Endpoint {
 
   /** Delivers everything that arrived during the pause, in order. */
   resume(): void {
+    this.resumes += 1;
     this.#isPaused = false;
     for (const act of this.#backlog.splice(0)) this.deliver(act);
   }

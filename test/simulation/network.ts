@@ -37,6 +37,7 @@ export class Network {
   delivered = 0;
   heldBack = 0;
   slowed = 0;
+  heals = 0;
   /** How often data arrived after data that the same host sent later on another link. */
   overtaken = 0;
   #written = 0;
@@ -75,6 +76,7 @@ export class Network {
   }
 
   heal(from: string, to: string): void {
+    this.heals += 1;
     const key = `${from}>${to}`;
     const left = (this.#cuts.get(key) ?? 0) - 1;
     if (left > 0) this.#cuts.set(key, left);

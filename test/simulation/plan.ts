@@ -60,6 +60,8 @@ export interface Plan {
   readonly clients: ClientsOptions;
   /** Workers also share queues. Missing in plans that were stored before lists existed. */
   readonly hasQueues?: boolean;
+  /** Jobs and messages are accounted for one by one. That needs `isLatest`. */
+  readonly hasDeliveries?: boolean;
   /** Clients also use the etcd API, unless a protocol of this run is asynchronous. */
   readonly hasEtcd?: boolean;
   /** The members evict keys and run out of memory (cache.ts). */
@@ -181,6 +183,7 @@ export function drawPlan(seed: number): Plan {
       timeoutMs: 2000 + random.below(5000),
     },
     hasQueues: true,
+    hasDeliveries: seed % 2 === 0,
     hasEtcd: seed % 3 === 0,
     bootstrapsFirst: stratum.bootstrapsFirst,
     faultsMs,

@@ -138,7 +138,7 @@ function elementOf(outcome: CallOutcome | undefined): string | null {
   return element?.type === 'bulk' ? element.bytes.toString() : null;
 }
 
-function isUncertain(outcome: CallOutcome | undefined): boolean {
+export function isUncertain(outcome: CallOutcome | undefined): boolean {
   if (outcome?.type === 'replied') return outcome.reply.type === 'error' && outcome.reply.message.startsWith('UNKNOWNOUTCOME');
   return outcome?.type === 'lost';
 }

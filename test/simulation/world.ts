@@ -23,6 +23,8 @@ import { EtcdClients } from './etcd-clients.ts';
 import { History } from './history.ts';
 import { readAll } from './final-read.ts';
 import { Queues, readLists } from './queues.ts';
+import { Jobs } from './jobs.ts';
+import { Messages } from './messages.ts';
 import { Machine } from './machine.ts';
 import type { MachineWorld, NodeProcess } from './machine.ts';
 import { Network } from './network.ts';
@@ -192,6 +194,7 @@ export class World implements MachineWorld {
     );
     for (const client of this.#clients) void client.run().catch((error: unknown) => this.failed(null, error));
     if (plan.hasQueues === true) this.#startQueues();
+    const deliveries = plan.hasDeliveries === true ? this.#startDeliveries() : null;
     if (plan.hasEtcd === true && !this.watcher.asynchronous) this.#startEtcd();
     const cache = plan.isCache === true ? new Cache(this, this.random.split()) : null;
     cache?.run().catch((error: unknown) => this.failed(null, error));
@@ -211,8 +214,13 @@ export class World implements MachineWorld {
     for (const client of this.#clients) client.stop();
     coldKeys?.stop();
     this.#queues?.stop();
+    deliveries?.jobs.stop();
+    deliveries?.messages.stop();
     this.#etcd?.clients.stop();
     await this.#pass(plan.clients.timeoutMs + 5000);
+    const missed = deliveries?.messages.finding ?? null;
+    hold(missed === null, missed ?? '');
+    deliveries?.messages.close();
     this.#checkProgress();
     await this.#untilIdle();
     await this.#readAllAfterPowerLoss();
@@ -231,6 +239,18 @@ export class World implements MachineWorld {
     );
     this.#queues = queues;
     queues.run().catch((error: unknown) => this.failed(null, error));
+  }
+
+  #startDeliveries(): { readonly jobs: Jobs; readonly messages: Messages } {
+    const world = {
+      network: this.network,
+      machines: this.machines,
+      mayLoseWrites: () => Boolean(this.watcher.asynchronous) && !this.losesNothing,
+      count: (what: string) => this.counters.count(what),
+    };
+    const [jobs, messages] = [new Jobs(world, this.random.split()), new Messages(world, this.random.split())];
+    for (const each of [jobs, messages]) each.run().catch((error: unknown) => this.failed(null, error));
+    return { jobs, messages };
   }
 
   #startEtcd(): void {

@@ -12,6 +12,8 @@ import type { ClientPort, Connect, Connection } from '../client-connection.ts';
 import { startClients } from '../clients.ts';
 import { readAll } from '../final-read.ts';
 import { History } from '../history.ts';
+import { Jobs } from '../jobs.ts';
+import { Messages } from '../messages.ts';
 import type { Endpoint } from '../network.ts';
 import { Queues, readLists } from '../queues.ts';
 import type { ShardedCluster } from './cluster.ts';
@@ -26,6 +28,8 @@ const LOG_TIME_ERROR_MS = 1000;
 /** A move takes milliseconds and a failover seconds. To save processor time, clients are fast only for this long after a move begins. */
 const RUSH_MS = 80;
 const THINK_MS = { rush: 2, otherwise: 250 };
+/** A new leader waits for its predecessor's report, and then the other shards wait for the message. */
+const LOSS_NOTICED_MS = 10_000;
 const PORTS: readonly ClientPort[] = ['client', 'cluster'];
 
 /** A list to which one client appends rising numbers. */
@@ -44,6 +48,9 @@ export class Load {
   readonly #queues: Queues[] = [];
   readonly #workers: Promise<void>[] = [];
   readonly #stoppable: { stop(): void }[] = [];
+  #messages: Messages | null = null;
+  /** A later member misses messages until all others know its shard. */
+  #firstHosts: readonly string[] = [];
   #stocked: readonly string[] = [];
   #rushUntilMs = 0;
   #isStopped = false;
@@ -103,7 +110,16 @@ export class Load {
       this.#appendTo(`journal${this.#drawTag()}`, port);
       this.#usePair(clients.length + number, tag, port);
     }
-    for (const worker of [...clients, ...this.#queues]) {
+    const deliveries = {
+      ...world,
+      get machines() {
+        return cluster.machines;
+      },
+      mayLoseWrites: () => this.#mayLoseWrites,
+    };
+    this.#firstHosts = cluster.readyHosts();
+    this.#messages = new Messages(deliveries, cluster.random.split());
+    for (const worker of [...clients, ...this.#queues, new Jobs(deliveries, cluster.random.split()), this.#messages]) {
       this.#stoppable.push(worker);
       this.#add(worker.run());
     }
@@ -131,10 +147,22 @@ export class Load {
     await Promise.all(this.#workers);
   }
 
+  /** @param isCalm if so, only the subscribers of members that were stopped may have lost their connections */
+  async checkMessages(isCalm: boolean): Promise<void> {
+    const messages = present(this.#messages, 'the load has started');
+    const { scheduler, stopped } = this.#cluster;
+    const endMs = this.#cluster.nowMs + LOSS_NOTICED_MS;
+    while ((isCalm || messages.finding !== null) && this.#cluster.nowMs < endMs) await scheduler.sleep(100);
+    hold(messages.finding === null, messages.finding ?? '');
+    const disconnected = this.#firstHosts.filter((host) => messages.disconnected.has(host) && !stopped.has(host));
+    hold(!isCalm || disconnected.length === 0, `subscribers on ${disconnected.join(', ')} were disconnected without a failure`);
+    messages.close();
+  }
+
   /** If an asynchronous protocol has failed over, only what was replicated long before must be there. */
   async check(): Promise<void> {
-    const { network, counts } = this.#cluster;
-    const mayLoseWrites = this.#isAsynchronous && counts.failovers !== undefined;
+    const { network } = this.#cluster;
+    const mayLoseWrites = this.#mayLoseWrites;
     const unexpected = this.errors.find(({ isOutage }) => !isOutage);
     hold(unexpected === undefined, `an error that no failure explains: ${unexpected?.text}`);
     const stock = await this.#ask(this.#stock.reads);
@@ -160,6 +188,10 @@ export class Load {
       .filter(({ call }, at) => at >= finalReadsFrom || call.type !== 'command' || !['GET', 'MGET'].includes(call.words[0]!));
     const verdict = checkLinearizable(operations, { logTimeErrorMs: LOG_TIME_ERROR_MS });
     return verdict.type === 'linearizable' ? null : `the writes are ${verdict.type}: ${verdict.explanation}`;
+  }
+
+  get #mayLoseWrites(): boolean {
+    return this.#isAsynchronous && this.#cluster.counts.failovers !== undefined;
   }
 
   get #isAsynchronous(): boolean {

@@ -203,13 +203,19 @@ async function finish(cluster: ShardedCluster, load: Load, isErrorFree: boolean)
   await cluster.until('all members are ready', () => cluster.readyHosts().length === cluster.machines.length);
   await cluster.scheduler.sleep(300);
   await load.stop();
+  await load.checkMessages(isErrorFree);
   const error = load.errors.find(({ host }) => !cluster.stopped.has(host));
   hold(!isErrorFree || !error, `a client got an error: ${error?.text}`);
   cluster.count('errors', load.errors.length);
   await cluster.until('abandoned keys are deleted', () => !cluster.machines.some(hasForeignKeys));
   await cluster.until('all members have the whole log', () => cluster.shards.every((shard) => isLevel(cluster, shard)));
   await load.check();
-  await cluster.until('all members have the whole log', () => cluster.shards.every((shard) => isLevel(cluster, shard)));
+  // The leaders keep telling the other shards about their messages.
+  const isIdle = (): boolean => cluster.machines.every(({ node }) => node?.admission.calls === 0);
+  await cluster.until(
+    'all members have the whole log, and no open call',
+    () => isIdle() && cluster.shards.every((shard) => isLevel(cluster, shard)),
+  );
   for (const shard of cluster.shards) checkShard(cluster, shard);
   const unserved = otherSlots(cluster.shards.flatMap((shard) => cluster.ownership.stateOf(shard)?.served ?? []));
   hold(unserved.length === 0, `no shard serves slots ${slotsText(unserved)}`);
