@@ -78,11 +78,16 @@ export class Evictor {
 
   /** Looks at about this many more keys. It can run as an attempt. */
   search(count: number): void {
-    if (this.isSearching) this.#victims?.search(count);
+    if (this.#keyspace.eviction.isEnabled && this.#currentVictims.isSearching) this.#currentVictims.search(count);
   }
 
   onTick(): void {
     this.#evictUntil(this.#budget.dataBytesMax, Math.min(EVICTIONS_PER_TICK_MAX, this.#keyspace.entrySpace.upkeepCountMax + 1));
+  }
+
+  get #currentVictims(): Victims {
+    const keyspace = this.#keyspace;
+    return this.#victims?.settings === keyspace.eviction ? this.#victims : (this.#victims = new Victims(keyspace));
   }
 
   get #allowedBytes(): number {
@@ -101,7 +106,7 @@ export class Evictor {
   /** False if it has run out of keys. */
   #evictUntil(dataBytes: number, countMax = Infinity): boolean {
     const keyspace = this.#keyspace;
-    const victims = this.#victims?.settings === keyspace.eviction ? this.#victims : (this.#victims = new Victims(keyspace));
+    const victims = this.#currentVictims;
     // With the revision of the previous operation, WATCH wouldn't notice (rule S14).
     keyspace.beginOperation();
     for (let count = 0; count < countMax && keyspace.dataBytes > dataBytes; count += 1) {
