@@ -105,7 +105,7 @@ bench.shards = build
 bench.scale = build
 bench.failover = build $(if $(findstring losses,$(ONLY)),go)
 suite.large-copies = build slow-disks
-suite.full-volumes = build
+suite.full-volumes = build file-systems
 suite.many-keys = build redis
 suite.redis = build tcl
 suite.release = release-tools
@@ -151,7 +151,8 @@ long: install node
 needed = $(if $(findstring $(1),$(or $(PATHS),$(1))),$(2))
 
 # The long tests that start processes. They often wait, so three run at once on two cores.
-processes: install node redis newer-servers go python s3-servers $(call needed,console/browser,chromium) $(call needed,/release.long,release-tools)
+processes: install node redis newer-servers go python s3-servers $(call needed,console/browser,chromium) $(call needed,/release.long,release-tools) \
+  $(call needed,/file-systems.long,file-systems)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
 	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \

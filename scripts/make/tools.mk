@@ -42,6 +42,9 @@ sidekiq:
 slow-disks:
 	$(call debian,gcc /sbin/mkfs.ext4 /sbin/losetup $(if $(wildcard /usr/include/fuse3/fuse_lowlevel.h),,libfuse3-dev),gcc libc6-dev libfuse3-dev e2fsprogs mount)
 
+file-systems:
+	$(call debian,/sbin/mkfs.ext4 /sbin/mkfs.xfs /sbin/mkfs.btrfs btrfs chattr mount,e2fsprogs xfsprogs btrfs-progs mount)
+
 qemu:
 	$(call debian,qemu-system-x86_64 busybox /sbin/mkfs.ext4,qemu-system-x86 busybox e2fsprogs)
 

@@ -127,6 +127,7 @@ async function prepareNext(disk: Disk, identity: Identity, fill: FillFolder = as
 /** Replaces `current` with `next`, which must be complete and durable. Returns the new name of the old folder. */
 async function replaceCurrent(disk: Disk, memberId: MemberId): Promise<string> {
   const aside = `${ASIDE_PREFIX}${memberId}`;
+  await removeTemporaries(disk, CURRENT_FOLDER);
   await disk.rename(CURRENT_FOLDER, aside);
   // Synced before the second rename: if only that one survived a crash, the new folder would have replaced the old one.
   await disk.syncFolder('');

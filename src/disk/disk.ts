@@ -18,6 +18,8 @@ export interface Disk {
   openPages(path: string): Promise<NamedPageFile>;
   /** A file of pages without a name, whose space is free again once it is closed. */
   scratchPages(): OpenPageFile;
+  /** Says that the new files of this folder will be overwritten in pieces. */
+  willOverwrite?(folder: string): Promise<void>;
   /** Creates the folder and its parents. */
   makeFolder(path: string): Promise<void>;
   /** Atomic within the data folder. Replaces an existing file of that name. */
@@ -26,8 +28,14 @@ export interface Disk {
   remove(path: string): Promise<void>;
   /** Makes created, renamed and removed names in this folder durable. '' is the data folder itself. */
   syncFolder(path: string): Promise<void>;
-  /** Free and total bytes of the volume. */
-  space(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }>;
+  space(): Promise<Space>;
+}
+
+export interface Space {
+  readonly freeBytes: number;
+  readonly totalBytes: number;
+  /** Even an overwrite may need new space. */
+  readonly copiesOnWrite?: boolean;
 }
 
 export interface OpenPageFile extends PageFile {
@@ -38,6 +46,8 @@ export interface OpenPageFile extends PageFile {
 }
 
 export interface NamedPageFile extends OpenPageFile {
+  /** Each write takes new space, and only shortening the file is sure to free any. */
+  readonly keepsOverwritten?: boolean;
   /** What it takes of the volume now, without its holes. @throws DiskError */
   occupiedBytes(): number;
 }

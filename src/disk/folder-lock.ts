@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { DiskError } from './disk.ts';
-import { errnoOf } from './errno.ts';
+import { errnoOf, isNoSpace } from './errno.ts';
 import { lockInKernel } from './kernel-lock.ts';
 import type { KernelLock } from './kernel-lock.ts';
 
@@ -91,8 +91,6 @@ async function recordOnFullDisk(path: string, own: LockHolder): Promise<LockHold
   }
   return null;
 }
-
-const isNoSpace = (error: unknown): boolean => errnoOf(error) === 'ENOSPC' || errnoOf(error) === 'EDQUOT';
 
 interface Taker {
   readonly own: LockHolder;

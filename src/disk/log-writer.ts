@@ -9,18 +9,18 @@ import type { BatchHeader, EncodedBatch, LogRecord } from './batch.ts';
 import { DiskError } from './disk.ts';
 import type { Disk } from './disk.ts';
 import { rememberPeers } from './replay.ts';
-import { NoSpaceError } from './segment-files.ts';
 import type { OpenSegment, SegmentFiles, SegmentPlan } from './segment-files.ts';
 import type { ColdSegment, PeerRecord, WriteAheadLog } from './types.ts';
 import { KeptLog } from './kept-log.ts';
 import { SEGMENT_HEADER_BYTES } from './segment.ts';
+import { untilSpace } from './until-space.ts';
 
 /** A batch takes waiting entries until it has at least this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
 /** After this time without another batch, an empty one is written that contains X (rule S11). */
 export const IDLE_SYNC_MS = 100;
-/** If there is no space for the next segment, the log retries after this time. */
-export const NO_SPACE_RETRY_MS = 100;
+/** If there is no space for a batch, the log retries after this time. */
+export const NO_SPACE_RETRY_MS = 80;
 /** Approximate size of an appended item without its payloads. Used for `pendingBytes` only. */
 const OVERHEAD_BYTES = 64;
 const RESOLVED = Promise.resolve();
@@ -269,7 +269,7 @@ export class LogWriter implements WriteAheadLog {
     const startsNewLog = newest !== undefined && batch[0]?.persist.base !== null;
     const inPlace = startsNewLog ? null : this.#encodeInPlace(header, records, changed);
     if (inPlace) {
-      await this.#segment.file.writeDurably(this.#end, inPlace.chunks);
+      await this.#untilSpace(() => this.#segment.file.writeDurably(this.#end, inPlace.chunks));
       this.#end += inPlace.bytes;
     } else await this.#writeToNewSegment(header, records, originIndex);
     this.#writtenAtMs = this.#parts.clock.monotonicMs();
@@ -299,16 +299,16 @@ export class LogWriter implements WriteAheadLog {
     const memory: LogRecord = { type: 'memory', peers: [...this.#memory.values()] };
     const featureLevel = this.#activeLevel;
     const previous = this.#segment;
-    const segment = await this.#createSegment({
+    const plan: SegmentPlan = {
       sequence: previous.sequence + 1,
       follows: header.syncedThrough,
       originIndex,
       featureLevel,
       batch: header,
       records: [memory, ...records],
-    });
+    };
+    const segment = await this.#untilSpace(() => this.#parts.files.create(plan, this.#reserveBytes));
     this.#segment = segment;
-    this.isWaitingForSpace = false;
     this.#end = segment.end;
     this.#featureLevel = featureLevel;
     const full = present(this.#segments.pop(), 'there is always a segment');
@@ -320,19 +320,14 @@ export class LogWriter implements WriteAheadLog {
   }
 
   /**
-   * Waits for free space. On a full disk nothing is acknowledged, as if the disk were hanging, until a snapshot allows compaction
-   * or someone frees space. Retrying is safe because nothing was written, so the process does not have to exit.
+   * On a full disk nothing is acknowledged, as if the disk were hanging, until a snapshot allows compaction or someone frees space. All
+   * earlier batches are durable, and each attempt writes the whole batch again, so the process does not have to exit (rule S10).
    */
-  async #createSegment(plan: SegmentPlan): Promise<OpenSegment> {
-    for (;;) {
-      try {
-        return await this.#parts.files.create(plan, this.#reserveBytes);
-      } catch (error) {
-        if (!(error instanceof NoSpaceError) || this.#closed) throw error;
-        this.isWaitingForSpace = true;
-      }
-      await new Promise<void>((resolve) => this.#parts.clock.schedule(NO_SPACE_RETRY_MS, resolve));
-    }
+  async #untilSpace<Value>(write: () => Promise<Value>): Promise<Value> {
+    const mayWait = (): boolean => (this.isWaitingForSpace = !this.#closed);
+    const written = await untilSpace(write, this.#parts.clock, NO_SPACE_RETRY_MS, mayWait);
+    this.isWaitingForSpace = false;
+    return written;
   }
 
   /** A snapshot can't free anything if there is only one segment. The log then uses the reserve, to let deletions through. */

@@ -8,13 +8,15 @@ import { lstat, mkdir, open, readdir, rename, rm, statfs } from 'node:fs/promise
 import type { FileHandle } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { DiskError } from './disk.ts';
-import type { Disk, DiskFile, NamedPageFile, OpenPageFile } from './disk.ts';
+import type { Disk, DiskFile, NamedPageFile, OpenPageFile, Space } from './disk.ts';
 import { diskErrorOf, errnoOf } from './errno.ts';
+import { BTRFS, overwriteInPlace, ZFS } from './in-place.ts';
 import { OpenFiles } from './open-files.ts';
 import type { OpenFile } from './open-files.ts';
 import { blockBytesOf } from './block-size.ts';
 import { tmpdir } from 'node:os';
 import { openPageFile } from './node-page-file.ts';
+import type { NodePageFile } from './node-page-file.ts';
 import { ScratchFile } from './scratch-pages.ts';
 
 /** writev accepts at most IOV_MAX buffers (1024 on Linux). */
@@ -71,11 +73,17 @@ class NodeDisk implements Disk {
   }
 
   async openPages(path: string): Promise<NamedPageFile> {
-    return this.openPagesWith(path, constants.O_RDWR | constants.O_CREAT);
+    const file = this.openPagesWith(path, constants.O_RDWR | constants.O_CREAT);
+    file.keepsOverwritten = !(await diskCall(`open ${path}`, () => overwriteInPlace(this.#at(path))));
+    return file;
   }
 
-  protected openPagesWith(path: string, flags: number): NamedPageFile {
+  protected openPagesWith(path: string, flags: number): NodePageFile {
     return openPageFile(this.#at(path), path, flags);
+  }
+
+  async willOverwrite(folder: string): Promise<void> {
+    await diskCall(`open folder ${folder}`, () => overwriteInPlace(this.#at(folder)));
   }
 
   scratchPages(): OpenPageFile {
@@ -129,12 +137,13 @@ class NodeDisk implements Disk {
     });
   }
 
-  async space(): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
+  async space(): Promise<Space> {
     return diskCall('get free space', async () => {
       // bavail, not bfree: we can't use the blocks reserved for root.
       const stats = await statfs(this.#root);
       const blockBytes = await (this.#blockBytes ??= blockBytesOf(this.#root, stats));
-      return { freeBytes: stats.bavail * blockBytes, totalBytes: stats.blocks * blockBytes };
+      const copiesOnWrite = stats.type === BTRFS || stats.type === ZFS;
+      return { freeBytes: stats.bavail * blockBytes, totalBytes: stats.blocks * blockBytes, copiesOnWrite };
     });
   }
 }
@@ -151,6 +160,10 @@ class ReadOnlyDisk extends NodeDisk {
 
   override scratchPages(): OpenPageFile {
     return new ScratchFile(tmpdir());
+  }
+
+  override async willOverwrite(folder: string): Promise<void> {
+    refuseChange(`change folder ${folder}`);
   }
 
   override async makeFolder(path: string): Promise<void> {

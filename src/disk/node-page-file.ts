@@ -44,7 +44,7 @@ const [readLater, writeLater, syncLater] = [promisify(read), promisify(write), p
 const closeLater = promisify(close);
 
 /** @param name for errors. @throws DiskError */
-export function openPageFile(path: string, name: string, flags: number): NamedPageFile {
+export function openPageFile(path: string, name: string, flags: number): NodePageFile {
   try {
     const direct = openDirect(path, flags);
     return new NodePageFile(direct ?? openSync(path, flags, 0o600), name);
@@ -74,6 +74,7 @@ const forgotten = new FinalizationRegistry<number>((descriptor) => close(descrip
 
 export class NodePageFile implements NamedPageFile {
   readonly bytes: number;
+  keepsOverwritten = false;
   readonly #descriptor: number;
   readonly #name: string;
 

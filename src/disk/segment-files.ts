@@ -9,6 +9,7 @@ import type { BatchHeader, EncodedBatch, LogRecord } from './batch.ts';
 import { DiskError } from './disk.ts';
 import type { Disk, DiskFile } from './disk.ts';
 import { pathIn, publish, TEMPORARY_SUFFIX } from './durable-file.ts';
+import { isNoSpace } from './errno.ts';
 import { encodeSegmentHeader, SALT_BYTES, SEGMENT_HEADER_BYTES, segmentName } from './segment.ts';
 import type { SegmentOwner } from './segment.ts';
 
@@ -19,6 +20,8 @@ import type { SegmentOwner } from './segment.ts';
 const ZEROS = Buffer.alloc(256 * 1024);
 /** The zeros are synced in parts of this size, because a sync of the log has to wait for a whole part. */
 const ZEROS_PER_SYNC_BYTES = 4 * 1024 * 1024;
+
+const FIRST_SHARE_MIN = 1 / 8;
 
 export interface SegmentPlan {
   readonly sequence: number;
@@ -39,12 +42,7 @@ export interface OpenSegment {
   readonly end: number;
 }
 
-/** The volume has no space for another segment. Nothing was changed, so the caller can retry once there is space. */
-export class NoSpaceError extends DiskError {
-  constructor(cause: DiskError) {
-    super('ENOSPC', cause.message, { cause });
-  }
-}
+type Stretch = Readonly<Record<'start' | 'end', number>>;
 
 interface Spare {
   readonly name: string;
@@ -85,27 +83,35 @@ export class SegmentFiles {
   /**
    * Creates a segment that is durable, including its first batch. Replaces a segment with the same number.
    * @param reserveBytes must stay free
-   * @throws NoSpaceError, DiskError
+   * @throws DiskError. After a lack of space, the call can be repeated with the same plan
    */
-  async create(plan: SegmentPlan, reserveBytes = 0): Promise<OpenSegment> {
+  async create(plan: SegmentPlan, reserveBytes = 0, wantedBytes = this.#segmentBytes): Promise<OpenSegment> {
     const salt = Buffer.from(this.#random.hex(2 * SALT_BYTES), 'hex');
     const batch = encodeBatch(salt, plan.batch, plan.records);
     const end = SEGMENT_HEADER_BYTES + batch.bytes;
-    const fileBytes = Math.max(this.#segmentBytes, end);
-    const spare = await this.#takeSpare(reserveBytes);
+    const fileBytes = Math.max(wantedBytes, end);
+    const spare = await this.#takeSpare(reserveBytes, { start: end, end: wantedBytes });
+    const name = segmentName(plan.sequence);
     try {
       await this.#fill(spare.file, plan, salt, batch, fileBytes);
+      await publish(this.#disk, this.#folder, spare.name, name);
     } catch (error) {
-      if (!isFull(error)) throw error;
-      await spare.file.close();
-      await this.#disk.remove(pathIn(this.#folder, spare.name));
-      this.spareBytes = 0;
-      throw new NoSpaceError(error);
+      if (isNoSpace(error)) await this.#discard(spare);
+      throw error;
     }
-    const name = segmentName(plan.sequence);
-    await publish(this.#disk, this.#folder, spare.name, name);
     this.spareBytes = 0;
     return { sequence: plan.sequence, path: pathIn(this.#folder, name), file: spare.file, salt, fileBytes, end };
+  }
+
+  /** For a start. The spare file that it has deleted may have left a little less room than it took, so a shorter segment will do. */
+  async createFirst(plan: SegmentPlan): Promise<OpenSegment> {
+    for (let wantedBytes = this.#segmentBytes; ; wantedBytes = Math.floor(wantedBytes / 2)) {
+      try {
+        return await this.create(plan, 0, wantedBytes);
+      } catch (error) {
+        if (!isNoSpace(error) || wantedBytes <= this.#segmentBytes * FIRST_SHARE_MIN) throw error;
+      }
+    }
   }
 
   async #fill(file: DiskFile, plan: SegmentPlan, salt: Buffer, batch: EncodedBatch, allocatedBytes: number): Promise<void> {
@@ -126,40 +132,42 @@ export class SegmentFiles {
   }
 
   /** A start needs room for one segment, so the spare file is only used up if there is room for the next one. */
-  async #takeSpare(reserveBytes: number): Promise<Spare> {
+  async #takeSpare(reserveBytes: number, zeros: Stretch): Promise<Spare> {
     const prepared = await this.#spare;
     const ready = prepared instanceof DiskError ? null : prepared;
-    try {
-      if (reserveBytes > 0) await this.#ensureFreeSpace(reserveBytes + (ready ? 0 : this.#segmentBytes));
-      this.#spare = null;
-      return ready ?? (await this.#writeSpare(0));
-    } catch (error) {
-      throw isFull(error) ? new NoSpaceError(error) : error;
-    }
+    if (reserveBytes > 0) await this.#ensureFreeSpace(reserveBytes + (ready ? 0 : this.#segmentBytes));
+    this.#spare = null;
+    return ready ?? this.#writeSpare(0, zeros);
   }
 
-  async #writeSpare(reserveBytes: number): Promise<Spare> {
+  /** @param zeros may leave out what is written next, which would take its space twice on a file system that copies on write */
+  async #writeSpare(reserveBytes: number, zeros: Stretch = { start: 0, end: this.#segmentBytes }): Promise<Spare> {
     if (reserveBytes > 0) await this.#ensureFreeSpace(reserveBytes);
     this.#spares += 1;
     const name = `${this.#spares}.segment${TEMPORARY_SUFFIX}`;
-    const path = pathIn(this.#folder, name);
-    const file = await this.#disk.open(path, { create: true });
+    const file = await this.#disk.open(pathIn(this.#folder, name), { create: true });
     try {
-      for (let at = 0; at < this.#segmentBytes; at += ZEROS.length) {
-        if (at > 0 && at % ZEROS_PER_SYNC_BYTES === 0) await file.datasync();
-        await file.write(at, [ZEROS.subarray(0, Math.min(ZEROS.length, this.#segmentBytes - at))]);
-        this.spareBytes = Math.min(this.#segmentBytes, at + ZEROS.length);
+      const start = zeros.start - (zeros.start % ZEROS.length);
+      for (let at = start; at < zeros.end; at += ZEROS.length) {
+        if (at > start && at % ZEROS_PER_SYNC_BYTES === 0) await file.datasync();
+        await file.write(at, [ZEROS.subarray(0, Math.min(ZEROS.length, zeros.end - at))]);
+        this.spareBytes = Math.min(zeros.end, at + ZEROS.length);
       }
       // For speed, not for safety: otherwise, the next commit's sync would also have to write these zeros.
       await file.datasync();
     } catch (error) {
-      await file.close();
-      await this.#disk.remove(path);
-      this.spareBytes = 0;
+      await this.#discard({ name, file });
       throw error;
     }
     return { name, file };
   }
+
+  async #discard({ name, file }: Spare): Promise<void> {
+    await file.close();
+    await this.#disk.remove(pathIn(this.#folder, name));
+    this.spareBytes = 0;
+  }
+
   async #ensureFreeSpace(reserveBytes: number): Promise<void> {
     // If the free space is unknown, the write itself fails if there is too little.
     const space = await this.#disk.space().catch(() => null);
@@ -169,8 +177,4 @@ export class SegmentFiles {
       `not enough disk space for a log segment: ${space.freeBytes} bytes free, ${reserveBytes} reserved for the data`,
     );
   }
-}
-
-function isFull(error: unknown): error is DiskError {
-  return error instanceof DiskError && error.code === 'ENOSPC';
 }

@@ -107,7 +107,7 @@ export interface WriteAheadLog {
   readonly spareBytes: number;
   /** The room that is left in the last segment. */
   readonly tailBytes: number;
-  /** It needs a new segment, and the volume has no room for one. */
+  /** The volume has no room for the next batch. */
   readonly isWaitingForSpace: boolean;
   /** Number of batches on disk since the member was created. Each took one sync. */
   readonly batches: number;

@@ -55,7 +55,7 @@ export interface OpenLogOptions extends LogRules {
   readonly random: Random;
   readonly options?: Partial<LogOptions>;
   readonly persisted: (sequence: number) => void;
-  /** Called at most once. Nothing is acknowledged afterwards, and the process must exit (rule S10). */
+  /** Called at most once. Nothing is acknowledged afterwards, so the log must be opened again (rule S10). */
   readonly failed: (error: DiskError) => void;
   /** Space that the next snapshot needs. The log leaves it free if the snapshot would allow segments to be deleted. */
   readonly reserveBytes?: () => number;
@@ -80,6 +80,7 @@ export async function openLog(parts: OpenLogOptions): Promise<Result<OpenedLog, 
   const recovery = await recoverLog(recoveryParts);
   if (!recovery.ok && !maySalvage(parts, recovery.reason)) return recovery;
   await removeTemporaries(disk, folder);
+  await disk.willOverwrite?.(folder);
   const files = new SegmentFiles(disk, folder, owner, random, options.segmentBytes);
   if (!recovery.ok)
     return succeed(await startFromSalvage(parts, options, files, await salvageLog(recoveryParts), recovery.reason));
@@ -88,7 +89,7 @@ export async function openLog(parts: OpenLogOptions): Promise<Result<OpenedLog, 
   const hardState = safeHardState(replay.hardState, base, parts.identity);
   const after = present(replay.after(base), 'recovery refuses a log with a gap after its base');
   const plan = planFirst(recovery.value, base, after, options.featureLevel, hardState);
-  const segment = await files.create(plan);
+  const segment = await files.createFirst(plan);
   const writer = new LogWriter({
     disk,
     folder,
@@ -162,7 +163,7 @@ async function startFromSalvage(
   const featureLevel = salvage.featureLevel ?? options.featureLevel;
   const batch = { sequence: lastBatch + 1, syncedThrough: lastBatch, hardState };
   const plan = { sequence: salvage.lastSegment + 1, follows: lastBatch, originIndex: base.index, featureLevel, batch, records };
-  const segment = await files.create(plan);
+  const segment = await files.createFirst(plan);
   await setAsideSegments(disk, folder, salvage.names);
   const lastIndex = entries.at(-1)?.index ?? base.index;
   const { clock, persisted, failed, reserveBytes = noReserve, isGapless = true } = parts;

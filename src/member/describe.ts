@@ -46,7 +46,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     diskTotalBytes: serving?.volume.totalBytes ?? null,
     diskReserveBytes: node.objectReserveBytes,
     full: serving?.commands.fullness ?? 'no',
-    writesStopped: serving?.volumeKeeper.stopReason ?? undefined,
+    writesStopped: node.stopReason ?? undefined,
     clockOffsetMs: serving?.replica.clockOffsetMs() ?? null,
     asideFolder: dataFolder.asideFolder,
     divergence: node.divergence,

@@ -36,7 +36,7 @@ export interface MemberPagesParts extends Pick<NodePorts, 'deflate'> {
   readonly catalog: Catalog;
   readonly saved: SavedStates;
   readonly cache: CacheOptions;
-  /** The pages can't be synced, so the process must exit (rule S10). */
+  /** The pages can't be synced, so nothing may use them until they are opened again (rule S10). */
   readonly failed: (error: Error) => void;
 }
 
@@ -61,6 +61,8 @@ export class MemberPages {
   #attemptedIndex = 0;
   #durableIndex = 0;
   #isFileDurable = false;
+  /** The pages that a failed sync has lost count as written, so no later checkpoint may refer to them. */
+  #syncError: Error | null = null;
   #warmingUntilMs = 0;
   #path: string;
 
@@ -147,12 +149,13 @@ export class MemberPages {
   }
 
   async #flush(checkpoint: Checkpoint): Promise<void> {
+    if (this.#syncError) throw this.#syncError;
     const unwritten = await this.store.background
       .flush(checkpoint.pin.stamp, (number) => checkpoint.needs(number))
       .catch((error: unknown) => {
-        this.#failed(error instanceof Error ? error : new Error(errorMessage(error)));
-        // The pages that the sync has lost count as written, so no later checkpoint may refer to them.
-        return new Promise<never>(() => undefined);
+        this.#syncError = error instanceof Error ? error : new Error(errorMessage(error));
+        this.#failed(this.#syncError);
+        return this.#syncError;
       });
     if (unwritten) throw unwritten;
     await this.#rename(PAGES_FILE);
@@ -168,6 +171,11 @@ export class MemberPages {
 
   isWarmingAt(nowMs: number): boolean {
     return nowMs < this.#warmingUntilMs;
+  }
+
+  /** See `NamedPageFile`. */
+  get keepsOverwritten(): boolean {
+    return this.#file.keepsOverwritten === true;
   }
 
   /** @throws DiskError */

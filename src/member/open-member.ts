@@ -39,7 +39,10 @@ export async function openMember(parts: RunningMemberParts): Promise<Result<Runn
   );
   const cache = { bytesMax: config.limits.cacheBytesMax, poisonsFrames: ports.poisonsFrames === true };
   const opened = await MemberPages.open({ ...ports, catalog, saved, cache, failed: (error) => parts.events.pagesFailed(error) });
-  const member = await continueLog(parts, saved, opened);
+  const member = await continueLog(parts, saved, opened).catch(async (error: unknown) => {
+    await opened.pages.close();
+    throw error;
+  });
   if (!member.ok) await opened.pages.close();
   return member;
 }
@@ -69,8 +72,11 @@ async function continueLog(
     reserveBytes: () => late.serving?.volume.neededFreeBytes ?? 0,
   });
   if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
-  await pages.dropDamagedCheckpoints();
   const { recovered, log } = opened.value;
+  await pages.dropDamagedCheckpoints().catch(async (error: unknown) => {
+    await log.close();
+    throw error;
+  });
   const inForce = coreFactory(parts, true)({ name, since: protocolSince }, settledLog(recovered.state, protocolSince), null);
   const { salvagedFrom } = recovered;
   if (salvagedFrom) {

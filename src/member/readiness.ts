@@ -14,7 +14,9 @@ export interface Readiness {
 }
 
 /** A member stays ready during an election; learners are not ready. */
-export function readinessOf({ state, halt, serving, damage, dataFolder, ownCatchUp: { progress } }: StorageNode): Readiness {
+export function readinessOf(node: StorageNode): Readiness {
+  const { state, halt, serving, damage, dataFolder, stopReason } = node;
+  const { progress } = node.ownCatchUp;
   if (state === 'stopping') return { ready: false, reason: 'stopping' };
   if (halt) return { ready: false, reason: `halted: ${halt.message}` };
   if (progress?.source === 'log' || (progress && serving?.needsSnapshot !== false))
@@ -22,6 +24,7 @@ export function readinessOf({ state, halt, serving, damage, dataFolder, ownCatch
   if (damage.isRepairing) return { ready: false, reason: 'replacing its damaged pages' };
   if (damage.arePagesMissing || serving?.damageKeeper.isStopped) return { ready: false, reason: `cannot serve: ${damage.text}` };
   if (!serving) {
+    if (stopReason !== null) return { ready: false, reason: `cannot write, because ${stopReason}` };
     const isMember = dataFolder.identity.membership !== null;
     return { ready: false, reason: isMember ? 'opening its data' : 'waiting to create or join a cluster' };
   }
@@ -31,7 +34,6 @@ export function readinessOf({ state, halt, serving, damage, dataFolder, ownCatch
   if (self.role === 'learner') return { ready: false, reason: 'still a learner' };
   if (status.healing) return { ready: false, reason: HEALING_REASON };
   if (serving.needsSnapshot) return { ready: false, reason: 'receiving a snapshot, because it is too far behind' };
-  const { stopReason } = serving.volumeKeeper;
   if (stopReason !== null) return { ready: false, reason: `cannot write, because ${stopReason}` };
   const { replay } = serving;
   if (replay) return { ready: false, reason: `applying the log: entry ${replay.appliedIndex} of ${replay.commitIndex}` };

@@ -12,6 +12,8 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { CURRENT_FOLDER, openDataFolder } from '../disk/data-folder.ts';
 import type { DataFolder, MembershipRefusal } from '../disk/data-folder.ts';
+import { isNoSpace } from '../disk/errno.ts';
+import { untilSpace } from '../disk/until-space.ts';
 import type { LogDamage } from '../disk/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
@@ -43,6 +45,8 @@ import { Damage } from './integrity/damage.ts';
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
 export const DRAIN_MS_MAX = 5000;
+/** The pause before each attempt to open the data on a full volume. */
+const RESTART_MS = 1000;
 
 const QUORUM_UNKNOWN =
   'this member is halted, so it cannot tell whether the other members still have a quorum; ' +
@@ -85,6 +89,7 @@ export class StorageNode {
   #halt: Halt | null = null;
   #stopping = false;
   #isExiting = false;
+  #lacksSpace = false;
   /** Set when an operation on the data folder failed, so that its content is unknown and the process must exit. */
   #failed: Error | null = null;
   #poison: Poison | null = null;
@@ -130,6 +135,11 @@ export class StorageNode {
     return this.#divergence;
   }
 
+  /** Why this member can't write at all; null if it can. */
+  get stopReason(): string | null {
+    return this.#serving?.volumeKeeper.stopReason ?? (this.#lacksSpace ? 'its volume has no room to open its data' : null);
+  }
+
   get halt(): Halt | null {
     return this.#halt;
   }
@@ -144,26 +154,61 @@ export class StorageNode {
 
   /** Opens the member if the data folder belongs to a cluster. A new folder waits for `found` or `join`. */
   async start(): Promise<void> {
-    await this.#runExclusively(async () => {
-      const poison = await readPoison(this.ports.disk, CURRENT_FOLDER);
-      this.#poison = poison.ok ? poison.value : null;
-      await this.freeze.load(this.ports.disk);
-      const { fenced, membership, memberId } = this.#dataFolder.identity;
-      this.#log.info(
-        { event: 'data-folder-opened', memberId, name: this.config.name, clusterId: membership?.clusterId ?? null },
-        'opened the data folder',
-      );
-      const announced = (membership && this.ports.announcedGeneration?.(membership.clusterId)) ?? 0;
-      if (fenced !== null) {
-        this.#halted(haltOf(fenceReasonOf(fenced), fenced));
-      } else if (membership && membership.generation.number < announced) {
-        await this.#fence('HigherGeneration', `this cluster has a newer generation: ${announced}`);
-      } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
-        const { index, starts, message } = this.#poison;
-        const text = `entry ${index} could not be applied in ${starts} consecutive starts: ${message}`;
-        this.#halted({ reason: 'PoisonEntry', message: text, needsReplacement: false });
-      } else if (membership) await this.#open();
-    });
+    await this.#runExclusively(() => this.#load().catch((error: unknown) => this.#restartAfter(error)));
+  }
+
+  /**
+   * After a lack of space, it does what a new process would do, until that succeeds. So it trusts only what is durable (rule S10), and
+   * still answers probes. @throws all other errors
+   */
+  async #restartAfter(error: unknown): Promise<void> {
+    if (!isNoSpace(error)) throw error;
+    const { disk, random, clock } = this.ports;
+    const restart = async (): Promise<void> => {
+      await this.#closeForReplay();
+      await new Promise<void>((resolve) => clock.schedule(RESTART_MS, resolve));
+      if (this.#stopping) return;
+      const opened = await openDataFolder(disk, random);
+      if (!opened.ok) throw new Error(`${opened.reason.file}: ${opened.reason.message}`);
+      this.#dataFolder = opened.value;
+      if (!this.#halt) await this.#load();
+    };
+    this.#onNoSpace(error);
+    await untilSpace(restart, clock, 0, (next) => this.#onNoSpace(next)).catch((last: unknown) => this.#unlessNoSpace(last));
+    this.#lacksSpace = false;
+  }
+
+  /** Returns whether to wait for space. */
+  #onNoSpace(error: unknown): boolean {
+    if (!this.#lacksSpace)
+      this.#log.error({ event: 'writes-stopped', reason: errorMessage(error) }, 'the volume is full; waiting for space');
+    this.#lacksSpace = true;
+    return !this.#stopping;
+  }
+
+  #unlessNoSpace(error: unknown): void {
+    if (!isNoSpace(error)) throw error;
+  }
+
+  async #load(): Promise<void> {
+    const poison = await readPoison(this.ports.disk, CURRENT_FOLDER);
+    this.#poison = poison.ok ? poison.value : null;
+    await this.freeze.load(this.ports.disk);
+    const { fenced, membership, memberId } = this.#dataFolder.identity;
+    this.#log.info(
+      { event: 'data-folder-opened', memberId, name: this.config.name, clusterId: membership?.clusterId ?? null },
+      'opened the data folder',
+    );
+    const announced = (membership && this.ports.announcedGeneration?.(membership.clusterId)) ?? 0;
+    if (fenced !== null) {
+      this.#halted(haltOf(fenceReasonOf(fenced), fenced));
+    } else if (membership && membership.generation.number < announced) {
+      await this.#fence('HigherGeneration', `this cluster has a newer generation: ${announced}`);
+    } else if (this.#poison && this.#poison.starts >= POISON_STARTS_MAX) {
+      const { index, starts, message } = this.#poison;
+      const text = `entry ${index} could not be applied in ${starts} consecutive starts: ${message}`;
+      this.#halted({ reason: 'PoisonEntry', message: text, needsReplacement: false });
+    } else if (membership) await this.#open();
   }
 
   async bootstrap(request: BootstrapRequest): Promise<Result<null, MembershipRefusal>> {
@@ -397,6 +442,14 @@ export class StorageNode {
     await serving?.stop();
   }
 
+  /** The entries that are applied again publish nothing. */
+  async #closeForReplay(serving = this.#serving): Promise<void> {
+    this.#serving = null;
+    if (!serving) return;
+    this.subscriptions.publishedThrough = Math.max(this.subscriptions.publishedThrough, serving.replica.appliedIndex);
+    await serving.stop();
+  }
+
   #events(): RunningMemberEvents {
     return {
       removed: (id, removedAt) => this.#begin(async () => this.#startOver(id, removedAt)),
@@ -412,8 +465,9 @@ export class StorageNode {
         this.#begin(async () => (serving === this.#serving ? this.#reload(discardsData) : undefined));
       },
       needsOtherPages: (reopening) => this.#openPagesAgain(reopening),
-      pagesFailed: (error) => this.#exitFor(error),
-      logFailed: (error) => this.#fatal(`failed to write the log: ${error.message}`),
+      pagesFailed: (error) => (isNoSpace(error) ? this.#restartFor(error) : this.#exitFor(error)),
+      logFailed: (error) =>
+        isNoSpace(error) ? this.#restartFor(error) : this.#fatal(`failed to write the log: ${error.message}`),
     };
   }
 
@@ -497,15 +551,23 @@ export class StorageNode {
     const message = describeDivergence(divergence);
     this.#divergence ??= message;
     this.#log.error({ event: 'state-differs', ...divergence }, 'members have different states');
-    await keepEvidence(this.ports.disk, CURRENT_FOLDER, divergence);
+    await keepEvidence(this.ports.disk, CURRENT_FOLDER, divergence).catch((error: unknown) => this.#unlessNoSpace(error));
     if (divergence.verdict === 'minority') await this.#fence('StateDiverged', message);
   }
 
   async #fence(reason: 'OutdatedVolume' | 'HigherGeneration' | 'StateDiverged', message: string): Promise<void> {
     if (this.#halt || this.#stopping) return;
-    await this.#dataFolder.fence(fenceText(reason, message));
-    this.#halted(haltOf(reason, message));
-    await this.#close();
+    const halt = async (): Promise<void> => {
+      if (!this.#halt) this.#halted(haltOf(reason, message));
+      await this.#close();
+    };
+    // On a full volume, the member halts at once, and records that later.
+    const record = (): Promise<void> =>
+      this.#dataFolder.fence(fenceText(reason, message)).then(halt, async (error: unknown) => {
+        if (isNoSpace(error)) await halt();
+        throw error;
+      });
+    await untilSpace(record, this.ports.clock, RESTART_MS, () => !this.#stopping);
   }
 
   async #onPoison(index: number, error: unknown): Promise<void> {
@@ -522,6 +584,16 @@ export class StorageNode {
     this.#fatal(`cannot use the pages: ${error.message}`);
   }
 
+  /** Nothing to do if the member is being closed anyway. */
+  #restartFor(error: Error): void {
+    if (!this.#serving) return;
+    const closed = Promise.allSettled([this.#closeForReplay()]);
+    this.#begin(async () => {
+      await closed;
+      throw error;
+    });
+  }
+
   /** Starts an operation without waiting for it. */
   #begin(act: () => Promise<void>): void {
     // `#runExclusivelyOrExit` has already reported the error as fatal.
@@ -530,7 +602,7 @@ export class StorageNode {
 
   /**
    * After a failure here the content of the disk is unknown: the process exits, and the next start opens whatever is on disk
-   * (rule S10).
+   * (rule S10). After a lack of space, this process does that.
    */
   async #runExclusivelyOrExit<Value>(act: () => Promise<Value>): Promise<Value> {
     return this.#runExclusively(async () => {
@@ -539,9 +611,12 @@ export class StorageNode {
       try {
         return await act();
       } catch (error) {
-        this.#failed = error instanceof Error ? error : new Error(String(error));
-        this.#fatal(`cannot use the data folder: ${this.#failed.message}`);
-        throw this.#failed;
+        await this.#restartAfter(error).catch((failure: unknown) => {
+          this.#failed = failure instanceof Error ? failure : new Error(String(failure));
+          this.#fatal(`cannot use the data folder: ${this.#failed.message}`);
+          throw this.#failed;
+        });
+        throw error;
       }
     });
   }

@@ -9,6 +9,8 @@ import { generationNumberIn } from '../base/ids.ts';
 import type { ClusterId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
+import { Ballast } from '../disk/ballast.ts';
+import { withBallast } from '../disk/ballasted-disk.ts';
 import { openDataFolder } from '../disk/data-folder.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { openNodeDisk } from '../disk/node-disk.ts';
@@ -84,7 +86,9 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     return refuse('usersFile requires clientPasswordFile: without it, every client has all permissions');
   const users = config.usersFile ? new UsersWatch(config.usersFile) : null;
   if (users?.error) return refuse(users.error);
-  const disk = openNodeDisk(config.dataFolder);
+  const plainDisk = openNodeDisk(config.dataFolder);
+  const ballast = new Ballast(plainDisk, systemClock, config.limits.segmentBytes);
+  const disk = withBallast(plainDisk, ballast);
   await disk.makeFolder('');
   const lock = await lockFolder(config.dataFolder);
   if (!lock.ok) return refuse(lock.reason.message);
@@ -166,6 +170,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   });
   standIn.start();
   await node.start();
+  ballast.start(() => node.serving?.volume.ballastNeeds ?? null);
   tls?.watch();
   users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
   for (const each of interfaces) await each.listen();
@@ -181,6 +186,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await Promise.all(interfaces.map(async (each) => each.close(CLIENT_DRAIN_MS_MAX)));
     users?.stop();
     standIn.stop();
+    await ballast.stop();
     await node.stop();
     await http.close();
     tls?.close();

@@ -196,8 +196,8 @@ export const MUTANTS: readonly Mutant[] = [
   one(
     'M39',
     logWriter,
-    'await this.#segment.file.writeDurably(this.#end, inPlace.chunks);',
-    'await this.#segment.file.writeDurably(this.#end, inPlace.chunks).catch(() => this.#segment.file.datasync());',
+    'this.#segment.file.writeDurably(this.#end, inPlace.chunks)',
+    'this.#segment.file.writeDurably(this.#end, inPlace.chunks).catch(() => this.#segment.file.datasync())',
   ),
   one('M40', 'src/consensus/configuration.ts', "if (findRemoval(configuration, change.id)) return refuse('id-was-removed');", ''),
   {

@@ -1,7 +1,10 @@
 /**
  * The one account of a member's disk space (rule S17, docs/how-it-works/pages.md#space). A measurement finds out how much the pages and the
  * log can have together. Their own changes don't affect that, so the balance is exact at any time, apart from what others have written since.
+ *
+ * If the file system keeps what is overwritten, each page that is written takes new space, and a free page is no room until the file has shrunk.
  */
+import type { BallastNeeds } from '../../disk/ballast.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
@@ -17,6 +20,8 @@ const EXTRA_SEGMENTS = 2;
 /** The reserve for changes grows with the pages, up to a limit. */
 const RESERVE_SHARE = 1 / 16;
 const GROWING_RESERVE_BYTES_MAX = 1024 * MIB;
+/** If free pages are no room, the reserve has to last through the deletes, and until the tidier has shortened the file. */
+const COPYING_RESERVE_SHARE = 1 / 3;
 /** A full disk counts as free again with this many times the reserve, so that the state does not flap. */
 const RECOVERY_FACTOR = 1.25;
 const STEP_BYTES_MIN = 128 * KIB;
@@ -27,7 +32,7 @@ export const PAGES_SHARE = 1 / 2;
 export interface VolumeAccountParts {
   readonly disk: Pick<Disk, 'space'>;
   readonly replica: Pick<Replica, 'state' | 'appliedIndex'>;
-  readonly pages: Pick<MemberPages, 'store' | 'occupiedBytes'>;
+  readonly pages: Pick<MemberPages, 'store' | 'occupiedBytes' | 'keepsOverwritten'>;
   readonly log: WriteAheadLog;
   readonly snapshots: { readonly unfinishedBytes: number };
   readonly segmentBytes: number;
@@ -37,9 +42,13 @@ export class VolumeAccount {
   /** As last measured; null if they are unknown. */
   freeBytes: number | null = null;
   totalBytes: number | null = null;
+  readonly keepsOverwritten: boolean;
+  /** The last checkpoint has failed, so what it would free is out of reach. */
+  cannotSave = false;
+  #copiesOnWrite = false;
   readonly #parts: VolumeAccountParts;
-  /** What the pages, the log and the next snapshot or checkpoint can have together. */
-  #ownBytes = Infinity;
+  /** The free space and `#takenBytes` together. */
+  #measuredBytes = Infinity;
   /** The file of pages without its holes, as last measured. */
   #occupiedBytes = 0;
   #checkpointBytes = 0;
@@ -48,6 +57,7 @@ export class VolumeAccount {
 
   constructor(parts: VolumeAccountParts) {
     this.#parts = parts;
+    this.keepsOverwritten = parts.pages.keepsOverwritten;
   }
 
   /** It never rejects. */
@@ -56,20 +66,17 @@ export class VolumeAccount {
   }
 
   async #measure(): Promise<void> {
-    const { disk, pages, log, snapshots, replica } = this.#parts;
-    const takenBytes = (): number =>
-      (this.#occupiedBytes = pages.occupiedBytes()) + log.diskBytes + log.spareBytes + log.kept.bytes + snapshots.unfinishedBytes;
+    const { disk, replica } = this.#parts;
     this.#checkpointBytes = replica.state.checkpointBytesMax;
     try {
-      const before = takenBytes();
-      const { freeBytes, totalBytes } = await disk.space();
-      const after = takenBytes();
-      [this.freeBytes, this.totalBytes] = [freeBytes, totalBytes];
+      const before = this.#takenBytes();
+      const { freeBytes, totalBytes, copiesOnWrite = false } = await disk.space();
+      const after = this.#takenBytes();
+      [this.freeBytes, this.totalBytes, this.#copiesOnWrite] = [freeBytes, totalBytes, copiesOnWrite];
       // Files have changed meanwhile, so the true value lies between two.
-      this.#ownBytes = Math.min(
-        FILE_BYTES_MAX,
+      this.#measuredBytes = Math.min(
         freeBytes + Math.max(before, after),
-        Math.max(freeBytes + Math.min(before, after), this.#ownBytes),
+        Math.max(freeBytes + Math.min(before, after), this.#measuredBytes),
       );
     } catch {
       // The last balance stays. If the disk is really full, the log and the pages wait by themselves.
@@ -77,9 +84,50 @@ export class VolumeAccount {
     }
   }
 
+  /** @throws DiskError */
+  #takenBytes(): number {
+    const { pages, log, snapshots } = this.#parts;
+    this.#occupiedBytes = pages.occupiedBytes();
+    const pageBytes = this.keepsOverwritten ? this.#writtenBytes : this.#occupiedBytes;
+    return pageBytes + log.diskBytes + log.spareBytes + log.kept.bytes + snapshots.unfinishedBytes;
+  }
+
+  /** What the pages, the log and the next snapshot or checkpoint can have together. */
+  get #ownBytes(): number {
+    if (this.#measuredBytes === Infinity) return Infinity;
+    const lostBytes = this.keepsOverwritten ? this.#writtenBytes + this.#changedBytes - this.liveBytes : 0;
+    return Math.min(FILE_BYTES_MAX, this.#measuredBytes - lostBytes);
+  }
+
+  get #writtenBytes(): number {
+    return this.#parts.pages.store.cache.counts.written * PAGE_BYTES;
+  }
+
+  get #changedBytes(): number {
+    return this.#parts.pages.store.cache.dirtyFrames * PAGE_BYTES;
+  }
+
+  /** The part of the file of pages that needs no further space. */
+  get #placedBytes(): number {
+    const { usedBytes, fileBytes } = this.#parts.pages.store;
+    return this.keepsOverwritten ? usedBytes - this.#changedBytes : Math.min(this.#occupiedBytes, fileBytes);
+  }
+
+  get ballastNeeds(): BallastNeeds {
+    return {
+      bytes: this.#changedBytes + EXTRA_SEGMENTS * this.#parts.segmentBytes,
+      isShort: this.growthBytes < this.reserveBytes,
+    };
+  }
+
+  /** What may be written into the files that exist. */
+  get overwriteBytesMax(): number {
+    return (this.#copiesOnWrite ? this.freeBytes : null) ?? Infinity;
+  }
+
   /** For what is written beside the pages and the log, until the next measurement sees it. */
   draw(bytes: number): void {
-    this.#ownBytes -= bytes;
+    this.#measuredBytes -= bytes;
   }
 
   /** The pages that a checkpoint wouldn't free, nor the end of all copies. */
@@ -94,7 +142,11 @@ export class VolumeAccount {
 
   /** The part of that which new data leaves to deletes and other changes. */
   get reserveBytes(): number {
-    return MIB + this.#parts.segmentBytes + Math.min(GROWING_RESERVE_BYTES_MAX, RESERVE_SHARE * this.liveBytes);
+    const { liveBytes } = this;
+    const growingBytes = this.keepsOverwritten
+      ? COPYING_RESERVE_SHARE * liveBytes
+      : Math.min(GROWING_RESERVE_BYTES_MAX, RESERVE_SHARE * liveBytes);
+    return MIB + this.#parts.segmentBytes + growingBytes;
   }
 
   /** What new data may still take; negative beyond the reserve. */
@@ -115,6 +167,7 @@ export class VolumeAccount {
   /** Something else has taken the reserve, so that a checkpoint may not fit. Changes then stay in the cache. */
   get isOverdrawn(): boolean {
     const { cache, allocator } = this.#parts.pages.store;
+    if (this.cannotSave && this.pageRoomBytes < this.stepBytes) return true;
     return this.spareBytes < 2 * this.stepBytes || (cache.writeError !== null && allocator.end * PAGE_BYTES > this.fileBytesMax);
   }
 
@@ -122,7 +175,9 @@ export class VolumeAccount {
   get fileBytesMax(): number {
     const { pages, segmentBytes } = this.#parts;
     const bytes = this.#besideLogBytes;
-    return pages.store.fileBytes <= bytes + segmentBytes ? Math.max(bytes, pages.store.fileBytes) : bytes;
+    return !this.keepsOverwritten && pages.store.fileBytes <= bytes + segmentBytes
+      ? Math.max(bytes, pages.store.fileBytes)
+      : bytes;
   }
 
   /** What further pages may take now. */
@@ -137,16 +192,16 @@ export class VolumeAccount {
 
   /** The free space that a new segment has to leave. That is less than `logRoomBytes` leaves, so that admitted entries get through. */
   get neededFreeBytes(): number {
-    const { pages, snapshots } = this.#parts;
+    const { snapshots } = this.#parts;
     if (this.#ownBytes === Infinity) return this.#savedBytes;
-    const unwrittenBytes = this.#promisedFileBytes(PAGES_SHARE / 2) - Math.min(this.#occupiedBytes, pages.store.fileBytes);
+    const unwrittenBytes = this.#promisedFileBytes(PAGES_SHARE / 2) - this.#placedBytes;
     return unwrittenBytes + Math.max(this.#checkpointBytes, this.#savedBytes - snapshots.unfinishedBytes);
   }
 
   /** The free space that objects have to leave. */
   get reservedFreeBytes(): number {
     const fileBytes = Math.max(this.#promisedFileBytes(0), this.liveBytes + RECOVERY_FACTOR * this.reserveBytes);
-    return Math.ceil(Math.max(0, fileBytes - this.#occupiedBytes) + this.#savedBytes + EXTRA_SEGMENTS * this.#parts.segmentBytes);
+    return Math.ceil(Math.max(0, fileBytes - this.#placedBytes) + this.#savedBytes + EXTRA_SEGMENTS * this.#parts.segmentBytes);
   }
 
   /** The replaced pages that copies and long replies hold. */
@@ -183,8 +238,9 @@ export class VolumeAccount {
 
   /** Up to the highest page that has a number, and with a share of the spare space. */
   #promisedFileBytes(share: number): number {
-    const { fileBytes, allocator } = this.#parts.pages.store;
+    const { fileBytes, usedBytes, allocator } = this.#parts.pages.store;
     const spareBytes = this.#ownBytes === Infinity ? 0 : Math.max(0, this.spareBytes);
-    return Math.max(fileBytes, allocator.end * PAGE_BYTES, this.liveBytes + share * spareBytes);
+    const numberedBytes = this.keepsOverwritten ? usedBytes : Math.max(fileBytes, allocator.end * PAGE_BYTES);
+    return Math.max(numberedBytes, this.liveBytes + share * spareBytes);
   }
 }

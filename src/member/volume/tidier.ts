@@ -35,6 +35,8 @@ const LONG_SECONDS_MIN = 10;
 const REST_MS_MIN = 1000;
 const REST_MS_MAX = 120_000;
 const BUSY_REST_FACTOR = 6;
+/** See `#unmovableBytes`. The rest of the room is for the branches above those pages, and for clients. */
+const COPIED_SHARE = 1 / 2;
 
 export interface TidierParts {
   readonly replica: Replica;
@@ -55,6 +57,8 @@ export class Tidier {
   #restMs = REST_MS_MIN;
   #restsUntilMs = 0;
   #yieldsUntilMs = 0;
+  /** The current pass moves no page before this. */
+  #keptBytes = 0;
 
   constructor(parts: TidierParts) {
     this.#parts = parts;
@@ -110,6 +114,14 @@ export class Tidier {
     return liveBytes + Math.min(this.#churnBytes + this.#gainBytes / 2, PAGES_SHARE * Math.max(0, spareBytes));
   }
 
+  /** If the file system keeps what is overwritten, a moved page takes new space until the whole pass has ended. So a pass moves only what fits. */
+  get #unmovableBytes(): number {
+    const { account, replica } = this.#parts;
+    if (!account.keepsOverwritten) return 0;
+    const movedShare = (COPIED_SHARE * account.pageRoomBytes) / Math.max(1, account.liveBytes);
+    return (1 - movedShare) * replica.state.pages.ownEnd * PAGE_BYTES;
+  }
+
   /** Data that only grows would soon split packed leaves again. */
   get #isSparse(): boolean {
     const { account, replica } = this.#parts;
@@ -124,6 +136,7 @@ export class Tidier {
     const [startedMs, before, endBefore] = [clock.monotonicMs(), pages.counts.own, pages.ownEnd];
     const earlier = { ...pages.looseness };
     this.#isRunning = true;
+    this.#keptBytes = this.#unmovableBytes;
     let slackBytes = 0;
     for (let position = 0; this.#isCurrent(state) && position < state.trees.length; position += 1)
       slackBytes += await this.#tidyTree(state, position);
@@ -162,7 +175,10 @@ export class Tidier {
         STEP_PAGES_MAX,
         Math.min(STEP_SHARE_OF_CACHE * cache.bytesMax, account.stepBytes / 2) / PAGE_BYTES,
       );
-      const limits = { end: this.#wantedFileBytes / PAGE_BYTES, pagesMax: Math.max(STEP_PAGES_MIN, pagesMax) };
+      const limits = {
+        end: Math.max(this.#wantedFileBytes, this.#keptBytes) / PAGE_BYTES,
+        pagesMax: Math.max(STEP_PAGES_MIN, pagesMax),
+      };
       return tree && tree.size > 0 ? { tree, weighNested: weighElement, from, ...limits } : null;
     };
     for (let { hits } = cache.counts; stepNow();) {

@@ -82,11 +82,12 @@ export class VolumeKeeper {
     const { undoBytes, loggedBytes } = replica.state.drafts.uncommitted;
     const leastBytes = OVERDRAFT_STEPS * stepBytes;
     const roomBytes = Math.max(account.pageRoomBytes, account.isOverdrawn ? leastBytes / ENTRY_SHARE : 0);
-    const newLogBytes = logRoomBytes >= 0 || log.coldSegments.length === 0 ? Math.max(segmentBytes, logRoomBytes) : 0;
+    const mayAddSegment = logRoomBytes >= 0 || log.coldSegments.length === 0;
+    const logBytes = log.tailBytes + (mayAddSegment ? Math.max(segmentBytes, logRoomBytes) : 0);
     return {
       entryBytesMax: Math.max(leastBytes, ENTRY_SHARE * Math.min(account.spareBytes, peers.spareBytes)),
       leftBytes: roomBytes - undoBytes - loggedBytes,
-      logBytes: (log.tailBytes + newLogBytes) / LOG_FACTOR - Math.max(loggedBytes, log.pendingBytes),
+      logBytes: Math.min(logBytes, account.overwriteBytesMax) / LOG_FACTOR - Math.max(loggedBytes, log.pendingBytes),
       isFull: this.fullReason !== null,
     };
   }
@@ -148,7 +149,8 @@ export class VolumeKeeper {
   }
 
   onTick(nowMs: number): void {
-    const { account, endCopies } = this.#parts;
+    const { account, endCopies, taker } = this.#parts;
+    account.cannotSave = !taker.mayRetry;
     const { pageRoomBytes, logRoomBytes, appliedLogBytes, copiesBytes, reserveBytes, stepBytes } = account;
     // In time, so that nothing has to wait for it.
     if (this.#savableBytes > Math.max(stepBytes, pageRoomBytes / 2) || appliedLogBytes > Math.max(0, logRoomBytes)) this.save();

@@ -10,6 +10,7 @@ import type { Blob } from '../objects/records.ts';
 import { Semaphore } from '../../base/semaphore.ts';
 import { countStreamed } from '../../system/garbage.ts';
 import { DiskError } from '../../disk/disk.ts';
+import { isNoSpace } from '../../disk/errno.ts';
 import type { Disk, DiskFile } from '../../disk/disk.ts';
 import {
   allBlocks,
@@ -54,6 +55,7 @@ export class ChunkStore {
   #inherited: readonly string[];
   #writingBytes = 0;
   #writes = 0;
+  #prepared: Promise<void> | null = null;
   #nextSpace: ReturnType<Disk['space']> | null = null;
 
   private constructor(options: ChunkStoreOptions, folder: string, inherited: readonly string[]) {
@@ -69,11 +71,27 @@ export class ChunkStore {
     const { disk, clusterId, memberId } = options;
     const parent = `chunks/${clusterId}`;
     const folder = `${parent}/${memberId}`;
-    await disk.remove(`${folder}/incoming`);
-    await disk.makeFolder(`${folder}/incoming`);
-    for (const each of [folder, parent, 'chunks', '']) await disk.syncFolder(each);
     const inherited = (await foldersIn(disk, parent)).filter((each) => each !== folder);
-    return new ChunkStore(options, folder, inherited);
+    const store = new ChunkStore(options, folder, inherited);
+    // Reading and deleting chunks needs no space.
+    await store.#prepare().catch((error: unknown) => {
+      if (!isNoSpace(error)) throw error;
+    });
+    return store;
+  }
+
+  /** Makes the folders that writes need. After a failure, the next call tries again. */
+  #prepare(): Promise<void> {
+    const [disk, folder] = [this.#disk, this.#folder];
+    const prepare = async (): Promise<void> => {
+      await disk.remove(`${folder}/incoming`);
+      await disk.makeFolder(`${folder}/incoming`);
+      for (const each of [folder, `chunks/${this.#options.clusterId}`, 'chunks', '']) await disk.syncFolder(each);
+    };
+    return (this.#prepared ??= prepare().catch((error: unknown) => {
+      this.#prepared = null;
+      throw error;
+    }));
   }
 
   /** Reads the files of all member IDs in a data folder, and changes nothing. @throws DiskError */
@@ -118,14 +136,14 @@ export class ChunkStore {
       if (!(await this.hasRoom(0)) && !(await isRepair()))
         throw new ChunkError('disk-full', 'the free disk space is reserved for the log');
       this.#options.willWrite?.(bytes);
+      await this.#prepare();
       await this.#writeFile(incoming, blocks);
       await this.#install(incoming, chunk);
     } catch (error) {
       // The subfolder may have been deleted, so the next write creates it again.
       this.#subfolders.delete(subfolderOf(this.#folder, chunk));
       await this.#calls.run(() => this.#disk.remove(incoming));
-      const isFull = error instanceof DiskError && (error.code === 'ENOSPC' || error.code === 'EDQUOT');
-      throw isFull ? new ChunkError('disk-full', 'the disk is full', { cause: error }) : error;
+      throw isNoSpace(error) ? new ChunkError('disk-full', 'the disk is full', { cause: error }) : error;
     } finally {
       this.#writingBytes -= bytes;
     }
@@ -148,6 +166,7 @@ export class ChunkStore {
   /** Moves a synced file into place if necessary, and makes its name durable. */
   async #install(from: string, chunk: Chunk): Promise<void> {
     const [subfolder, path] = [subfolderOf(this.#folder, chunk), pathOf(this.#folder, chunk)];
+    await this.#prepare();
     await this.#calls.run(async () => {
       if (!this.#subfolders.has(subfolder)) {
         await this.#disk.makeFolder(subfolder);

@@ -10,7 +10,7 @@ import { table } from '../../support/report.ts';
 import { countOf, PROGRAM, UsageError } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 import { Members } from './members.ts';
-import { mountVolume } from './volume.ts';
+import { mountVolume } from '../../support/loop-volume.ts';
 
 const VOLUME_MIB = 1024;
 const LOGS = '.cache/reports/full-volumes';

@@ -23,7 +23,7 @@ const SYNCS: readonly (readonly [site: string, sweep: Sweep])[] = [
   ['syncFolder / by replaceCurrent (2)', 'set aside'],
   ['datasync current/wal/N.segment.new by SegmentFiles.#fill', 'full life'],
   ['syncFolder current/wal by publish', 'full life'],
-  ['datasync current/wal/N.segment.new by LogWriter.#writeBatch', 'full life'],
+  ['datasync current/wal/N.segment.new by untilSpace', 'full life'],
   ['syncFolder current/wal by LogWriter.#compact', 'full life'],
   ['datasync current/snapshots/N.snapshot.new by SnapshotFiles.#write', 'full life'],
   ['datasync current/snapshots/N.snapshot.new by ReceivingFile.complete', 'full life'],

@@ -123,7 +123,24 @@ describe('an idle log', () => {
 });
 
 describe('a failing disk', () => {
-  test.each(['EIO', 'ENOSPC'])(
+  test.each(['ENOSPC', 'EDQUOT'])(
+    'S10: after %s on a sync, a batch is acknowledged only once it was written again',
+    async (code) => {
+      let failures = 0;
+      const disk = new SimulatedDisk({ ...HOP, fault: ({ kind }) => (kind === 'datasync' && failures-- > 0 ? code : null) });
+      const member = await TestMember.open(disk, { log: { segmentBytes: 65_536 } });
+      await member.persist({ entries: [entry(1, 1)] });
+      await turns();
+      failures = 3;
+      await member.persist({ entries: [entry(2, 1)] });
+      expect(failures).toBeLessThan(0);
+      expect(member.failures).toEqual([]);
+      const after = await reopened(disk.afterCrash(new SeededRandom(1), 'lose-all', HOP));
+      expect(after.recovered.state.entries.map(({ index }) => index)).toEqual([1, 2]);
+    },
+  );
+
+  test.each(['EIO', 'EROFS'])(
     'S10: after %s on a sync, the failure is reported once, and nothing is acknowledged',
     async (code) => {
       let isBroken = false;
@@ -197,6 +214,16 @@ describe('a failing disk', () => {
     await member.durable();
     expect(member.acknowledgedSequence).toBe(30);
     expect(member.failures).toEqual([]);
+  });
+
+  test('S17: a start with less room than a segment writes a shorter one', async () => {
+    const [full, log] = [new SimulatedDisk(HOP), { segmentBytes: 65_536 }];
+    const first = await TestMember.open(full, { log });
+    await first.persist({ entries: [entry(1, 1)] });
+    await first.log.close();
+    const disk = full.fork({ ...HOP, capacityBytes: full.usedBytes + 40_000 });
+    await (await TestMember.open(disk, { log })).persist({ entries: [entry(2, 1)] });
+    expect((await reopened(disk)).recovered.state.entries.map(({ index }) => index)).toEqual([1, 2]);
   });
 
   test('a failed read rejects the start and changes nothing', async () => {

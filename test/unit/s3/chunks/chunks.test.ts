@@ -93,6 +93,18 @@ test('a damaged chunk is repaired even if only the reserve is free', async () =>
   expect(await store.damageOf(chunk)).toBeNull();
 });
 
+test.each(['ENOSPC', 'EDQUOT'])('S17: with %s for new folders, chunks are read, and later written again', async (code) => {
+  let isFull = true;
+  const disk = (await stored()).disk.fork({ fault: ({ kind }) => (isFull && kind === 'makeFolder' ? code : null) });
+  const store = await open(disk);
+  expect(await hasContent(store.read(chunk, allBlocks(chunk)))).toBe(true);
+  const next = { ...chunk, index: 1 };
+  await expect(store.write(next, blocksOf(next))).rejects.toMatchObject({ code: 'disk-full' });
+  isFull = false;
+  await store.write(next, blocksOf(next));
+  expect(await store.damageOf(next)).toBeNull();
+});
+
 test('a lost subfolder is created again', async () => {
   const { disk, store } = await stored();
   await disk.remove(`chunks/cluster/${ID}/12`);
