@@ -14,6 +14,11 @@ import type { SnapshotTaker } from './snapshots/taker.ts';
 /** A report is repeated this often, and counts for three times as long. */
 const REPORT_MS = 1000;
 
+/** The cache stays small for this long after a write has borrowed its memory. By then, the write has run again. */
+const LOAN_MS = 2000;
+/** From this feature level on, all members shrink their caches for a long entry. */
+const LENDING_LEVEL = 6;
+
 /** The share of the pool that may be written in a second while the log is too long, and when that has not helped. */
 const SLOWED_SHARE = 1 / 16;
 const STALLED_SHARE = 1 / 128;
@@ -31,12 +36,16 @@ export interface MemoryKeeperParts {
   readonly taker: Pick<SnapshotTaker, 'unreplayableBytes' | 'isRunning'>;
   /** Whether the process has a memory limit. Without one, the others needn't care. */
   readonly isLimited: boolean;
+  /** Gives the cache the size that the budget allows. */
+  readonly resizeCache: () => void;
+  readonly hasPausedWrite: () => boolean;
 }
 
 export class MemoryKeeper implements ReplicaComponent {
   readonly #parts: MemoryKeeperParts;
   readonly #reports = new Map<MemberId, MemoryFrame & { readonly atMs: number }>();
   #told = { writeBytesPerSecondMax: Infinity, isCongested: false, atMs: -Infinity };
+  #loanEndMs = 0;
 
   constructor(parts: MemoryKeeperParts) {
     this.#parts = parts;
@@ -48,7 +57,17 @@ export class MemoryKeeper implements ReplicaComponent {
     // The unused room in pages doesn't count, so that it never makes a long command fail.
     budget.cacheableBytes = Math.min(replica.state.pages.store.usedBytes, replica.state.dataBytes);
     // The first parts of a long entry stay until its last one is applied.
-    budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes));
+    budget.set('log', Math.max(logMemoryBytes, replica.state.partsBytes) + replica.state.drafts.undoMemoryBytes);
+    // The last part needs a copy of them all.
+    if (2 * replica.state.partsBytes > budget.capacityBytes) this.borrowCache();
+  }
+
+  /** Call this between operations. */
+  borrowCache(): void {
+    const { budget, clock, resizeCache } = this.#parts;
+    budget.isCacheBorrowed = true;
+    this.#loanEndMs = clock.monotonicMs() + LOAN_MS;
+    resizeCache();
   }
 
   onReport(from: MemberId, report: MemoryFrame): void {
@@ -59,6 +78,8 @@ export class MemoryKeeper implements ReplicaComponent {
   onTick(nowMs: number, bytesPerSecondMax = Infinity): void {
     const { budget, taker, isLimited } = this.#parts;
     budget.relieve();
+    budget.isCacheBorrowed &&= nowMs < this.#loanEndMs || this.#parts.hasPausedWrite();
+    budget.doOthersLend = this.#parts.replica.state.featureLevel >= LENDING_LEVEL;
     const own = Math.min(bytesPerSecondMax, writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0));
     budget.writeBytesPerSecondMax = own;
     budget.othersSpareBytes = Infinity;
@@ -89,7 +110,7 @@ export class MemoryKeeper implements ReplicaComponent {
     const { budget } = this.#parts;
     budget.cacheableBytes = budget.cacheBytes = 0;
     budget.othersSpareBytes = Infinity;
-    budget.areOthersCongested = false;
+    budget.areOthersCongested = budget.isCacheBorrowed = false;
     budget.writeBytesPerSecondMax = Infinity;
     budget.set('log', 0);
   }

@@ -267,7 +267,7 @@ export class RunningMember implements PeerHandler {
         parts.events.needsOtherPages({ reason: damage.text ?? '', needsCopy: source === 'copy' });
       },
     });
-    replica.mayApply = () => !this.damageKeeper.isStopped && this.volumeKeeper.mayApply();
+    replica.mayApply = () => !this.damageKeeper.isStopped && this.volumeKeeper.mayApply() && this.cooler.mayChange();
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = {
       ...parts,
@@ -277,6 +277,8 @@ export class RunningMember implements PeerHandler {
       eviction,
       watchdog: this.watchdog,
       volume: this.volumeKeeper,
+      cooler: () => this.cooler,
+      borrowCache: () => this.memory.borrowCache(),
       damageKeeper: this.damageKeeper,
     };
     this.leader = new Leader(leaderParts);
@@ -293,6 +295,7 @@ export class RunningMember implements PeerHandler {
       leader: this.leader,
       account: this.volume,
       keeper: this.volumeKeeper,
+      peers: this.#peerVolumes,
       ports: parts.ports,
     });
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
@@ -372,7 +375,11 @@ export class RunningMember implements PeerHandler {
       damaged: (error) => damage.onPage(error),
     });
     const isLimited = Boolean(parts.config.memoryLimitBytes);
-    this.memory = new MemoryKeeper({ replica, budget: memory, clock, taker: this.#taker, isLimited });
+    this.memory = new MemoryKeeper({
+      ...{ replica, budget: memory, clock, taker: this.#taker, isLimited },
+      resizeCache: () => this.pageKeeper.resizeCache(),
+      hasPausedWrite: () => this.leader.hasPausedScript,
+    });
     this.saver = new SnapshotSaver({
       replica: this.replica,
       admin: this.admin,

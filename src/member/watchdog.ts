@@ -175,6 +175,10 @@ export class Watchdog implements Supervisor {
     return this.#memory.commandBytes;
   }
 
+  mayBorrowCache(): boolean {
+    return this.#memory.mayBorrowCache;
+  }
+
   isCongested(): boolean {
     return this.#memory.replies.isCongested || this.#memory.areOthersCongested;
   }

@@ -1,7 +1,7 @@
 /**
  * The only authority for the memory of a member (rule S17). Apart from the runtime, it has two shares: one for the cache, and a pool for
  * everything else that can grow. Whatever needs memory asks here first, and counts what it holds. The pool may borrow what the cache
- * doesn't need.
+ * doesn't need, and a single write also most of the rest.
  */
 import type { Clock } from '../clock.ts';
 import { Claims } from './claims.ts';
@@ -59,6 +59,10 @@ export class MemoryBudget implements MemoryShares {
   cacheBytes = 0;
   /** The least that another member could spare for a write. It has to apply each one, too. */
   othersSpareBytes = Infinity;
+  /** The cache has shrunk to its least size, for a write that needs the memory (member/memory-keeper.ts). */
+  isCacheBorrowed = false;
+  /** Whether the caches of the other members do the same for its entry. */
+  doOthersLend = false;
   /** Whether another member has no room for the replies of woken clients. */
   areOthersCongested = false;
   /** How fast clients may write until all members have enough memory again. */
@@ -119,8 +123,20 @@ export class MemoryBudget implements MemoryShares {
     return Math.min(this.heapBoundBytes, this.poolBytes + this.lentBytes);
   }
 
-  /** The size that the cache may have now. It gives up its share only if the process needs more than was planned. */
+  /** Whether `isCacheBorrowed` would give a write more memory. */
+  get mayBorrowCache(): boolean {
+    return !this.isCacheBorrowed && Math.max(this.cacheableBytes, this.cacheBytes) > LEAST_SHARE * this.cacheShareBytes;
+  }
+
+  /** What the cache gives up for that write, beyond what it doesn't need. */
+  get #borrowedBytes(): number {
+    const bytes = this.isCacheBorrowed ? (1 - LEAST_SHARE) * this.cacheShareBytes - this.lentBytes : 0;
+    return Math.max(0, Math.min(bytes, this.heapBoundBytes - this.capacityBytes));
+  }
+
+  /** The size that the cache may have now. It gives up its share only for such a write, or if the process needs more than was planned. */
   get cacheBytesMax(): number {
+    if (this.isCacheBorrowed) return LEAST_SHARE * this.cacheShareBytes;
     const plannedBytes = Math.max(
       this.cacheShareBytes - this.lentBytes,
       this.cacheShareBytes + this.shares.poolBytes - this.#heldBytes,
@@ -180,7 +196,10 @@ export class MemoryBudget implements MemoryShares {
   /** What the command that runs now may use for its work, its changes and its reply. The cache can't shrink meanwhile. */
   get commandBytes(): number {
     const besideCache = this.poolBytes + Math.max(0, this.cacheShareBytes - this.cacheBytes);
-    return Math.max(this.grantedBytes, Math.min(this.freeBytes, besideCache, this.othersSpareBytes));
+    const borrowedBytes = this.#borrowedBytes;
+    // A member with less memory also has a smaller cache.
+    const onOthers = this.othersSpareBytes * (this.doOthersLend ? 1 + borrowedBytes / this.capacityBytes : 1);
+    return Math.max(this.grantedBytes, Math.min(this.freeBytes + borrowedBytes, besideCache, onOthers));
   }
 
   /** For memory that a client keeps as long as it likes. Passing shortages don't count. */

@@ -1,4 +1,4 @@
-/** Runs the hand (layers/hand.ts) for a member's data in the background, and slows writers that outrun it. */
+/** Runs the hand (layers/hand.ts) for a member's data in the background, and slows or holds up the changes that outrun it (rule S17). */
 import type { Room } from '../../layers/policy.ts';
 import type { Replica } from '../replica.ts';
 import { deflateOf } from '../ports.ts';
@@ -13,6 +13,8 @@ import { nextWork, warmBytesMaxOf } from '../../layers/policy.ts';
 import { Hand } from '../../layers/hand.ts';
 import type { HandParts } from '../../layers/hand.ts';
 import type { VolumeAccount } from './account.ts';
+import type { PeerVolumes } from './peer-volumes.ts';
+import { BLOCK_BYTES } from '../../layers/block.ts';
 import { isPageError } from '../../pages/page-file.ts';
 
 /** From this multiple of the top's limit on, writes are slowed, and at the second one they reach their lowest rate. */
@@ -20,6 +22,8 @@ const SLOWED_FILL = 1.1;
 const SLOWEST_FILL = 1.35;
 const COPYING_FILL_MAX = 1.7;
 const WRITE_BYTES_PER_SECOND_MIN = 256 * 1024;
+/** The share of the reserve that only cooling and deletes may use. */
+const KEPT_RESERVE_SHARE = 1 / 4;
 /** After whole laps that have gained nothing, for example because of damage. */
 const REST_MS = 2000;
 /**
@@ -37,6 +41,7 @@ export interface CoolerParts {
   readonly leader: Pick<Leader, 'whenDrained'>;
   readonly account: VolumeAccount;
   readonly keeper: VolumeKeeper;
+  readonly peers: Pick<PeerVolumes, 'spareBytes'>;
   readonly ports: Pick<NodePorts, 'clock' | 'deflate'>;
 }
 
@@ -49,6 +54,9 @@ export class Cooler {
   #restsUntilMs = 0;
   /** Of the recent rounds; older ones count less. */
   readonly #recent = { bytes: 0, ms: 1 };
+  /** The part of `Warmth.changedBytes` that has cooled, or that the top has room for. The rest is the backlog. */
+  #settledBytes = 0;
+  #isAwaited = false;
 
   constructor(parts: CoolerParts) {
     this.#parts = parts;
@@ -57,6 +65,44 @@ export class Cooler {
   /** Of the member's data. */
   get totals(): Hand['totals'] {
     return this.#hand.totals;
+  }
+
+  /** See `EntryRoom.isExhausted`. */
+  get isExhausted(): boolean {
+    const { account, peers } = this.#parts;
+    return Math.min(account.spareBytes, peers.spareBytes) < KEPT_RESERVE_SHARE * account.reserveBytes;
+  }
+
+  /**
+   * Whether the next entry may run or be applied. The backlog may take half of the room beyond the reserve. After that, changes only advance
+   * as fast as the hand does, on a follower and in a replay too.
+   */
+  mayChange(): boolean {
+    const { account, replica, ports } = this.#parts;
+    const { changedBytes } = Warmth.of(replica.state.pages);
+    const fits = (): boolean => changedBytes - this.#settledBytes <= Math.max(account.stepBytes, account.growthBytes);
+    if (replica.state.featureLevel < LAYERS_LEVEL || (this.#current?.state === replica.state && fits())) return true;
+    this.#settle(0);
+    if (fits()) return true;
+    this.#maybeRun(ports.clock.monotonicMs());
+    this.#isAwaited = this.#isRunning;
+    return !this.#isAwaited;
+  }
+
+  #settle(cooledBytes: number): void {
+    const [{ totals }, { changedBytes }] = [this.#hand, Warmth.of(this.#parts.replica.state.pages)];
+    const excessBytes = Math.max(0, totals.warmBytes - warmBytesMaxOf(totals, this.#room));
+    this.#settledBytes = Math.min(changedBytes, Math.max(this.#settledBytes + cooledBytes, changedBytes - excessBytes));
+  }
+
+  #maybeRun(nowMs: number): void {
+    if (!this.#isRunning && nowMs >= this.#restsUntilMs && nextWork(this.totals, this.#room))
+      void this.#run(this.#parts.replica.state, this.#hand);
+  }
+
+  #wakeIfAwaited(): void {
+    if (this.#isAwaited) this.#parts.replica.wake();
+    this.#isAwaited = false;
   }
 
   onTick(nowMs: number): void {
@@ -72,7 +118,8 @@ export class Cooler {
     warmth.nextMoment(Math.min(USE_SLOTS_MAX, Math.ceil(room.cacheBytes / CACHE_BYTES_PER_USE)));
     warmth.mayCopy = fill < COPYING_FILL_MAX && this.#hasRoomForCopies();
     state.pages.store.afterLookup();
-    if (!this.#isRunning && nowMs >= this.#restsUntilMs && nextWork(totals, room)) void this.#run(state, this.#hand);
+    this.#settle(0);
+    this.#maybeRun(nowMs);
     if (!this.#isRunning || fill <= SLOWED_FILL || this.#recent.bytes === 0) return;
     const share = Math.max(1 / 5, (SLOWEST_FILL - fill) / (SLOWEST_FILL - SLOWED_FILL));
     this.writeBytesPerSecondMax = Math.round(
@@ -92,6 +139,7 @@ export class Cooler {
     if (this.#current?.state === state) return this.#current.hand;
     const { pages } = state;
     const warmth = Warmth.of(pages);
+    this.#settledBytes = 0;
     const copyFound = (): void => warmth.copyFound(this.#hasRoomForCopies);
     pages.store.afterLookup = () => void this.#change(state, copyFound);
     const whenSettled: HandParts['whenSettled'] = (work) => leader.whenDrained(() => this.#change(state, work));
@@ -156,6 +204,9 @@ export class Cooler {
         if (work === 'count') await hand.countMore();
         const bytes = work === 'count' ? 0 : await hand.round(work);
         if (bytes > 0 || hand.totals.deadBytes < totals.deadBytes) usefulLap = hand.laps;
+        // Even a round that gains nothing lets some changes through, so that deletes get past a hand that has no room.
+        if (this.#isCurrent(state)) this.#settle(Math.max(BLOCK_BYTES, bytes));
+        this.#wakeIfAwaited();
         await new Promise<void>((resolve) => clock.schedule(0, resolve));
         const ms = clock.monotonicMs() - startedMs;
         this.#parts.replica.applyingMs += REPLAYED_COOLING_SHARE * ms;
@@ -166,6 +217,7 @@ export class Cooler {
       if (!isPageError(error)) throw error;
     } finally {
       this.#isRunning = false;
+      this.#wakeIfAwaited();
     }
   }
 }

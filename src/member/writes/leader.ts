@@ -37,13 +37,14 @@ import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
 import { isPageError, PageDamagedError } from '../../pages/page-file.ts';
-import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED } from '../../store/errors.ts';
+import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED, TOO_MANY_CHANGES } from '../../store/errors.ts';
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
-import { NoSpaceForEntry } from '../../store/entry-space.ts';
+import { NoMemoryForEntry, NoSpaceForEntry } from '../../store/entry-space.ts';
 import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
+import type { Cooler } from '../volume/cooler.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import { WaiterMetDamage } from '../../store/executor.ts';
 import { Attempts } from '../../pages/attempts.ts';
@@ -61,6 +62,9 @@ export interface LeaderParts {
   readonly freeze: Freeze;
   readonly capacity: Capacity;
   readonly volume: VolumeKeeper;
+  readonly cooler: () => Pick<Cooler, 'mayChange' | 'isExhausted'>;
+  /** See `MemoryKeeper.borrowCache`. */
+  readonly borrowCache: () => void;
   readonly damageKeeper: DamageKeeper;
   readonly watchdog: Watchdog;
   readonly log: Log;
@@ -217,25 +221,28 @@ export class Leader implements ReplicaComponent {
     return this.#awaitsHandover(waiting) ? HANDING_OVER : null;
   }
 
-  /** Undoes the open entry, in which this operation has run out of disk space or met damage. All of them run again, in their order (rule S14). */
-  #postpone(waiting: WaitingOperation, error: NoSpaceForEntry | PageDamagedError): void {
+  /** Undoes the open entry, in which this operation has run out of disk space or memory, or met damage. All of them run again, in their order (rule S14). */
+  #postpone(waiting: WaitingOperation, error: UndoableError): void {
     const { operation, shortages = 0 } = waiting;
     const singles = operation.type === 'run' ? operation.run.slice(this.#cursor?.done ?? 0).singles() : [];
     const [culprit = waiting, ...later] = singles.map((run) => waitingPart(waiting, run));
-    const isDamage = error instanceof PageDamagedError;
-    const relief = isDamage || error.isTooLarge ? undefined : RELIEFS[shortages];
-    const verdict = isDamage
-      ? { outcome: this.#outcomeOfDamage(error) }
-      : relief
-        ? { shortages: shortages + 1 }
-        : { outcome: NO_DISK_SPACE };
+    const relief = error instanceof NoSpaceForEntry && !error.isTooLarge ? RELIEFS[shortages] : undefined;
+    const verdict = relief ? { shortages: shortages + 1 } : { outcome: this.#outcomeOfUndone(error) };
     const round = this.#undoOpen();
     this.#cursor = null;
+    if (error instanceof NoMemoryForEntry && this.#parts.memory.mayBorrowCache) this.#parts.borrowCache();
     for (const each of [{ ...culprit, ...verdict }, ...later])
       round.waiters.push((failure) => (failure === UNDONE ? this.onUndone(each) : each.done(failure ?? UNDONE)));
     this.#unfit = { round, relief };
     this.#roomBytes = 0;
     this.#replica.wake();
+  }
+
+  /** Undefined if the operation can run again. */
+  #outcomeOfUndone(error: UndoableError): Outcome | undefined {
+    if (error instanceof PageDamagedError) return this.#outcomeOfDamage(error);
+    if (error instanceof NoSpaceForEntry) return error.reply ? { type: 'replied', reply: error.reply } : NO_DISK_SPACE;
+    return this.#parts.memory.mayBorrowCache ? undefined : { type: 'replied', reply: TOO_MANY_CHANGES };
   }
 
   /** Undefined if a woken command or the upkeep at the start of the entry has met it, so that the operation can run again without that. */
@@ -511,7 +518,7 @@ export class Leader implements ReplicaComponent {
       hasTick,
       eviction,
       evictionBytes,
-      room: this.#parts.volume.entryRoom,
+      room: { ...this.#parts.volume.entryRoom, isExhausted: this.#parts.cooler().isExhausted },
     });
     this.#isBeginning = false;
   }
@@ -594,11 +601,15 @@ export class Leader implements ReplicaComponent {
       if (each.type === 'served' && hasElement(each.reply)) round.takers.push(each.waiter);
     round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
     const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);
-    this.#throttle.proposed(bytes);
-    this.#roomBytes = this.#parts.volume.mayRun() ? this.#roomBytes - bytes : 0;
+    this.#throttle.proposed(bytes, round.entry.changedBytes);
+    this.#roomBytes = this.#hasSpace() ? this.#roomBytes - bytes : 0;
     this.#closed.push(round);
     this.#current = null;
     if (round.takers.length > 0) round.consent = this.probes.ask(round.takers);
+  }
+
+  #hasSpace(): boolean {
+    return this.#parts.volume.mayRun() && this.#parts.cooler().mayChange();
   }
 
   /** Call this in each turn before operations run, and before entries are applied. */
@@ -610,14 +621,16 @@ export class Leader implements ReplicaComponent {
     // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
     this.#continueIfDrained();
-    const { limits, memory, volume } = this.#parts;
+    const { limits, memory } = this.#parts;
     // Operations continue behind an entry that waits for its probes, so that those of several entries overlap.
     const unproposed = this.#closed.find(({ entry, index }) => entry && index === 0);
     const isHeld = unproposed !== undefined && !awaitsConsent(unproposed);
     const isWaiting = this.#unfit !== null || this.#onDrained.length > 0 || isHeld;
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
     this.#roomBytes =
-      isWaiting || !isLeader || !volume.mayRun() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
+      isWaiting || !isLeader || !this.#hasSpace()
+        ? 0
+        : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }
@@ -821,6 +834,8 @@ function awaitsConsent({ consent }: Round): boolean {
   return consent !== null && consent.missing > 0 && consent.declined.length === 0;
 }
 
-function isUndoable(error: unknown): error is NoSpaceForEntry | PageDamagedError {
-  return error instanceof NoSpaceForEntry || error instanceof PageDamagedError;
+type UndoableError = NoSpaceForEntry | NoMemoryForEntry | PageDamagedError;
+
+function isUndoable(error: unknown): error is UndoableError {
+  return error instanceof NoSpaceForEntry || error instanceof NoMemoryForEntry || error instanceof PageDamagedError;
 }

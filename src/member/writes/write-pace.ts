@@ -1,5 +1,5 @@
 /**
- * Slows writers down so that a member can catch up (snapshots/catch-up.ts), or to save memory (memory-keeper.ts). The leader delays the
+ * Slows writers down so that a member can catch up (snapshots/catch-up.ts) or cool (volume/cooler.ts), or to save memory (memory-keeper.ts). The leader delays the
  * writes, and every member leaves the rest of a pipeline in its connection.
  */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
@@ -8,6 +8,9 @@ import { HOLD_MS, TICK_MS } from '../limits.ts';
 
 /** A member takes in the writes for this long. Those of seven members then still pass within HOLD_MS. */
 const BACKLOG_MS = 250;
+
+/** In the top, a short value takes up to this many times its bytes in the log. */
+const CHANGED_BYTES_PER_LOGGED_BYTE = 2;
 
 export class WriteThrottler {
   readonly #admission: Admission;
@@ -35,7 +38,8 @@ export class WriteThrottler {
     this.#bytesLeft = Math.min(bytes, Math.max(this.#bytesLeft, -debtMax) + bytes);
   }
 
-  proposed(payloadBytes: number): void {
-    this.#bytesLeft -= payloadBytes + ENTRY_MEMORY_BYTES;
+  /** @param changedBytes see `Warmth.changedBytes`. A few bytes in the log can make every member rewrite a long value */
+  proposed(payloadBytes: number, changedBytes = 0): void {
+    this.#bytesLeft -= Math.max(payloadBytes, changedBytes / CHANGED_BYTES_PER_LOGGED_BYTE) + ENTRY_MEMORY_BYTES;
   }
 }
