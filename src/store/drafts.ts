@@ -121,7 +121,7 @@ export class Drafts {
     return this.#committed === null;
   }
 
-  get evictor(): Pick<LeaderExecutor['evictor'], 'isSearching' | 'search'> {
+  get evictor(): Pick<LeaderExecutor['evictor'], 'isSearching' | 'search' | 'lastShortage'> {
     return this.#executor.evictor;
   }
 

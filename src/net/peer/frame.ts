@@ -241,6 +241,8 @@ export interface VolumeFrame {
   readonly isFull: boolean;
   /** Its own pages fill most of the volume. A new member would be no better off, so the leader doesn't leave it behind. */
   readonly isBinding: boolean;
+  /** Why it refuses writes as the leader. Only for members that support feature level 6. */
+  readonly refuses?: 'memory' | 'disk' | undefined;
 }
 
 /** `stopped`: it applies no entries. `congested`: it soon takes none either. The order defines their codes. */
@@ -394,6 +396,7 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'volume':
       writer.float64(frame.spareBytes).boolean(frame.isFull).boolean(frame.isBinding);
+      if (frame.refuses) writer.boolean(frame.refuses === 'disk');
       return;
     case 'waiter-probe':
       writer.uint53(frame.request).uint53(frame.appliedIndexMin);
@@ -509,7 +512,7 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
     case typeCodes.digest:
       return readDigest(reader);
     case typeCodes.volume:
-      return { type: 'volume', spareBytes: readAmount(reader), isFull: reader.boolean(), isBinding: reader.boolean() };
+      return readVolume(reader);
     case typeCodes['waiter-probe']:
       return readWaiterProbe(reader);
     case typeCodes['waiter-answer']:
@@ -555,6 +558,16 @@ function readWaiterProbe(reader: ByteReader): WaiterProbe {
   const waiters: WaiterProbe['waiters'][number][] = [];
   while (reader.remaining > 0) waiters.push({ process: reader.uint53(), request: reader.uint53() });
   return { type: 'waiter-probe', request, appliedIndexMin, waiters };
+}
+
+function readVolume(reader: ByteReader): VolumeFrame {
+  const frame = {
+    type: 'volume',
+    spareBytes: readAmount(reader),
+    isFull: reader.boolean(),
+    isBinding: reader.boolean(),
+  } as const;
+  return reader.remaining > 0 ? { ...frame, refuses: reader.boolean() ? 'disk' : 'memory' } : frame;
 }
 
 function readHealth(reader: ByteReader): HealthFrame {

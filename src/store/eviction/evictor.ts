@@ -10,6 +10,8 @@ import { Victims } from './victims.ts';
 import { COLD } from '../read-ahead.ts';
 
 export class Evictor {
+  /** The last write that neither fitted below the limit, nor could borrow. */
+  lastShortage: { readonly neededBytes: number } | null = null;
   readonly #keyspace: Keyspace;
   readonly #budget: CommandBudget;
   /** By how much the data exceeded the limit before the operation, because the limit was lowered. Only ticks reduce that. */
@@ -24,7 +26,11 @@ export class Evictor {
     this.#keyspace = keyspace;
     this.#budget = budget;
     keyspace.onStored = (key, hasDeadline) => this.#victims?.stored(key, hasDeadline);
-    budget.mayBorrow = (missingBytes) => keyspace.eviction.isEnabled && this.#mayBorrow(missingBytes);
+    budget.mayBorrow = (missingBytes) => {
+      if (keyspace.eviction.isEnabled && this.#mayBorrow(missingBytes)) return true;
+      this.lastShortage = { neededBytes: missingBytes + budget.dataBytesMax - keyspace.dataBytes };
+      return false;
+    };
   }
 
   /**
