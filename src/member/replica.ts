@@ -17,7 +17,7 @@ import type { PeerRecord, WriteAheadLog } from '../disk/types.ts';
 import type { PeerFrame } from '../net/peer/frame.ts';
 import { Backlog } from './backlog.ts';
 import { LogTime } from './writes/log-time.ts';
-import type { TimeAhead } from './writes/log-time.ts';
+import type { TimeAhead } from '../store/early-deadlines.ts';
 import type { NodeLimits } from '../api/node-settings.ts';
 import { CoreHost } from './core-host.ts';
 import type { CoreInForce, ProtocolEnd } from './core-host.ts';

@@ -3,6 +3,7 @@ import type { ScriptCost } from '../lua/cost.ts';
 import type { PausableRun, RunOptions, RunResult, ScriptHost } from '../lua/engine.ts';
 import { errorReply, OK } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
+import { expiresEarly, isEarly } from './early-deadlines.ts';
 import type { Keyspace } from './keyspace.ts';
 import {
   COMMAND_BYTES_MIN,
@@ -64,6 +65,8 @@ export interface Budget {
   /** For work that is only known afterwards: check this before it, with an upper bound if there is one, and then call `countElements`. */
   hasElementsLeft(countMax?: number): boolean;
   countElements(count: number): void;
+  /** Call this before a script sets an absolute expiry time. If it returns an error, the script is stopped and undone. */
+  checkDeadline?(deadlineMs: number, hasReadTime: boolean): Reply | null;
   /** Call this before announcing a message. */
   spendAnnouncedBytes(bytes: number): boolean;
   /** For INCRBYFLOAT. If false, the command must reply FLOAT_DIGITS_EXCEEDED. */
@@ -226,6 +229,11 @@ export class CommandBudget implements Budget {
   spendAnnouncedBytes(bytes: number): boolean {
     this.#announcedBytes += bytes + REPLY_ELEMENT_BYTES;
     return this.#announcedBytes <= Math.max(UNCHECKED_BYTES, this.workingBytes / 2);
+  }
+
+  checkDeadline(deadlineMs: number, hasReadTime: boolean): Reply | null {
+    const ahead = this.#keyspace.pace.supervisor.timeAhead?.();
+    return ahead && isEarly(deadlineMs, ahead, hasReadTime) ? (this.stop ??= expiresEarly('ERR', ahead)) : null;
   }
 
   spendFloatDigits(digits: number): boolean {

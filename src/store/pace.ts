@@ -1,6 +1,7 @@
 /** The keyspace has no clock. It counts its work, and lets the member look at the time now and then (rule S18). */
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { PausedMemory } from '../lua/engine.ts';
+import type { TimeAhead } from './early-deadlines.ts';
 
 /** What the member does while a command runs. None of these may use the keyspace. */
 export interface Supervisor {
@@ -23,6 +24,8 @@ export interface Supervisor {
   isCongested(): boolean;
   /** How many clients of all members would get a message. */
   subscribersOf(channel: Buffer, isSharded: boolean): number;
+  /** Null unless log time is well ahead of the clocks. */
+  timeAhead?(): TimeAhead | null;
 }
 
 /** For a keyspace outside of a member. */

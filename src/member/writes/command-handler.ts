@@ -21,7 +21,7 @@ import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { Leader, LeaderParts } from './leader.ts';
-import type { TimeAhead } from './log-time.ts';
+import type { TimeAhead } from '../../store/early-deadlines.ts';
 import { withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';

@@ -4,6 +4,7 @@
  * our monotonic clock, so a jump of our own wall clock has no effect unless it changes the median.
  */
 import type { MemberId } from '../../base/ids.ts';
+import type { TimeAhead } from '../../store/early-deadlines.ts';
 
 /** After this time without a frame, a peer's clock no longer counts. */
 export const CLOCK_SAMPLE_AGE_MS_MAX = 10_000;
@@ -16,13 +17,6 @@ const SPEED_AHEAD = 0.75;
 
 /** Clocks that are right can differ by this much. */
 const AHEAD_MS_TOLERATED = 5000;
-
-export interface TimeAhead {
-  readonly clockMs: number;
-  readonly aheadMs: number;
-  /** When the clocks will have caught up with log time. */
-  readonly caughtUpMs: number;
-}
 
 interface Sample {
   readonly peer: MemberId;

@@ -43,21 +43,27 @@ const ABSOLUTE_UNITS = new Map<string, ExpiryUnit>(
   Object.entries({ expireat: 'EXAT', pexpireat: 'PXAT', hexpireat: 'EXAT', hpexpireat: 'PXAT' } as const),
 );
 
+const countAt = (words: CommandArguments, at: number): number => Math.max(0, Number(integerAt(words, at)));
+
 /** Where the options of a valid command begin, if they can include an expiry. */
 function optionsAt(name: string, words: CommandArguments): number {
   if (name === 'set') return 3;
-  if (name === 'msetex') return 2 + 2 * Number(integerAt(words, 1));
+  if (name === 'msetex') return 2 + 2 * countAt(words, 1);
   return ['getex', 'hgetex', 'hsetex', 'increx'].includes(name) ? 2 : words.length;
 }
 
 /** The deadline that a command sets, if it names a valid one as a Unix time; otherwise null. */
-export function absoluteDeadlineOf({ definition: { name }, arguments: words }: Command): number | null {
+export function absoluteDeadlineOf({ definition, arguments: words }: Command): number | null {
+  return absoluteDeadlineIn(definition.name, words);
+}
+
+/** The same for words that may not be a valid command. */
+export function absoluteDeadlineIn(name: string, words: CommandArguments): number | null {
   const isRestore = name.startsWith('restore') && words.some((_word, at) => at > 3 && optionAt(words, at) === 'ABSTTL');
   const unit = isRestore ? 'PXAT' : ABSOLUTE_UNITS.get(name);
   let expiry = unit ? deadlineOf(words, 2, unit) : null;
   for (let at = optionsAt(name, words); at < words.length; at += 1) {
-    if (name.startsWith('h') && optionAt(words, at) === 'FIELDS')
-      at += 1 + Number(integerAt(words, at + 1)) * (name === 'hsetex' ? 2 : 1);
+    if (name.startsWith('h') && optionAt(words, at) === 'FIELDS') at += 1 + countAt(words, at + 1) * (name === 'hsetex' ? 2 : 1);
     else if (optionAt(words, at).startsWith('IF')) at += 1;
     else expiry = parseExpiryOption(words, at) ?? expiry;
   }

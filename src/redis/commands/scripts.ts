@@ -10,6 +10,7 @@ import { countedKeys } from '../command-row.ts';
 import type { Parse, CommandRow } from '../command-row.ts';
 import { fitsArity, invalid, read, write, writeOrRead } from '../../store/command.ts';
 import type { Action, CommandArguments, KeyspaceView, ScriptAccess } from '../../store/command.ts';
+import { absoluteDeadlineIn } from './deadline.ts';
 import { choiceAt } from './collections.ts';
 import { COMPARISONS } from './comparisons.ts';
 import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER } from '../../store/errors.ts';
@@ -82,6 +83,7 @@ class Host implements ScriptHost, ScriptAccess {
   database: number;
   readonly #view: KeyspaceView;
   readonly #caller: ScriptCaller | undefined;
+  #hasReadTime = false;
   readonly #reads: ScriptReads | undefined;
 
   constructor(view: KeyspaceView, database: number, isReadOnly: boolean, caller: ScriptCaller | undefined, reads?: ScriptReads) {
@@ -119,6 +121,7 @@ class Host implements ScriptHost, ScriptAccess {
       case 'echo':
         return words.length === 2 ? bulkReply(argumentAt(words, 1)) : WRONG_COUNT;
       case 'time': {
+        this.#hasReadTime = true;
         // All commands of a log entry have the same time.
         const { nowMs } = this.#view;
         return arrayReply([bulkReply(String(Math.floor(nowMs / 1000))), bulkReply(String((nowMs % 1000) * 1000))]);
@@ -134,8 +137,13 @@ class Host implements ScriptHost, ScriptAccess {
         return words.length === 3 ? integerReply(0) : WRONG_COUNT;
       default:
         this.#reads?.onCall(words);
-        return this.#view.callFromScript(words, this.database, this.isReadOnly);
+        return this.#earlyDeadlineError(name, words) ?? this.#view.callFromScript(words, this.database, this.isReadOnly);
     }
+  }
+
+  #earlyDeadlineError(name: string, words: readonly Buffer[]): Reply | null {
+    const deadlineMs = this.isReadOnly ? null : absoluteDeadlineIn(name, words);
+    return deadlineMs === null ? null : (this.#view.budget.checkDeadline?.(deadlineMs, this.#hasReadTime) ?? null);
   }
 
   log(): void {
