@@ -535,4 +535,11 @@ export const MUTANTS: readonly Mutant[] = [
   one('M134', 'src/member/volume/cooler.ts', 'fill <= SLOWED_FILL || ', 'true || '),
   one('M135', 'src/member/writes/request-numbers.ts', 'random.uint32() * SPACING', '0 * random.uint32() * SPACING'),
   one('M136', leader, 'this.#current = null;\n    this.#undo(0);', 'this.#current = null;'),
+  one('M137', leader, 'if (consent.declined.length === 0) return true;', 'if (consent.declined.length >= 0) return true;'),
+  one(
+    'M138',
+    'src/member/channels/message-streams.ts',
+    'of gaps.filter(isLost)) this.#onMissed(beforeMs);',
+    'of gaps.filter(isLost)) void beforeMs;',
+  ),
 ];
