@@ -62,7 +62,7 @@ test('S17: a script or transaction is undone if its changes need too much memory
   driver.dataBytesMax = 16 * 1024 * 1024;
   driver.line('SETBIT source 8388607 1');
   const repeat = (...lines: string[]): string[] => new Array<string[]>(100).fill(lines).flat();
-  const tooMuch = /ERR the changes of this script or transaction exceed/;
+  const tooMuch = /ERR the changes of this command, script or transaction exceed/;
   expect(driver.exec({}, ...repeat('BITOP NOT target source'))).toMatch(tooMuch);
   expect(driver.exec({}, ...repeat('GET source', 'SETRANGE source 0 x'))).toMatch(/^-EXECABORT/);
   expect(driver.run('EVAL', "for i = 1, 100 do redis.call('BITOP', 'NOT', 'k', 'source') end", '0')).toMatch(tooMuch);
