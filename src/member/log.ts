@@ -57,6 +57,8 @@ export type LogEvent =
   | 'snapshot-reloading'
   | 'pages-not-trimmed'
   | 'pages-tidied'
+  | 'volume-rescued'
+  | 'volume-not-rescued'
   | 'snapshot-not-received'
   | 'snapshot-received'
   | 'snapshot-taken'

@@ -19,6 +19,8 @@ import { RunningMember } from './running-member.ts';
 import type { RunningMemberParts } from './running-member.ts';
 import { MemberPages } from './member-pages.ts';
 import type { OpenedState } from './member-pages.ts';
+import { deflateOf } from './ports.ts';
+import { rescueFullVolume } from './volume/rescue.ts';
 import type { CreateCore } from './membership/protocol-switch.ts';
 
 /** Why a log could not be opened, and whether other members may have the lost entries. */
@@ -56,17 +58,30 @@ async function continueLog(
   const name = present(identity.protocol, 'the protocol is recorded before the log is opened');
   const { protocolSince = 0 } = identity;
   const base: LogBase = source?.header.base ?? initialBase(membership);
+  const logFolder = `${folder}/wal`;
+  const { segmentBytes } = config.limits;
+  if (source && pages.checkpointPin && !(await saved.checkpoints.hasLater(source)))
+    await rescueFullVolume({
+      disk: ports.disk,
+      logFolder,
+      pages,
+      state,
+      source,
+      segmentBytes,
+      deflate: deflateOf(ports),
+      log: parts.log,
+    });
   const late: { serving: RunningMember | null } = { serving: null };
   const opened = await openLog({
     disk: ports.disk,
-    folder: `${folder}/wal`,
+    folder: logFolder,
     identity,
     base,
     clock: ports.clock,
     random: ports.random,
     isGapless: PROTOCOLS[name].isGapless,
     protocolSince,
-    options: { segmentBytes: config.limits.segmentBytes, featureLevel: state.featureLevel },
+    options: { segmentBytes, featureLevel: state.featureLevel },
     persisted: (sequence) => late.serving?.replica.onPersisted(sequence),
     failed: (error) => parts.events.logFailed(error),
     reserveBytes: () => late.serving?.volume.neededFreeBytes ?? 0,
