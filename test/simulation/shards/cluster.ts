@@ -37,6 +37,8 @@ export class ShardedCluster extends ScriptedCluster {
   readonly stepListeners: ((step: ShardStep, moment: Moment) => void)[] = [];
   /** The members that were asked to stop at some time. */
   readonly stopped = new Set<string>();
+  /** The members that have fallen so far behind that they got a snapshot. */
+  readonly copied = new Set<string>();
 
   get shards(): readonly number[] {
     return [...new Set(this.machines.map(({ shard }) => shard))];
@@ -86,6 +88,7 @@ export class ShardedCluster extends ScriptedCluster {
   override logged(machine: Machine, fields: LogFields, message: string): void {
     super.logged(machine, fields, message);
     const { event } = fields;
+    if (event === 'snapshot-received') this.copied.add(machine.name);
     if (event.startsWith('snapshot') && this.ownership.isMoving) this.count(`${event} during a move`);
   }
 

@@ -77,7 +77,7 @@ export class Load {
     );
   }
 
-  start(): void {
+  start({ hasWorkers = true } = {}): void {
     const cluster = this.#cluster;
     const thinkMs = (): number => this.#thinkMs;
     const world = { network: cluster.network, hosts: () => cluster.readyHosts(), count: cluster.count.bind(cluster) };
@@ -106,7 +106,7 @@ export class Load {
           return thinkMs();
         },
       };
-      this.#queues.push(new Queues(queuesWorld, cluster.random.split()));
+      if (hasWorkers) this.#queues.push(new Queues(queuesWorld, cluster.random.split()));
       this.#appendTo(`journal${this.#drawTag()}`, port);
       this.#usePair(clients.length + number, tag, port);
     }
@@ -119,7 +119,8 @@ export class Load {
     };
     this.#firstHosts = cluster.readyHosts();
     this.#messages = new Messages(deliveries, cluster.random.split());
-    for (const worker of [...clients, ...this.#queues, new Jobs(deliveries, cluster.random.split()), this.#messages]) {
+    const jobs = hasWorkers ? [new Jobs(deliveries, cluster.random.split())] : [];
+    for (const worker of [...clients, ...this.#queues, ...jobs, this.#messages]) {
       this.#stoppable.push(worker);
       this.#add(worker.run());
     }
@@ -147,14 +148,16 @@ export class Load {
     await Promise.all(this.#workers);
   }
 
-  /** @param isCalm if so, only the subscribers of members that were stopped may have lost their connections */
+  /** @param isCalm if so, only the subscribers of members that were stopped, or got a snapshot, may have lost their connections */
   async checkMessages(isCalm: boolean): Promise<void> {
     const messages = present(this.#messages, 'the load has started');
-    const { scheduler, stopped } = this.#cluster;
+    const { scheduler, stopped, copied } = this.#cluster;
     const endMs = this.#cluster.nowMs + LOSS_NOTICED_MS;
     while ((isCalm || messages.finding !== null) && this.#cluster.nowMs < endMs) await scheduler.sleep(100);
     hold(messages.finding === null, messages.finding ?? '');
-    const disconnected = this.#firstHosts.filter((host) => messages.disconnected.has(host) && !stopped.has(host));
+    const disconnected = this.#firstHosts.filter(
+      (host) => messages.disconnected.has(host) && !stopped.has(host) && !copied.has(host),
+    );
     hold(!isCalm || disconnected.length === 0, `subscribers on ${disconnected.join(', ')} were disconnected without a failure`);
     messages.close();
   }

@@ -122,7 +122,8 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
     progress.fault = 'injected';
     cluster.spawn(fault.inject(cluster, 0, 1).then(() => (progress.fault = 'repaired')));
   });
-  load.start();
+  // The slow links of a flood would also delay the probes for workers, and with them the flood itself (rule S35).
+  load.start({ hasWorkers: isFlooded !== true });
   if (isFlooded === true) {
     load.flood();
     slowRounds(cluster);
