@@ -24,7 +24,9 @@ const limits = z.strictObject({
   entryBytesMax: wholeNumber(1).describe('bytes above which a log entry is split into parts'),
   requestsMax: wholeNumber(1).describe('commands that have no reply yet'),
   requestBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the commands that have no reply yet'),
-  dataBytesMax: wholeNumber(BYTES_MIN).describe('bytes of keys and values'),
+  dataBytesMax: wholeNumber(0)
+    .refine((bytes) => bytes === 0 || bytes >= BYTES_MIN)
+    .describe(`bytes of keys and values: at least ${BYTES_MIN}, or 0 for what the volume holds, even with eviction`),
   cacheBytesMax: wholeNumber(BYTES_MIN).describe('bytes of pages in memory'),
   segmentBytes: wholeNumber(BYTES_MIN).describe('bytes of one segment of the log'),
   snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a snapshot is taken'),

@@ -24,13 +24,16 @@ const positiveRule = (value: string, advice: string): ValidationRule => ({
 
 const text = () => z.string().max(QUANTITY_LENGTH_MAX);
 
-export const bytes = () => {
+/** @param mayBeZero allows exactly the text `0` */
+export const bytes = (mayBeZero = false) => {
   const quantityError = (value: string): string | null => {
+    if (mayBeZero && value === '0') return null;
     if (!isPositive(value)) return `${value} is not a valid quantity; ${BYTES_ADVICE}`;
     return (compareQuantities(value, BYTES_MAX) ?? 0) > 0 ? `${value} is too large; the limit is ${BYTES_MAX}` : null;
   };
+  const positive = positiveRule('self', BYTES_ADVICE);
   const rules: readonly ValidationRule[] = [
-    positiveRule('self', BYTES_ADVICE),
+    mayBeZero ? { ...positive, rule: `self == '0' || ${positive.rule}` } : positive,
     {
       rule: `!isQuantity(self) || quantity(self).compareTo(quantity('${BYTES_MAX}')) <= 0`,
       message: `a size this large is not supported; the limit is ${BYTES_MAX}`,

@@ -117,14 +117,18 @@ interface SizedSpec {
   readonly podTemplate: { readonly spec: { readonly resources: { readonly limits: { readonly memory: string } } } };
 }
 
+/** Whether the spec names a size. With 0, the limit follows the volume, even that of a cache. */
+export function hasDataLimit({ limits: { dataBytesMax } }: Pick<SizedSpec, 'limits'>): boolean {
+  return dataBytesMax !== undefined && dataBytesMax !== '0';
+}
+
 /**
  * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the volume or of the memory limit.
  *
  * @param members those that run. Their default also depends on their release, their feature level and their volume
  */
 export function dataBytesMaxOf(spec: SizedSpec, members: readonly SizedMember[] = []): number {
-  const chosen = spec.limits.dataBytesMax;
-  if (chosen !== undefined) return bytesOf(chosen);
+  if (hasDataLimit(spec)) return bytesOf(spec.limits.dataBytesMax ?? '');
   const reported = members.map(({ dataBytesMax }) => dataBytesMax);
   if (members.some(({ isLimitedByVolume }) => isLimitedByVolume)) return Math.min(...reported);
   const { memory } = spec.podTemplate.spec.resources.limits;

@@ -129,9 +129,10 @@ const protocolRules: readonly ValidationRule[] = [
 const memoryLimit = 'self.podTemplate.spec.resources.limits.memory';
 const memoryBytes = `quantity(${memoryLimit}).asApproximateFloat()`;
 const DATA_LIMITS = ['dataBytesMax', 'maxDataBytes'] as const;
-const dataBytes = `(${DATA_LIMITS.map((name) => `has(self.limits.${name}) ? quantity(self.limits.${name}).asApproximateFloat() : `).join('')}${memoryBytes} * ${DATA_MEMORY_FRACTION})`;
+const isChosen = (name: string): string => `has(self.limits.${name}) && self.limits.${name} != '0'`;
+const dataBytes = `(${DATA_LIMITS.map((name) => `${isChosen(name)} ? quantity(self.limits.${name}).asApproximateFloat() : `).join('')}${memoryBytes} * ${DATA_MEMORY_FRACTION})`;
 const areQuantities = `isQuantity(self.storage.size) && isQuantity(${memoryLimit}) && ${DATA_LIMITS.map((name) => `(!has(self.limits.${name}) || isQuantity(self.limits.${name}))`).join(' && ')}`;
-const hasDataLimit = `(${DATA_LIMITS.map((name) => `has(self.limits.${name})`).join(' || ')})`;
+const hasDataLimit = `(${DATA_LIMITS.map(isChosen).join(' || ')})`;
 const hasPages = "!has(self.version) || !self.version.matches('^0[.][1-4][.]')";
 const volumeMin = `${dataBytes} * ${VOLUME_BYTES_PER_DATA_BYTE}.0 + ${VOLUME_BYTES_FIXED}.0`;
 
@@ -172,6 +173,11 @@ const specRules: readonly ValidationRule[] = [
     rule: `!(${areQuantities}) || !${hasDataLimit} || ${dataBytes} <= quantity(self.storage.size).asApproximateFloat() * ${DATA_VOLUME_FRACTION}`,
     message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it',
     fieldPath: '.storage.size',
+  },
+  {
+    rule: "!has(self.limits.dataBytesMax) || self.limits.dataBytesMax != '0' || !has(self.version) || !self.version.matches('^0[.][1-6][.]')",
+    message: 'limits.dataBytesMax can only be 0 from version 0.7.0 on',
+    fieldPath: '.limits.dataBytesMax',
   },
   ...interfaceRules,
   ...evictionRules,
@@ -316,8 +322,8 @@ export const storageClusterSpecSchema = field(
         z
           .object({
             dataBytesMax: field(
-              bytes().optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead, and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.',
+              bytes(true).optional(),
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead, and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

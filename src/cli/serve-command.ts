@@ -100,7 +100,7 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
     .option(
       '--maxmemory <SIZE>',
-      'limit for data (default: what the disk holds; with a policy, 40 to 70% of --memory)',
+      'limit for data, or 0 for what the disk holds (default: that; with a policy, 40 to 70% of --memory)',
       memorySize,
     )
     .option('--maxmemory-policy <POLICY>', 'evict keys at that limit, such as allkeys-lru', oneOf(...EVICTION_POLICIES))
@@ -199,7 +199,7 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     Math.max(MEMBER_MEMORY_BYTES_MIN, Math.floor(machineMemoryBytes(OWN_MEMORY_BYTES) / memberCount / MIB) * MIB);
   return {
     eviction: evictionOf(options),
-    dataBytesMax: options.maxmemory === 0 ? undefined : options.maxmemory,
+    dataBytesMax: options.maxmemory,
     folder,
     memberCount,
     secret: folder.keepSecret(secret),

@@ -1,5 +1,5 @@
 /**
- * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. Unless that is set, the limit follows the volume
+ * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. If that is unset or 0, the limit follows the volume
  * from feature level 4 on, and also the compression from level 5 on.
  */
 import {
@@ -20,6 +20,7 @@ import type { MemoryShares } from '../base/memory/budget.ts';
 import { MEMORY_BYTES_DEFAULT } from './limits.ts';
 import type { NodeConfig } from './node-config.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
+import { UNLIMITED_BYTES } from '../store/eviction/settings.ts';
 import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 import { CompressedLimit, dataBytesAt, storedBytesOf } from './compressed-limit.ts';
 import type { Usage } from './compressed-limit.ts';
@@ -36,6 +37,7 @@ export class Capacity {
   #onVolumeBytes = 0;
   #compressed: { readonly state: StateMachine; readonly limit: CompressedLimit } | null = null;
   #currentState: () => StateMachine | undefined = () => undefined;
+  #crowdedBytes: () => number = () => Infinity;
 
   /** @param volumeBytes at the start */
   constructor(config: NodeConfig, volumeBytes = 0) {
@@ -45,12 +47,12 @@ export class Capacity {
   }
 
   /**
-   * The limit of a cache, and of all data below feature level 4. By default, it is what both the memory and the volume have room for. A member
+   * The default limit of a cache, and that of all data below feature level 4. By default, it is what both the memory and the volume have room for. A member
    * that stores objects keeps the least default, because they would lose three times as much of the volume.
    */
   get baseBytes(): number {
-    const { limits, memoryLimitBytes, s3Port, chunkPort } = this.#config;
-    if (limits.dataBytesMax !== undefined) return limits.dataBytesMax;
+    const { memoryLimitBytes, s3Port, chunkPort } = this.#config;
+    if (this.#chosenBytes > 0) return this.#chosenBytes;
     const leastBytes = Math.floor(DATA_MEMORY_FRACTION * (memoryLimitBytes ?? MEMORY_BYTES_DEFAULT));
     if (!memoryLimitBytes || (s3Port ?? chunkPort) !== undefined) return leastBytes;
     return Math.max(leastBytes, Math.min(mostDataBytesOf(memoryLimitBytes), dataBytesOfVolume(this.#volumeBytes)));
@@ -87,30 +89,48 @@ export class Capacity {
     this.#currentState = currentState;
   }
 
+  /** See `crowdedLimitOf`. */
+  followCrowding(crowdedBytes: () => number): void {
+    this.#crowdedBytes = crowdedBytes;
+  }
+
   /** The highest `maxmemory`, which is also the limit without eviction. */
   ceilingAt(featureLevel: number): number {
-    if (!this.#usesVolumeAt(featureLevel)) return this.baseBytes;
-    return Math.max(this.baseBytes, this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes);
+    const onVolumeBytes = this.#usesVolumeAt(featureLevel)
+      ? Math.max(this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes)
+      : 0;
+    return Math.max(this.baseBytes, onVolumeBytes);
+  }
+
+  /** Like `ceilingAt`, but lower while a cache has to make room on a disk. */
+  allowedAt(featureLevel: number): number {
+    return Math.min(this.ceilingAt(featureLevel), this.#crowdedBytes());
+  }
+
+  /** The limit of a cache without a `maxmemory`. */
+  evictionBytesAt(featureLevel: number): number {
+    return this.#config.limits.dataBytesMax === 0 ? this.ceilingAt(featureLevel) : this.baseBytes;
   }
 
   /** The limit that is in force. */
   limitOf({ featureLevel, eviction }: Stored): number {
-    return eviction.limit(this.ceilingAt(featureLevel), this.baseBytes);
+    return eviction.limit(this.allowedAt(featureLevel), this.evictionBytesAt(featureLevel));
   }
 
   /** Whether a larger volume would raise it. */
   followsVolume({ featureLevel, eviction }: Stored): boolean {
-    return this.#usesVolumeAt(featureLevel) && !eviction.isEnabled && eviction.bytesMax === 0;
+    const isDefault = eviction.bytesMax === 0 && (!eviction.isEnabled || this.#config.limits.dataBytesMax === 0);
+    return this.#usesVolumeAt(featureLevel) && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
   }
 
   /** For the data of a restore or of another site, which brings its own feature level. A cache would evict what exceeds it. */
   get incomingBytesMax(): number {
-    return this.#isCache ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
+    return this.#isCacheInMemory ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
   }
 
   /** Compressed data may exceed `incomingBytesMax` if it takes at most this much on disk. 0 if the limit doesn't follow the volume. */
   get incomingStoredBytesMax(): number {
-    return this.#isCache || !this.#usesVolumeAt(LAYERS_LEVEL) ? 0 : Math.floor(STORED_SHARE.incoming * this.#totalBytes);
+    return this.#isCacheInMemory || !this.#usesVolumeAt(LAYERS_LEVEL) ? 0 : Math.floor(STORED_SHARE.incoming * this.#totalBytes);
   }
 
   /** The free space that objects leave: for the log and the changed pages, and for the data that a chosen limit promises. */
@@ -118,11 +138,17 @@ export class Capacity {
     const { limits } = this.#config;
     if (!state || state.featureLevel < VOLUME_LEVEL) return volumeBytesMin(this.baseBytes);
     const changingBytes = Math.min(state.dataBytes, this.baseBytes, limits.cacheBytesMax);
-    return volumeBytesMin(Math.max(changingBytes, (limits.dataBytesMax ?? 0) - state.dataBytes));
+    return volumeBytesMin(Math.max(changingBytes, this.#chosenBytes - state.dataBytes));
   }
 
-  get #isCache(): boolean {
-    return (this.#config.eviction?.policy ?? 'noeviction') !== 'noeviction';
+  /** 0 if there is none. */
+  get #chosenBytes(): number {
+    return this.#config.limits.dataBytesMax ?? 0;
+  }
+
+  get #isCacheInMemory(): boolean {
+    const { eviction, limits } = this.#config;
+    return (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax !== 0;
   }
 
   get #compressedBytes(): number {
@@ -139,6 +165,6 @@ export class Capacity {
   }
 
   #usesVolumeAt(featureLevel: number): boolean {
-    return this.#config.limits.dataBytesMax === undefined && featureLevel >= VOLUME_LEVEL;
+    return this.#chosenBytes === 0 && featureLevel >= VOLUME_LEVEL;
   }
 }

@@ -144,6 +144,7 @@ describe('creating a StorageCluster', () => {
       { version: '0.1.0', storage: { size: '1Gi' }, podTemplate: { spec: { resources: { limits: { memory: '1Gi' } } } } },
     ],
     ['limits.dataBytesMax can be at most 40% of it', { version: '0.6.0', limits: { dataBytesMax: '4100Mi' } }],
+    ['limits.dataBytesMax can only be 0', { version: '0.6.0', limits: { dataBytesMax: '0' } }],
     ['limits.dataBytesMax must be at most 40%', { version: '0.1.0', limits: { dataBytesMax: '300Mi' } }],
     ['the memory limit must be at least 256Mi', template({ resources: { limits: { memory: '64Mi' } } })],
     ['requests.memory must not exceed limits.memory', template({ resources: { requests: { memory: '1Gi' } } })],

@@ -1894,11 +1894,12 @@ spec:
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
                         OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead,
                         and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With
-                        spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit.
+                        spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From
+                        version 0.7.0, "0" lets a cache use the whole volume, too.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
-                        - rule: isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
+                        - rule: self == '0' || isQuantity(self) && quantity(self).isGreaterThan(quantity("0"))
                           message: not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi
                           messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                         - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
@@ -3435,8 +3436,9 @@ spec:
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
                     (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
                     isQuantity(self.limits.maxDataBytes))) || !has(self.version) || !self.version.matches('^0[.][1-4][.]') ||
-                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
-                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    (has(self.limits.dataBytesMax) && self.limits.dataBytesMax != '0' ?
+                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) &&
+                    self.limits.maxDataBytes != '0' ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4
                   message: >-
@@ -3446,11 +3448,12 @@ spec:
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
                     (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
-                    isQuantity(self.limits.maxDataBytes))) || (has(self.limits.dataBytesMax) || has(self.limits.maxDataBytes)) &&
-                    (!has(self.version) || !self.version.matches('^0[.][1-4][.]')) ||
-                    quantity(self.storage.size).asApproximateFloat() >= (has(self.limits.dataBytesMax) ?
-                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) ?
-                    quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    isQuantity(self.limits.maxDataBytes))) || (has(self.limits.dataBytesMax) && self.limits.dataBytesMax != '0' ||
+                    has(self.limits.maxDataBytes) && self.limits.maxDataBytes != '0') && (!has(self.version) ||
+                    !self.version.matches('^0[.][1-4][.]')) || quantity(self.storage.size).asApproximateFloat() >=
+                    (has(self.limits.dataBytesMax) && self.limits.dataBytesMax != '0' ?
+                    quantity(self.limits.dataBytesMax).asApproximateFloat() : has(self.limits.maxDataBytes) &&
+                    self.limits.maxDataBytes != '0' ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) * 3.0 + 268435456.0
                   message: >-
                     storage.size is too small for the data: it must be at least three times limits.dataBytesMax (by default 40% of
@@ -3459,13 +3462,20 @@ spec:
                 - rule: >-
                     !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
                     (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
-                    isQuantity(self.limits.maxDataBytes))) || !(has(self.limits.dataBytesMax) || has(self.limits.maxDataBytes)) ||
-                    (has(self.limits.dataBytesMax) ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
-                    has(self.limits.maxDataBytes) ? quantity(self.limits.maxDataBytes).asApproximateFloat() :
+                    isQuantity(self.limits.maxDataBytes))) || !(has(self.limits.dataBytesMax) && self.limits.dataBytesMax != '0'
+                    || has(self.limits.maxDataBytes) && self.limits.maxDataBytes != '0') || (has(self.limits.dataBytesMax) &&
+                    self.limits.dataBytesMax != '0' ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
+                    has(self.limits.maxDataBytes) && self.limits.maxDataBytes != '0' ?
+                    quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.storage.size).asApproximateFloat() * 0.4
                   message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it'
                   fieldPath: .storage.size
+                - rule: >-
+                    !has(self.limits.dataBytesMax) || self.limits.dataBytesMax != '0' || !has(self.version) ||
+                    !self.version.matches('^0[.][1-6][.]')
+                  message: limits.dataBytesMax can only be 0 from version 0.7.0 on
+                  fieldPath: .limits.dataBytesMax
                 - rule: >-
                     !(has(self.interfaces) && has(self.interfaces.etcd) && has(self.interfaces.etcd.enabled) &&
                     self.interfaces.etcd.enabled) || self.replication.protocol != 'PrimaryReplica'

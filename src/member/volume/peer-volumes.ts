@@ -3,9 +3,12 @@ import type { MemberId } from '../../base/ids.ts';
 import type { VolumeFrame } from '../../net/peer/frame.ts';
 import type { Replica } from '../replica.ts';
 import type { VolumeAccount } from './account.ts';
+import type { Fullness } from './fullness.ts';
 
 /** Members that support this feature level can read the reports. */
 const REPORTS_LEVEL = 5;
+/** The same for what they say about refused writes. */
+const REFUSALS_LEVEL = 6;
 /** A report is repeated this often, and counts for three times as long. A change by this share is reported at once. */
 const REPORT_MS = 1000;
 const CHANGED_SHARE = 1 / 8;
@@ -18,10 +21,12 @@ export class PeerVolumes {
   spareBytes = Infinity;
   /** The name of one of those whose disk is full; null if there is none. */
   fullMember: string | null = null;
+  /** Why this member refuses writes as the leader. Only it sees them, so it tells the others. */
+  refuses: Fullness = 'no';
   readonly #replica: Replica;
   readonly #account: VolumeAccount;
   readonly #reports = new Map<MemberId, VolumeFrame & { readonly atMs: number }>();
-  #told = { spareBytes: 0, isFull: false, atMs: -Infinity };
+  #told: Omit<VolumeFrame, 'type' | 'isBinding'> & { readonly atMs: number } = { spareBytes: 0, isFull: false, atMs: -Infinity };
   #nowMs = 0;
 
   constructor(replica: Replica, account: VolumeAccount) {
@@ -33,6 +38,12 @@ export class PeerVolumes {
   get isBinding(): boolean {
     const { liveBytes, totalBytes, isOverdrawn } = this.#account;
     return !isOverdrawn && liveBytes >= (totalBytes ?? Infinity) / 2;
+  }
+
+  /** What the leader has last said about itself. */
+  get leaderRefuses(): Fullness {
+    const { leader } = this.#replica.status;
+    return (leader && this.#reports.get(leader.id)?.refuses) ?? 'no';
   }
 
   onReport(from: MemberId, report: VolumeFrame): void {
@@ -47,18 +58,25 @@ export class PeerVolumes {
     const { isFull, liveBytes, reserveBytes } = this.#account;
     const spareBytes = Math.max(0, this.#account.spareBytes);
     const told = this.#told;
-    if (!isFull && !told.isFull && spareBytes > ROOMY_FACTOR * liveBytes + ROOMY_RESERVES * reserveBytes) return;
-    const hasChanged = isFull !== told.isFull || Math.abs(spareBytes - told.spareBytes) > CHANGED_SHARE * told.spareBytes;
+    const refuses = this.refuses === 'no' ? undefined : this.refuses;
+    const isQuiet = !isFull && !told.isFull && refuses === undefined && told.refuses === undefined;
+    if (isQuiet && spareBytes > ROOMY_FACTOR * liveBytes + ROOMY_RESERVES * reserveBytes) return;
+    const hasChanged =
+      isFull !== told.isFull ||
+      refuses !== told.refuses ||
+      Math.abs(spareBytes - told.spareBytes) > CHANGED_SHARE * told.spareBytes;
     if (hasChanged || nowMs - told.atMs >= REPORT_MS)
-      this.#tell({ type: 'volume', spareBytes, isFull, isBinding: this.isBinding });
+      this.#tell({ type: 'volume', spareBytes, isFull, isBinding: this.isBinding, refuses });
   }
 
   #tell(frame: VolumeFrame): void {
     const { network, status } = this.#replica;
     this.#told = { ...frame, atMs: this.#nowMs };
-    for (const member of status.configuration.members)
-      if (member.id !== status.id && (network.supportedLevels(member.id)?.max ?? 0) >= REPORTS_LEVEL)
-        network.send(member, 'control', frame);
+    for (const member of status.configuration.members) {
+      const level = member.id === status.id ? 0 : (network.supportedLevels(member.id)?.max ?? 0);
+      if (level >= REPORTS_LEVEL)
+        network.send(member, 'control', level >= REFUSALS_LEVEL ? frame : { ...frame, refuses: undefined });
+    }
   }
 
   /** The members with the least space may fall behind, as long as the rest is a quorum. */

@@ -10,6 +10,8 @@ import type { Replica } from '../replica.ts';
 import type { SnapshotTaker } from '../snapshots/taker.ts';
 import { PAGES_SHARE } from './account.ts';
 import type { VolumeAccount } from './account.ts';
+import { crowdedLimitOf } from './crowded-cache.ts';
+import type { Room } from './fullness.ts';
 import type { PeerVolumes } from './peer-volumes.ts';
 
 const ENTRY_SHARE = 1 / 3;
@@ -51,6 +53,8 @@ export class VolumeKeeper {
   stopReason: string | null = null;
   /** The room that there was before the last entry was applied. */
   roomBeforeBytes = 0;
+  /** See `crowdedLimitOf`. */
+  crowdedBytes = Infinity;
   readonly #parts: VolumeKeeperParts;
   #waitingSinceMs: number | null = null;
   /** An entry has had to wait since the last tick. */
@@ -73,6 +77,18 @@ export class VolumeKeeper {
     const { account, peers } = this.#parts;
     if (account.isFull) return "the leader's disk is full";
     return peers.fullMember === null ? null : `the disk of ${peers.fullMember} is full`;
+  }
+
+  /** Of this member, and on the leader also of those that it has to respect. */
+  get diskRoom(): Room['disk'] {
+    const { account, peers, replica } = this.#parts;
+    const isLeader = replica.status.role === 'leader';
+    if (this.isFull || (isLeader && peers.fullMember !== null)) return 'full';
+    return Math.min(account.spareBytes, isLeader ? peers.spareBytes : Infinity) < 2 * account.reserveBytes ? 'tight' : 'roomy';
+  }
+
+  get peers(): PeerVolumes {
+    return this.#parts.peers;
   }
 
   /** For the leader's next entry. */
@@ -157,6 +173,7 @@ export class VolumeKeeper {
     const attainableBytes = pageRoomBytes + this.#savableBytes;
     if (copiesBytes > 0 && attainableBytes < Math.max(2 * stepBytes, Math.min(copiesBytes, reserveBytes / 2))) endCopies();
     this.#watch(nowMs);
+    this.crowdedBytes = crowdedLimitOf(this.#parts.replica.state, account, this.#parts.peers.spareBytes);
   }
 
   get #savableBytes(): number {

@@ -25,6 +25,8 @@ import type { TimeAhead } from '../../store/early-deadlines.ts';
 import { withoutRun } from '../runs/sent-run.ts';
 import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';
+import { FullnessWatch } from '../volume/fullness.ts';
+import type { Fullness } from '../volume/fullness.ts';
 import type { VolumeKeeper } from '../volume/volume-keeper.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -33,9 +35,6 @@ import { ColdRequests } from '../cold-requests.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { Forwarder } from './forwarder.ts';
 import { UpkeepTicks } from './upkeep-ticks.ts';
-
-/** Why writes that need more space are rejected (rule S17). */
-export type Fullness = 'no' | 'memory' | 'disk';
 
 const QUORUM_DAMAGED = errorReply(
   'ERR a majority of the members cannot apply writes, because their disks are damaged; nothing was changed',
@@ -61,6 +60,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #forwarded: ForwardedWrites;
   readonly #ticks: UpkeepTicks;
   readonly #volume: VolumeKeeper;
+  readonly #fullness = new FullnessWatch();
   readonly #damageKeeper: DamageKeeper;
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
@@ -107,10 +107,16 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica.wake();
   }
 
+  /** Why writes that need more space are rejected (rule S17). */
   get fullness(): Fullness {
-    const { dataBytes, evictableBytes } = this.#replica.state;
-    if (dataBytes - evictableBytes >= this.dataBytesMax) return 'memory';
-    return this.#volume.isFull ? 'disk' : 'no';
+    const own = this.#ownFullness(this.#clock.monotonicMs());
+    return own === 'no' ? this.#volume.peers.leaderRefuses : own;
+  }
+
+  #ownFullness(nowMs: number): Fullness {
+    const { dataBytes, evictableBytes, drafts } = this.#replica.state;
+    const data = { limitBytes: this.dataBytesMax, keptBytes: dataBytes - evictableBytes };
+    return this.#fullness.at(nowMs, { ...data, lastShortage: drafts.evictor.lastShortage, disk: this.#volume.diskRoom });
   }
 
   get dataBytesMax(): number {
@@ -152,6 +158,8 @@ export class CommandHandler implements ReplicaComponent {
   expire(nowMs: number): void {
     this.forwarder.expire(nowMs);
     this.#refuseLate(nowMs);
+    const fullness = this.#ownFullness(nowMs);
+    this.#volume.peers.refuses = this.#replica.status.role === 'leader' ? fullness : 'no';
     const { stopReason } = this.#volume;
     if (stopReason !== null && this.#replica.status.role === 'leader')
       this.#refuseUnsent(`the leader cannot write, because ${stopReason}`, 'OOM');

@@ -503,8 +503,8 @@ export class Leader implements ReplicaComponent {
   #begin(hasTick: boolean): void {
     const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
-    const dataBytesMax = this.#parts.capacity.ceilingAt(state.featureLevel);
-    const evictionBytes = this.#parts.capacity.baseBytes;
+    const dataBytesMax = this.#parts.capacity.allowedAt(state.featureLevel);
+    const evictionBytes = this.#parts.capacity.evictionBytesAt(state.featureLevel);
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();

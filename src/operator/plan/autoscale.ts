@@ -12,6 +12,7 @@ import {
   mostDataBytesOf,
   objectFreeBytes,
   volumeFilledBy,
+  hasDataLimit,
 } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
@@ -125,7 +126,7 @@ function planRestore(
   }
   const countedBytes = countedBytesOf(misfit);
   if (countedBytes <= limit) return null;
-  if (spec.limits.dataBytesMax === undefined) {
+  if (!hasDataLimit(spec)) {
     const { volumeBytes, memoryBytes } = sizesFor(spec, misfit);
     if (size < Math.min(volumeBytes, sizeMax)) return volumes(volumeBytes / FILL_MAX);
     const fitsVolume = dataBytesOfVolume(size) / DATA_MEMORY_FRACTION;
@@ -172,7 +173,7 @@ function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], s
 
 function planCache({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
   const { memory: given } = spec.podTemplate.spec.resources.limits;
-  const hasLimit = spec.limits.dataBytesMax !== undefined;
+  const hasLimit = hasDataLimit(spec);
   // If the limit for data follows the memory, more memory would only bring more data.
   const slow = reports.find(
     ({ cache, dataBytesMax }) => cache?.isTooSmall && (hasLimit || dataBytesMax > mostDataBytesOf(bytesOf(given))),
@@ -214,9 +215,9 @@ function planData(
   // After a rollback, the members don't get the memory that was decided.
   const reported = reports.flat().map(({ dataBytesMax }) => dataBytesMax);
   const inMemory = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reports.flat());
-  const isOnVolume = spec.limits.dataBytesMax === undefined && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
+  const isOnVolume = !hasDataLimit(spec) && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
   const size = bytesOf(spec.storage.size);
-  const chosen = spec.limits.dataBytesMax === undefined ? reports.flat().find(exceedsMemory)?.dataBytesMax : inMemory;
+  const chosen = !hasDataLimit(spec) ? reports.flat().find(exceedsMemory)?.dataBytesMax : inMemory;
   const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : (chosen ?? inMemory);
   // A cache is meant to be full.
   const data = reports.map((members) =>

@@ -26,7 +26,7 @@ import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import { copyAllowanceMs } from './copy-time.ts';
-import { DATA_SHARE_OF_FILE_SYSTEM, DATA_VOLUME_FRACTION, STORED_SHARE, VOLUME_LEVEL } from '../../api/sizing.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM, DATA_VOLUME_FRACTION, STORED_SHARE, VOLUME_LEVEL, hasDataLimit } from '../../api/sizing.ts';
 import type { SizedMember } from '../../api/sizing.ts';
 
 /** How long writes may be rejected for the final backup of small data. */
@@ -191,11 +191,15 @@ function doubtAboutRole(
   };
 }
 
+function isCacheInMemory({ eviction, limits }: StorageCluster['spec']): boolean {
+  return (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax !== '0';
+}
+
 /** What an empty member accepts. The old members may be down, or have another limit because of CONFIG SET. */
 export function restorableBytesOf({ spec, status }: StorageCluster, members: readonly SizedMember[] = []): number {
-  const evicts = (spec.eviction?.policy ?? 'noeviction') !== 'noeviction';
+  const evicts = isCacheInMemory(spec);
   const reported = dataBytesMaxOf(spec, evicts ? members.map(({ dataBytesMax }) => ({ dataBytesMax })) : members);
-  if (evicts || spec.limits.dataBytesMax !== undefined || (status?.featureLevel ?? 0) < VOLUME_LEVEL) return reported;
+  if (evicts || hasDataLimit(spec) || (status?.featureLevel ?? 0) < VOLUME_LEVEL) return reported;
   // Their limit may reflect how well their data compresses, which says nothing about the archive.
   const plain = members.map(({ storedBytes, diskTotalBytes }) =>
     storedBytes === undefined ? Infinity : DATA_SHARE_OF_FILE_SYSTEM * (diskTotalBytes ?? 0),
@@ -205,7 +209,7 @@ export function restorableBytesOf({ spec, status }: StorageCluster, members: rea
 
 /** Compressed data may exceed that, as long as it takes less than this on disk. */
 function storableBytesOf({ spec }: StorageCluster): number {
-  const followsVolume = (spec.eviction?.policy ?? 'noeviction') === 'noeviction' && spec.limits.dataBytesMax === undefined;
+  const followsVolume = !isCacheInMemory(spec) && !hasDataLimit(spec);
   return followsVolume ? STORED_SHARE.tolerated * (quantityToInteger(spec.storage.size) ?? 0) : 0;
 }
 

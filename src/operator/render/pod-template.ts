@@ -3,6 +3,7 @@
  * golden test checks this). From status, it only uses the image that `spec.version` referred to so far, and the protocol in use.
  * All pods meet the restricted Pod Security Standard.
  */
+import { hasDataLimit } from '../../api/sizing.ts';
 import { REPLICAS_TO_ACK_MAX } from '../../api/constants.ts';
 import type { NodeSettingKey } from '../../api/node-settings.ts';
 import { variableOf } from '../../api/settings.ts';
@@ -157,7 +158,9 @@ function environment(shard: Shard): readonly JsonObject[] {
     }),
     ...Object.entries(memory).map(([name, text]) => ({ name, value: text })),
     ...(minReplicasToAck === undefined ? [] : [value('minReplicasToAck', minReplicasToAck)]),
-    ...(limits.dataBytesMax === undefined ? [] : [value('limits.dataBytesMax', dataBytesMaxOf(cluster.spec))]),
+    ...(limits.dataBytesMax === undefined
+      ? []
+      : [value('limits.dataBytesMax', hasDataLimit(cluster.spec) ? dataBytesMaxOf(cluster.spec) : 0)]),
     ...(limits.clientsMax === undefined ? [] : [value('limits.clientsMax', limits.clientsMax)]),
     ...(limits.scriptSecondsMax === undefined ? [] : [value('limits.scriptMsMax', limits.scriptSecondsMax * 1000)]),
     ...(replication.reads === 'Lease' ? [value('reads', replication.reads)] : []),

@@ -481,7 +481,8 @@ function fullOf(member: MemberObservation): string | null {
     return `the disk of ${member.name} has no room for more objects`;
   if (full === 'memory' && answerOf(member)?.isLimitedByVolume === true)
     return `the data of ${member.name} fills its share of the volume, so it rejects writes that add data`;
-  return full === 'no' ? null : `the ${full} of ${member.name} is full, so it rejects writes that add data`;
+  const cause = full === 'disk' ? 'a disk is full' : 'the data has reached its limit';
+  return full === 'no' ? null : `${member.name} rejects writes that add data, because ${cause}`;
 }
 
 /** Rounded to minutes: the exact offset would change the message in every reconcile. */

@@ -10,7 +10,7 @@ import type { Reply } from '../../base/reply.ts';
 import type { Outcome, Write } from '../../member/calls/command-service.ts';
 import { ADMIN_FLAGS, container, parseInteger, wrongArity } from './local-command.ts';
 import type { Handler, Handlers, Prepare, SessionEnvironment } from './local-command.ts';
-import { isMemorySetting, memoryChange } from './memory-settings.ts';
+import { isMemorySetting, memoryChange, storableChange } from './memory-settings.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import { COMMAND_LOGS, SLOW_LOG_LENGTH_MAX } from './slow-log.ts';
 
@@ -114,7 +114,9 @@ function replicatedChanges({ service }: SessionEnvironment, given: readonly stri
     if (change?.ok) Object.assign(memory, change.value);
     if (name === NOTIFIED_EVENTS) writes.push({ type: 'notify-events', flags: value });
   }
-  return Object.keys(memory).length > 0 ? [...writes, { type: 'eviction', text: JSON.stringify(memory) }] : writes;
+  return Object.keys(memory).length > 0
+    ? [...writes, { type: 'eviction', text: JSON.stringify(storableChange(memory, service)) }]
+    : writes;
 }
 
 /** Replies with OK once this member has applied the change, so that the next CONFIG GET shows it. */

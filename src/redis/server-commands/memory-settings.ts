@@ -4,6 +4,7 @@ import { parseRedisSize } from '../../base/redis-size.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { CommandService, NodeFacts } from '../../member/calls/command-service.ts';
+import { UNLIMITED_BYTES, UNLIMITED_LEVEL } from '../../store/eviction/settings.ts';
 import type { EvictionChange } from '../../store/eviction/settings.ts';
 
 export function isMemorySetting(name: string): boolean {
@@ -17,7 +18,16 @@ export function memoryChange(name: string, value: string, service: CommandServic
   const change = name === 'maxmemory' ? limitChange(value, facts) : policyChange(value);
   if (!change.ok || capabilities.featureLevel > 1) return change;
   const { policy = 'noeviction', bytesMax = 0 } = change.value;
-  return policy === 'noeviction' && bytesMax === 0 ? succeed({}) : refuse('it needs feature level 2; see the guide to upgrades');
+  const isDefault = policy === 'noeviction' && (bytesMax === 0 || bytesMax === UNLIMITED_BYTES);
+  return isDefault ? succeed({}) : refuse('it needs feature level 2; see the guide to upgrades');
+}
+
+/** All changes of one command, as the feature level can store them. Until it has a value for "no limit", a cache gets today's highest limit. */
+export function storableChange(change: EvictionChange, service: CommandService): EvictionChange {
+  const facts = service.facts();
+  if (change.bytesMax !== UNLIMITED_BYTES || (service.capabilities()?.featureLevel ?? 0) >= UNLIMITED_LEVEL) return change;
+  const evicts = (change.policy ?? facts?.evictionPolicy) !== 'noeviction';
+  return { ...change, bytesMax: evicts ? (facts?.memberDataBytesMax ?? 0) : 0 };
 }
 
 function policyChange(value: string): Result<EvictionChange, string> {
@@ -31,6 +41,7 @@ function limitChange(
 ): Result<EvictionChange, string> {
   const bytes = parseRedisSize(value);
   if (bytes === null) return refuse('argument must be a memory value');
+  if (bytes === 0) return succeed({ bytesMax: UNLIMITED_BYTES });
   if (bytes <= memberBytesMax) return succeed({ bytesMax: bytes === memberBytesMax && bytes === evictionBytes ? 0 : bytes });
   return refuse(
     `the members allow at most ${memberBytesMax} bytes; enlarge their volumes, or raise spec.limits.dataBytesMax or --maxmemory`,

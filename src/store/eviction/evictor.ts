@@ -10,7 +10,7 @@ import { Victims } from './victims.ts';
 import { COLD } from '../read-ahead.ts';
 
 export class Evictor {
-  /** The last write that neither fitted below the limit, nor could borrow. */
+  /** The last write that wouldn't fit below the limit even without the evictable keys. */
   lastShortage: { readonly neededBytes: number } | null = null;
   readonly #keyspace: Keyspace;
   readonly #budget: CommandBudget;
@@ -28,7 +28,8 @@ export class Evictor {
     keyspace.onStored = (key, hasDeadline) => this.#victims?.stored(key, hasDeadline);
     budget.mayBorrow = (missingBytes) => {
       if (keyspace.eviction.isEnabled && this.#mayBorrow(missingBytes)) return true;
-      this.lastShortage = { neededBytes: missingBytes + budget.dataBytesMax - keyspace.dataBytes };
+      if (missingBytes > keyspace.evictableBytes)
+        this.lastShortage = { neededBytes: missingBytes + budget.dataBytesMax - keyspace.dataBytes };
       return false;
     };
   }

@@ -5,10 +5,13 @@
 import { evictionPolicyOf } from '../../base/eviction-policy.ts';
 import type { EvictionChoice, EvictionPolicy } from '../../base/eviction-policy.ts';
 
+/** The `bytesMax` of an explicit `maxmemory 0`: whatever the member can hold. Stored from this feature level on. */
+export const [UNLIMITED_BYTES, UNLIMITED_LEVEL] = [Number.MAX_SAFE_INTEGER, 6];
+
 /** What CONFIG SET can change. */
 export interface EvictionChange {
   readonly policy?: EvictionPolicy;
-  /** `maxmemory`, or 0 for the default. */
+  /** `maxmemory`, 0 for the default, or `UNLIMITED_BYTES`. */
   readonly bytesMax?: number;
 }
 
@@ -76,7 +79,7 @@ export class EvictionSettings {
   /** The limit for data that is in force on a member with this limit. @param evictionBytes the default while keys are evicted */
   limit(memberBytesMax: number, evictionBytes = memberBytesMax): number {
     if (this.bytesMax > 0) return Math.min(this.bytesMax, memberBytesMax);
-    return this.isEnabled ? evictionBytes : memberBytesMax;
+    return this.isEnabled ? Math.min(evictionBytes, memberBytesMax) : memberBytesMax;
   }
 }
 

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import { Capacity } from '../../../src/member/capacity.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
-import { EvictionSettings } from '../../../src/store/eviction/settings.ts';
+import { EvictionSettings, UNLIMITED_BYTES } from '../../../src/store/eviction/settings.ts';
 import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import { CompressedLimit } from '../../../src/member/compressed-limit.ts';
@@ -65,6 +65,36 @@ test('choosing a policy evicts nothing of data that already exceeds the memory',
   expect(await write(0)).toBe(3);
   await client.send('CONFIG SET maxmemory 0');
   expect(await write(4)).toBe(5);
+});
+
+test.each([
+  [5, ['maxmemory 0 maxmemory-policy allkeys-lru']],
+  [5, ['maxmemory-policy allkeys-lru', 'maxmemory 0']],
+  [6, ['maxmemory 0 maxmemory-policy allkeys-lru']],
+  [6, ['maxmemory 0', 'maxmemory-policy allkeys-lru']],
+])('at feature level %i, a cache keeps more than its memory after CONFIG SET %j', async (level, settings) => {
+  const { group, member, client, write } = await start(level);
+  for (const setting of settings) await client.send(`CONFIG SET ${setting}`);
+  expect(await write(3)).toBe(3);
+  expect(group.servingOf(member).replica.state.eviction.bytesMax === UNLIMITED_BYTES).toBe(level === 6);
+});
+
+test('with maxmemory 0, the limit of a cache follows its volume, also after a restart', async () => {
+  const { group, member, client, write } = await start(6);
+  await client.send('CONFIG SET maxmemory 0 maxmemory-policy allkeys-lru');
+  const before = group.servingOf(member).commands.dataBytesMax;
+  await group.stop(member);
+  member.disk = member.disk.fork({ capacityBytes: 1024 * MIB });
+  await group.start(member);
+  await group.time.advance(3000);
+  await write(0);
+  expect(group.servingOf(member).commands.dataBytesMax).toBeGreaterThan(80 * before);
+});
+
+test('a configured limit of 0 lets a cache use the volume', async () => {
+  const { client, write } = await start(6, 0);
+  await client.send('CONFIG SET maxmemory-policy allkeys-lru');
+  expect(await write(3)).toBe(3);
 });
 
 test('objects and keys share the volume', () => {

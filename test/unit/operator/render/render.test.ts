@@ -39,6 +39,11 @@ describe('the pod template', () => {
     expect(templateWith('Raft')).toEqual(golden);
   });
 
+  test('passes on a limit of 0, with which a cache uses its volume', () => {
+    const template = podTemplate(firstShard(clusterOf({ limits: { dataBytesMax: '0' } })), settings);
+    expect(JSON.stringify(template)).toContain('DATA_BYTES_MAX","value":"0"}');
+  });
+
   test('has the settings for leases and scripts only if they differ from the defaults', () => {
     const text = JSON.stringify(
       podTemplate(firstShard(clusterOf({ replication: { reads: 'Lease' }, limits: { scriptSecondsMax: 30 } })), settings),
