@@ -18,6 +18,7 @@ import type { PausedMemory } from '../lua/engine.ts';
 import { ScriptMemory } from './script-memory.ts';
 import { willAllocate } from '../base/memory/allocations.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
+import type { TimeAhead } from '../store/early-deadlines.ts';
 import type { PausedRead } from '../store/state-machine.ts';
 import type { Outcome, OutcomeCallback } from './calls/command-service.ts';
 
@@ -169,6 +170,10 @@ export class Watchdog implements Supervisor {
     this.#questions += 1;
     const isColdTry = this.#limit.questions === QUICK_QUESTIONS_MAX && this.#replica.state.readAhead.isCold;
     return this.#askedMs < (isColdTry ? COLD_SCRIPT_MS : this.#limit.ms) && this.#questions < this.#limit.questions;
+  }
+
+  timeAhead(): TimeAhead | null {
+    return this.#replica.timeAhead();
   }
 
   commandBytes(): number {

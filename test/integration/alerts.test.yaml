@@ -25,6 +25,20 @@ tests:
               summary: The archive of shop/orders has a new gap
               runbook_url: http://localhost:8642/runbooks#quoratearchivegap
       - { eval_time: 155m, alertname: QuorateArchiveGap }
+  - name: the clocks jump, and the time is set back
+    interval: 1m
+    input_series:
+      - { series: 'quorate_time_ahead_seconds{pod="orders-0"}', values: 0x9 3600x9 0x10 }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: QuorateTimeAhead }
+      - eval_time: 11m
+        alertname: QuorateTimeAhead
+        exp_alerts:
+          - exp_labels: { severity: warning, pod: orders-0 }
+            exp_annotations:
+              summary: The time of orders-0 is ahead of the clocks, so keys may have expired early
+              runbook_url: http://localhost:8642/runbooks#quoratetimeahead
+      - { eval_time: 25m, alertname: QuorateTimeAhead }
   - name: a shard is lost, and then replaced
     interval: 1m
     input_series:

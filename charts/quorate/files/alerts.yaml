@@ -191,6 +191,12 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} was elected {{ $value | humanize }} times in an hour'
           runbook_url: http://localhost:8642/runbooks#quorateelections
+      - alert: QuorateTimeAhead
+        expr: quorate_time_ahead_seconds > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'The time of {{ $labels.pod }} is ahead of the clocks, so keys may have expired early'
+          runbook_url: http://localhost:8642/runbooks#quoratetimeahead
       - alert: QuorateOperatorDown
         expr: absent(quorate_operator_leader == 1)
         for: 5m

@@ -62,6 +62,27 @@ test('S13: after all clocks were an hour ahead, a write whose key would expire e
   expect(await group.run(follower, 'EXISTS', 'key')).toBe('0');
 });
 
+test('S13: after all clocks were an hour ahead, a script grants no lock that would expire early', async () => {
+  const group = await NodeGroup.create(3);
+  const follower = present(group.followers()[0], 'a follower');
+  const lock = (key: string, deadline: string) => {
+    const script = `if redis.call('SETNX', KEYS[1], 1) == 0 then return 0 end redis.pcall('EXPIREAT', KEYS[1], ${deadline}) return 1`;
+    return group.run(follower, 'EVAL', script, '1', key);
+  };
+  const inSeconds = (seconds: number) => String(Math.floor(group.time.wallMs() / 1000) + seconds);
+  for (const errorMs of [HOUR_MS, 0]) {
+    for (const member of group.members) member.clockErrorMs = errorMs;
+    await group.time.advance(1000);
+    expect(await group.run(follower, 'SET', 'any', 'write')).toBe('OK');
+  }
+  for (const deadline of [inSeconds(600), inSeconds(3700), `redis.call('TIME') and ${inSeconds(600)}`])
+    expect(await lock('lock', deadline)).toMatch(/expire early/);
+  expect(await group.run(follower, 'EXISTS', 'lock')).toBe('0');
+  for (const deadline of ["redis.call('TIME')[1] + 600", inSeconds(5 * 3600)])
+    expect([await lock(deadline, deadline), await lock(deadline, deadline)]).toEqual(['1', '0']);
+  expect(await group.run(follower, 'EVAL', "return redis.call('HGETEX', 'h', 'FIELDS', -2, 'f')", '0')).toMatch(/^-?ERR/);
+});
+
 test('S13: one clock that is an hour behind does not make absolute expiry times fail', async () => {
   const group = await NodeGroup.create(2);
   const leader = present(group.leader(), 'a leader');
