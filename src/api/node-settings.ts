@@ -116,6 +116,9 @@ export const nodeSettings = z.strictObject({
   tlsFolder: file()
     .optional()
     .describe('folder with tls.crt, tls.key, ca.crt and optionally modes.yaml; omit it to run without TLS'),
+  memberTlsFolder: file()
+    .optional()
+    .describe('like tlsFolder, but only between members, with a certificate for the name of the member instead of its host'),
   clientCaFile: file().optional().describe('file with the CAs of the certificates of Redis clients; requires tlsFolder'),
   clientCertificates: z
     .enum(['Optional', 'Required', 'RequiredExceptLocal'])

@@ -15,7 +15,7 @@ export interface TlsOptions {
 }
 
 const FLAGS = { 'tls.crt': '--tls-cert-file', 'tls.key': '--tls-key-file', 'ca.crt': '--tls-ca-cert-file' } as const;
-/** The certificate is for clients. It need not be valid for the addresses at which members reach each other. */
+/** The certificate is for clients. Members have their own (standalone/member-certificates.ts). */
 const MODES = 'clients: Require\nmembers: Disabled\nhttp: Disabled\n';
 
 /** Links the files into a folder, so that members load renewed ones. @throws UsageError */

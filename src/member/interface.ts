@@ -12,7 +12,10 @@ export interface InterfaceParts {
   readonly node: StorageNode;
   readonly log: Log;
   readonly addresses: ResolveAddress;
+  /** For the ports of clients. */
   readonly tls: MemberTls | undefined;
+  /** For connections between members. */
+  readonly memberTls: MemberTls | undefined;
   /** For metrics that are counted where the events happen. `measure` returns the others. */
   readonly registry: Registry;
   /** A user with its current passwords, as for AUTH. @throws SecretError */

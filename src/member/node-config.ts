@@ -59,6 +59,7 @@ const NEVER_EMPTY: readonly NodeSettingKey[] = [
   'adminTokenFile',
   'clientPasswordFile',
   'tlsFolder',
+  'memberTlsFolder',
   'clientCaFile',
   'clientCertificates',
   'host',

@@ -50,7 +50,7 @@ export class RedisInterface implements Interface {
   readonly #sentinel: { readonly server: SentinelServer; readonly address: Address } | null;
   readonly #passwords: ReturnType<typeof clientPasswords> | (() => null);
 
-  constructor({ node, log, addresses, tls }: Omit<InterfaceParts, 'registry' | 'findUser'>) {
+  constructor({ node, log, addresses, tls }: Omit<InterfaceParts, 'memberTls' | 'registry' | 'findUser'>) {
     const { config } = node;
     const { clock, random } = node.ports;
     const service = new NodeService(node, process.pid);

@@ -41,7 +41,7 @@ import { ObjectsError, ObjectSpace } from '../s3/content/object-space.ts';
 import type { SiteFiles } from '../s3/content/site-files.ts';
 import type { ShardPart } from '../member/shards/shard-part.ts';
 import type { StorageNode } from '../member/storage-node.ts';
-import type { MemberTls } from '../net/tls/member-tls.ts';
+import type { HttpTls } from './open-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
 import { answerSiteCall, completeThroughMs } from './site-calls.ts';
@@ -59,7 +59,7 @@ import { unlessDamaged } from '../pages/page-file.ts';
 export interface HttpBackendParts {
   readonly node: StorageNode;
   readonly metrics: NodeMetrics;
-  readonly tls?: MemberTls | undefined;
+  readonly tls?: HttpTls | undefined;
   readonly adminToken: () => string | null;
   readonly interfaces: readonly Pick<Interface, 'describe' | 'measure'>[];
   readonly users?: UsersWatch | null;
@@ -128,7 +128,7 @@ export class NodeHttpBackend implements HttpBackend {
     this.#chunks = new ChunkCalls(parts.node);
   }
 
-  get tls(): MemberTls | undefined {
+  get tls(): HttpTls | undefined {
     return this.#parts.tls;
   }
 

@@ -70,7 +70,7 @@ import { descriptorOf } from '../system/descriptor.ts';
 import { createHttpServer, trustedConnections } from '../system/http-server.ts';
 import { OpenConnections } from '../net/open-connections.ts';
 import type { TlsGate } from '../net/tls/gate.ts';
-import type { MemberTls } from '../net/tls/member-tls.ts';
+import type { HttpTls } from './open-tls.ts';
 
 /** Outcome of an admin call; `status` is the HTTP status of a rejection. A body is sent as JSON, unless it is a Buffer. */
 export type AdminOutcome =
@@ -96,7 +96,7 @@ export type SnapshotOutcome =
 
 /** The node behind the HTTP server. */
 export interface HttpBackend {
-  readonly tls?: MemberTls | undefined;
+  readonly tls?: HttpTls | undefined;
   status(confirm: boolean): Promise<NodeStatus>;
   readiness(): { readonly ready: boolean; readonly reason: string };
   metrics(): Promise<{ readonly contentType: string; readonly text: string }>;

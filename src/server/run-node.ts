@@ -32,7 +32,9 @@ import { machineMemoryBytes } from '../system/machine-memory.ts';
 import { MemoryMeter } from '../system/memory-meter.ts';
 import { processHeap } from '../system/garbage.ts';
 import { systemRandom } from '../system/random.ts';
-import { MemberTls } from '../net/tls/member-tls.ts';
+import type { MemberTls } from '../net/tls/member-tls.ts';
+import type { User } from '../users/user.ts';
+import { openTls } from './open-tls.ts';
 import { StandIn } from './stand-in.ts';
 import { UsersWatch } from './users-watch.ts';
 import { interfaceProblem } from './configured-interfaces.ts';
@@ -79,7 +81,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     log.warn({ event: 'peer-secret-binary' }, 'peerSecretFile is UTF-16 or binary, so all members need an identical copy of it');
   const problem = interfaceProblem(config);
   if (problem !== null) return refuse(problem);
-  const secured = openTls(parts);
+  const configuredAddressOf = resolverOf(config, sameAddress);
+  const secured = openTls(config, log, (member) => configuredAddressOf(member)?.host ?? null);
   if (!secured.ok) return secured;
   const tls = secured.value;
   if (config.usersFile && !config.clientPasswordFile)
@@ -119,7 +122,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
     deflate: deflateInPool,
     whileBlocked: (blockedMs) => standIn?.whileBlocked(blockedMs),
-    openNetwork: async (handler) => (network = await openNetwork(parts, addresses, tls, handler)),
+    openNetwork: async (handler) => (network = await openNetwork(parts, addresses, tls.members, handler)),
   };
   const { totalBytes } = await disk.space();
   if (totalBytes > FILE_BYTES_MAX)
@@ -141,15 +144,16 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   if (charged) node.memory.heapBoundBytes = heapBoundBytesOf(getHeapStatistics().heap_size_limit);
   meter?.reportTo(node.memory, () => node.capacity.memoryShares);
   const metrics = new NodeMetrics();
-  const redis = new RedisInterface({ node, log, addresses, tls });
-  const shared = { node, log, addresses, tls, registry: metrics.registry, findUser: (name: string) => redis.findUser(name) };
+  const redis = new RedisInterface({ node, log, addresses, tls: tls.clients });
+  const findUser = (name: string): User | undefined => redis.findUser(name);
+  const shared = { node, log, addresses, tls: tls.clients, memberTls: tls.members, registry: metrics.registry, findUser };
   const s3 = new S3Interface(shared);
   const interfaces: readonly Interface[] = [redis, s3, new EtcdInterface(shared)];
   const adminToken = secretReader(config.adminTokenFile, log, readSecret);
   const chunks = (): ChunkClient | null => s3.chunkClient;
   const backend = new NodeHttpBackend({
     node,
-    tls,
+    tls: tls.http,
     metrics,
     interfaces,
     users,
@@ -163,7 +167,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   standIn = new StandIn({
     clock: systemClock,
     log,
-    tls,
+    tls: tls.members,
     descriptor: () => http.descriptor,
     signsOfLife: () => network?.signsOfLife() ?? [],
     prepare: () => ({ status: backend.describe(false), answerClients: redis.prepareEarlyAnswers() }),
@@ -171,7 +175,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   standIn.start();
   await node.start();
   ballast.start(() => node.serving?.volume.ballastNeeds ?? null);
-  tls?.watch();
+  tls.watch();
   users?.start(systemClock, log, (loaded) => redis.registry.setUsers(loaded));
   for (const each of interfaces) await each.listen();
   const clientPort = redis.port;
@@ -189,7 +193,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     await ballast.stop();
     await node.stop();
     await http.close();
-    tls?.close();
+    tls.close();
     meter?.stop();
     await lock.value.release();
     log.info({ event: 'stopped' }, 'stopped');
@@ -200,24 +204,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
 function readAnnouncedGeneration({ tlsFolder }: NodeConfig, clusterId: ClusterId): number {
   const file = tlsFolder === undefined ? null : join(tlsFolder, generationFileName(clusterId));
   return generationNumberIn(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '');
-}
-
-function openTls({ config, log }: RunNodeParts): Result<MemberTls | undefined, string> {
-  if (config.tlsFolder === undefined) return succeed(undefined);
-  const configuredAddressOf = resolverOf(config, sameAddress);
-  return MemberTls.open({
-    folder: config.tlsFolder,
-    clientCaFile: config.clientCaFile,
-    requiresCertificates: (config.clientCertificates ?? 'Optional') !== 'Optional',
-    clock: systemClock,
-    hostOf: (member) => configuredAddressOf(member)?.host ?? null,
-    onLoaded: ({ revision, modes, expiresAtMs }) =>
-      log.info(
-        { event: 'tls-loaded', revision, ...modes, expiresAt: new Date(expiresAtMs).toISOString() },
-        'loaded TLS settings',
-      ),
-    onProblem: (error) => log.error({ event: 'tls-failed', error }, 'TLS error'),
-  });
 }
 
 async function openNetwork(

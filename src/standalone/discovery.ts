@@ -1,6 +1,8 @@
 /**
  * Tells the `quorate serve` processes of a cluster where all members are. Each regularly exchanges its list with all others.
  * Nobody has to know its own address: a caller is where its call came from. An address is kept for as long as it works.
+ *
+ * Calls use TLS, except those to a machine that was last known to run release 0.6.0.
  */
 import { once } from 'node:events';
 import type { Server } from 'node:http';
@@ -13,14 +15,29 @@ import type { Address } from '../base/address-book.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
+import { errnoOf } from '../disk/errno.ts';
+import { contextOptionsOf } from '../net/tls/files.ts';
+import type { TlsSettings } from '../net/tls/files.ts';
+import { TlsGate } from '../net/tls/gate.ts';
+import { systemClock } from '../system/clock.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { createHttpServer } from '../system/http-server.ts';
+import { MACHINE_NAME } from './member-certificates.ts';
 import { isLoopback } from './ports.ts';
 import { memberAddress } from './store-folder.ts';
 import type { MemberAddress } from './store-folder.ts';
 
 const EXCHANGE_MS_MAX = 2000;
 const MESSAGE_BYTES_MAX = 64 * 1024;
+const HANDSHAKES_MAX = 128;
+const OTHER_SECRET = 'it has another cluster secret';
+/** What a failed handshake says about the other side, by the code of its error. */
+const OBJECTIONS: Readonly<Record<string, string>> = {
+  SELF_SIGNED_CERT_IN_CHAIN: OTHER_SECRET,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: OTHER_SECRET,
+  ERR_SSL_WRONG_VERSION_NUMBER: 'it has no TLS; upgrade it first',
+  ERR_SSL_PACKET_LENGTH_TOO_LONG: 'it has no TLS; upgrade it first',
+};
 
 /** `own` are the members of the sender, and `others` those that it has just reached. */
 const message = z.object({
@@ -39,6 +56,7 @@ export interface ExchangeFailure {
 
 export interface DiscoveryParts {
   readonly secret: string;
+  readonly certificate: TlsSettings;
   readonly bind: string;
   /** The given ones of those flags that all members need if one has them. */
   readonly flags: readonly string[];
@@ -55,27 +73,47 @@ export class Discovery {
   readonly #others: Map<string, MemberAddress>;
   readonly #reached = new Set<string>();
   readonly #agent: Agent;
-  readonly #servers: Server[] = [];
+  readonly #servers = new Map<Server, TlsGate>();
+  #requiresTls = false;
 
   constructor(parts: DiscoveryParts) {
     this.#parts = parts;
     this.#others = new Map(parts.others.map((member) => [member.name, member]));
     // Others reply to the address that our calls come from, so it must be the one that we listen on.
     const isOneAddress = isIP(parts.bind) !== 0 && !['0.0.0.0', '::'].includes(parts.bind);
-    this.#agent = new Agent({ maxResponseSize: MESSAGE_BYTES_MAX, ...(isOneAddress && { localAddress: parts.bind }) });
+    this.#agent = new Agent({
+      maxResponseSize: MESSAGE_BYTES_MAX,
+      connect: { ca: contextOptionsOf(parts.certificate).ca },
+      ...(isOneAddress && { localAddress: parts.bind }),
+    });
   }
 
   get members(): readonly MemberAddress[] {
-    return [...this.#parts.own, ...this.#others.values()];
+    return [...this.#parts.own, ...this.others];
+  }
+
+  get others(): readonly MemberAddress[] {
+    return [...this.#others.values()];
+  }
+
+  /** Ends all calls in plain text. */
+  requireTls(): void {
+    if (this.#requiresTls) return;
+    this.#requiresTls = true;
+    for (const gate of this.#servers.values()) this.#configure(gate);
+  }
+
+  #configure(gate: TlsGate): void {
+    gate.configure(this.#parts.certificate, { acceptsTls: true, acceptsPlainText: !this.#requiresTls });
   }
 
   /** Does nothing if it listens already. */
   async listen(): Promise<void> {
-    if (this.#servers.length > 0) return;
+    if (this.#servers.size > 0) return;
     const app = express().disable('x-powered-by');
     app.use((call, response, next) => {
       if (equalsInConstantTime(call.headers.authorization ?? '', `Bearer ${this.#parts.secret}`)) next();
-      else response.status(401).end('it has another cluster secret');
+      else response.status(401).end(OTHER_SECRET);
     });
     app.post('/members', express.json({ limit: MESSAGE_BYTES_MAX }), (call, response) => {
       const received = message.safeParse(call.body);
@@ -88,35 +126,40 @@ export class Discovery {
       }
     });
     for (const { ports } of this.#parts.own) {
-      const server = createHttpServer({}, app).listen(ports.discovery, this.#parts.bind);
-      this.#servers.push(server);
-      await once(server, 'listening');
+      const server = createHttpServer({}, app);
+      const gate = new TlsGate({ clock: systemClock, waitingMax: HANDSHAKES_MAX, isMutual: false, refusal: '' });
+      this.#configure(gate);
+      gate.guard(server);
+      this.#servers.set(server, gate);
+      await once(server.listen(ports.discovery, this.#parts.bind), 'listening');
     }
   }
 
   async exchangeWithAll(): Promise<void> {
-    const exchanges = [...this.#others.values()].map(async ({ name, host, ports }) => {
-      const names = await this.exchange({ host, port: ports.discovery });
+    const exchanges = this.others.map(async ({ name, host, ports, hasTls }) => {
+      const names = await this.exchange({ host, port: ports.discovery }, hasTls === true || this.#requiresTls);
       if (!names.ok || !names.value.includes(name)) this.#reached.delete(name);
     });
     await Promise.all(exchanges);
   }
 
   /** Returns the names of the members at this address. */
-  async exchange(address: Address): Promise<Result<readonly string[], ExchangeFailure>> {
+  async exchange(address: Address, usesTls = true): Promise<Result<readonly string[], ExchangeFailure>> {
     let received: Message;
     try {
-      const { statusCode, body } = await request(`http://${addressText(address)}/members`, {
+      const { statusCode, body } = await request(`${usesTls ? 'https' : 'http'}://${addressText(address)}/members`, {
         method: 'POST',
         dispatcher: this.#agent,
-        headers: { authorization: `Bearer ${this.#parts.secret}`, 'content-type': 'application/json' },
+        // undici verifies the certificate against the header Host.
+        headers: { host: MACHINE_NAME, authorization: `Bearer ${this.#parts.secret}`, 'content-type': 'application/json' },
         body: JSON.stringify(this.#message()),
         signal: AbortSignal.timeout(EXCHANGE_MS_MAX),
       });
       if (statusCode !== 200) return refuse({ message: (await body.text()).slice(0, 200), isRejected: true });
       received = message.parse(await body.json());
     } catch (error) {
-      return refuse({ message: errorMessage(error), isRejected: false });
+      const objection = OBJECTIONS[errnoOf(error) ?? ''];
+      return refuse({ message: objection ?? errorMessage(error), isRejected: objection !== undefined });
     }
     this.#learn(received, address.host);
     const names = received.own.map(({ name }) => name);
@@ -132,12 +175,15 @@ export class Discovery {
   }
 
   async close(): Promise<void> {
-    for (const server of this.#servers) server.close().closeAllConnections();
+    for (const [server, gate] of this.#servers) {
+      gate.closeWaiting();
+      server.close().closeAllConnections();
+    }
     await this.#agent.destroy();
   }
 
   #message(): Message {
-    const others = [...this.#others.values()].filter(({ name }) => this.#reached.has(name));
+    const others = this.others.filter(({ name }) => this.#reached.has(name));
     return { clusterId: this.clusterId, flags: [...this.#parts.flags], own: [...this.#parts.own], others };
   }
 
@@ -158,7 +204,15 @@ export class Discovery {
       ...others.map((member) => (isLoopback(member.host) && !isLoopback(senderHost) ? { ...member, host: senderHost } : member)),
     ];
     const news = told.filter(({ name }) => !this.#reached.has(name) && !this.#parts.own.some((local) => local.name === name));
-    for (const member of news) this.#others.set(member.name, member);
-    if (news.length > 0) this.#parts.onChange();
+    // Release 0.6.0 passes addresses on without `hasTls`, so only a member's own machine can take that back.
+    const hasTls = ({ name, hasTls: isTold }: MemberAddress): boolean =>
+      isTold === true || (!own.some((member) => member.name === name) && this.#others.get(name)?.hasTls === true);
+    const upgrades = own.flatMap((member) => {
+      const known = this.#others.get(member.name);
+      return known && (known.hasTls === true) !== hasTls(member) ? [{ ...known, hasTls: member.hasTls }] : [];
+    });
+    const changes = [...upgrades, ...news];
+    for (const member of changes) this.#others.set(member.name, { ...member, hasTls: hasTls(member) });
+    if (changes.length > 0) this.#parts.onChange();
   }
 }

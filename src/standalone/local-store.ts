@@ -12,7 +12,9 @@ import { pause } from '../base/timing.ts';
 import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
 import { Discovery } from './discovery.ts';
+import { keepCertificate, MEMBER_TLS_FOLDER } from './member-certificates.ts';
 import { MemberProcess } from './member-process.ts';
+import { memberTlsMode } from './member-tls-mode.ts';
 import { Membership, NO_LEADER } from './membership.ts';
 import type { Leader, SeenMember } from './membership.ts';
 import { availablePorts, derivedPort } from './ports.ts';
@@ -70,6 +72,8 @@ export class LocalStore {
   readonly #membership: Membership;
   readonly #processes = new Map<string, MemberProcess>();
   #lastSaid = '';
+  /** The highest that a local member has reported. */
+  #featureLevel = 0;
 
   /** @throws if a port is in use */
   static async prepare(settings: StoreSettings, context: CommandContext): Promise<LocalStore> {
@@ -94,7 +98,7 @@ export class LocalStore {
         cluster: next(ports.cluster),
         sentinel: next(ports.sentinel),
       };
-      own.push({ name, host, ports: await availablePorts(bind, chosen) });
+      own.push({ name, host, ports: await availablePorts(bind, chosen), hasTls: true });
     }
     return new LocalStore(settings, context, own, others);
   }
@@ -117,7 +121,9 @@ export class LocalStore {
       ...(settings.ports.cluster === undefined ? [] : ['--cluster-port']),
       ...(settings.ports.sentinel === undefined ? [] : ['--sentinel-port']),
     ];
-    this.#discovery = new Discovery({ ...settings, flags, own, others, onChange: () => this.#updateFiles() });
+    const names = own.map(({ name }) => name);
+    const certificate = keepCertificate(settings.folder, settings.secret, names, settings.bind);
+    this.#discovery = new Discovery({ ...settings, certificate, flags, own, others, onChange: () => this.#updateFiles() });
   }
 
   /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
@@ -212,6 +218,11 @@ export class LocalStore {
     const seen = (await Promise.all(this.#own.map((member) => this.#membership.see(member)))).filter((one) => one !== null);
     for (const { status } of seen) present(this.#processes.get(status.name), 'each member has a process').hasAnswered = true;
     this.#discovery.clusterId ??= seen.find(({ status }) => status.clusterId !== null)?.status.clusterId ?? null;
+    const featureLevel = Math.max(0, ...seen.map(({ status }) => status.featureLevel));
+    if (featureLevel > this.#featureLevel) {
+      this.#featureLevel = featureLevel;
+      this.#updateFiles();
+    }
     return seen;
   }
 
@@ -260,7 +271,10 @@ export class LocalStore {
   #writeFiles(): void {
     const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction, databases } =
       this.#settings;
-    const { members } = this.#discovery;
+    const { members, others } = this.#discovery;
+    const mode = memberTlsMode(bind, others, this.#featureLevel);
+    if (mode === 'Require') this.#discovery.requireTls();
+    folder.write(`${MEMBER_TLS_FOLDER}/modes.yaml`, `clients: Disabled\nmembers: ${mode}\nhttp: AcceptBoth\n`);
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
       const announced = ports.sentinel && { clientPort: ports.client, sentinelPort: ports.sentinel, replicaPort: ports.replica };
@@ -285,7 +299,7 @@ export class LocalStore {
           adminTokenFile: folder.secretFile,
           clientPasswordFile: passwordFile ?? undefined,
         },
-        ...this.#settings.tls,
+        ...{ ...this.#settings.tls, memberTlsFolder: join(folder.path, MEMBER_TLS_FOLDER) },
         ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };
       folder.write(`${name}.yaml`, `${CONFIG_HEADING}${JSON.stringify(config, null, 2)}\n`);

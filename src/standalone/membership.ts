@@ -9,6 +9,8 @@ import { present } from '../base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../base/ids.ts';
 import type { MemberId } from '../base/ids.ts';
 import { systemClock } from '../system/clock.ts';
+import { authorityOf } from './member-certificates.ts';
+import { TLS_LEVEL } from './member-tls-mode.ts';
 import type { MemberAddress, StoreFolder } from './store-folder.ts';
 import { readSecret } from '../member/secrets.ts';
 import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../system/command.ts';
@@ -16,6 +18,7 @@ import { CommandError, EXIT_NOT_FOUND, EXIT_UNREACHABLE } from '../system/comman
 export const NO_LEADER = 'no leader is reachable; a majority of the members must be running';
 
 export interface SeenMember {
+  /** For admin calls. */
   readonly address: NodeAddress;
   readonly status: NodeStatus;
 }
@@ -29,15 +32,20 @@ export interface Leader extends SeenMember {
 export class Membership {
   readonly #client = new HttpNodeClient(systemClock);
   readonly #options: { readonly token: string };
+  readonly #authority: string;
 
   constructor(secret: string) {
+    this.#authority = authorityOf(secret).certificate;
     this.#options = { token: secret };
   }
 
-  async see({ name, host, ports }: MemberAddress, confirm = false): Promise<SeenMember | null> {
+  async see({ name, host, ports, hasTls }: MemberAddress, confirm = false): Promise<SeenMember | null> {
     const address = { host, port: ports.http };
     const status = await this.#client.status(address, { ...this.#options, confirm });
-    return status.ok && status.value.name === name ? { address, status: status.value } : null;
+    if (!status.ok || status.value.name !== name) return null;
+    // Anyone can read or forge a status, so it can turn TLS on, but not off.
+    const usesTls = hasTls === true || status.value.featureLevelMax >= TLS_LEVEL;
+    return { address: { ...address, ...(usesTls && { tls: { ca: this.#authority, servername: name } }) }, status: status.value };
   }
 
   /** Doesn't wait for members that are unreachable if the leader answers. */

@@ -2,14 +2,20 @@
 import { randomBytes } from 'node:crypto';
 import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { readlinkSync, renameSync, rmdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
 import { readSecret } from '../member/secrets.ts';
 import { memberPorts } from './ports.ts';
 
 const MEMBER_NAME = /^member-[a-z0-9]{1,32}$/;
 
-export const memberAddress = z.object({ name: z.string().regex(MEMBER_NAME), host: z.string().min(1), ports: memberPorts });
+export const memberAddress = z.object({
+  name: z.string().regex(MEMBER_NAME),
+  host: z.string().min(1),
+  ports: memberPorts,
+  /** Absent if its machine runs release 0.6.0. */
+  hasTls: z.boolean().optional(),
+});
 export type MemberAddress = Readonly<z.output<typeof memberAddress>>;
 
 const savedAddress = memberAddress.extend({ isLocal: z.boolean() });
@@ -90,9 +96,16 @@ export class StoreFolder {
     return folder;
   }
 
+  /** Empty if the file is missing. */
+  read(name: string): string {
+    const path = join(this.path, name);
+    return existsSync(path) ? readFileSync(path, 'utf8') : '';
+  }
+
   /** Returns the path of the file. */
   write(name: string, text: string): string {
     const path = join(this.path, name);
+    mkdirSync(dirname(path), { recursive: true });
     replaceFile(path, text);
     return path;
   }

@@ -4,7 +4,7 @@
  */
 import type { Server, Socket } from 'node:net';
 import { createServer } from 'node:tls';
-import type { Server as TlsServer, TLSSocket } from 'node:tls';
+import type { SecureContextOptions, Server as TlsServer, TLSSocket } from 'node:tls';
 import type { Clock } from '../../base/clock.ts';
 import { HANDSHAKE_MS_MAX } from './connect.ts';
 import { contextOptionsOf } from './files.ts';
@@ -79,6 +79,11 @@ export class TlsGate {
     this.#tls.setSecureContext({ ...contextOptionsOf(settings), ...trusted });
     this.#policy = policy;
     if (!policy.acceptsPlainText) for (const socket of this.#plainText) socket.destroy();
+  }
+
+  /** Clients that ask for this name get another certificate. */
+  addCertificate(name: string, options: SecureContextOptions): void {
+    this.#tls.addContext(name, options);
   }
 
   /** Returns true if the authorities changed; call `configure` then. Removing one disconnects all clients with a certificate. */

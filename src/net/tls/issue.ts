@@ -51,8 +51,8 @@ const KEY_USAGE = { digitalSignature: Buffer.from([7, 0x80]), keyCertSign: Buffe
 const TRUE = der(TAG.boolean, Buffer.from([0xff]));
 
 /** Creates a certificate authority. With the `key` of an existing one, clients that trust the old certificate keep working. */
-export function issueAuthority(nowMs: number, key = newKey()): KeyPair {
-  return issue(key, key, nowMs, AUTHORITY_LIFETIME_MS, [
+export function issueAuthority(nowMs: number, key = newKey(), lifetimeMs = AUTHORITY_LIFETIME_MS): KeyPair {
+  return issue(key, key, nowMs, lifetimeMs, [
     criticalExtension(OID.basicConstraints, sequence(TRUE)),
     criticalExtension(OID.keyUsage, der(TAG.bits, KEY_USAGE.keyCertSign)),
   ]);

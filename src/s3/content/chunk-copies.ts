@@ -49,7 +49,7 @@ export class ChunkCopies {
   #opened: { readonly memberId: string; readonly store: Promise<ChunkStore> } | null = null;
 
   constructor(parts: InterfaceParts, activity: ObjectActivity) {
-    const { node, log, tls } = parts;
+    const { node, log, memberTls } = parts;
     const { clock, random } = node.ports;
     [this.#parts, this.node, this.log, this.clock] = [parts, node, log, clock];
     this.activity = activity;
@@ -58,7 +58,7 @@ export class ChunkCopies {
     this.#secret = secretReader(node.config.peerSecretFile, log, readPeerSecret);
     const dial = (name: string) => {
       const address = this.#addressOf(name);
-      return address && dialMember(name, address, tls);
+      return address && dialMember(name, address, memberTls);
     };
     this.client = new ChunkClient({ clock, random, secret: this.#secret, dial });
   }
@@ -74,7 +74,7 @@ export class ChunkCopies {
     this.#server = new StreamingServer(
       (request, response) => answerChunkCall(serverParts, request, response),
       (error) => this.reportFailure(error),
-      this.#parts.tls?.addGate('members', { refusal: '' }),
+      this.#parts.memberTls?.addGate('members', { refusal: '' }),
     );
     const { host, chunkPort = PORTS.chunk } = this.node.config;
     await this.#server.listen(this.#parts.addresses({ host, port: chunkPort }), (error) => this.reportFailure(error));
