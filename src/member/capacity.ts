@@ -89,7 +89,7 @@ export class Capacity {
     this.#currentState = currentState;
   }
 
-  /** See `crowdedLimitOf`. */
+  /** See `CrowdedCache`. */
   followCrowding(crowdedBytes: () => number): void {
     this.#crowdedBytes = crowdedBytes;
   }

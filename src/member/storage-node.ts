@@ -108,7 +108,7 @@ export class StorageNode {
     const { requestsMax, requestBytesMax } = parts.config.limits;
     this.capacity = new Capacity(parts.config, parts.volumeBytes);
     this.capacity.watch(() => this.serving?.replica.state);
-    this.capacity.followCrowding(() => this.serving?.volumeKeeper.crowdedBytes ?? Infinity);
+    this.capacity.followCrowding(() => this.serving?.volumeKeeper.crowded.limitBytes ?? Infinity);
     this.memory = new MemoryBudget(this.capacity.memoryShares, this.ports.clock);
     this.subscriptions = new Subscriptions(this.memory.cacheShareBytes, this.memory);
     this.ownCatchUp = new OwnCatchUp(this.ports.clock);

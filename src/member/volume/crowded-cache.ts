@@ -3,29 +3,52 @@
  * when new values compress worse than the evicted ones, or when objects take the space.
  */
 import { PAGE_BYTES } from '../../pages/layout.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
 import { storedBytesOf } from '../compressed-limit.ts';
+import type { Replica } from '../replica.ts';
 import type { VolumeAccount } from './account.ts';
+import type { PeerVolumes } from './peer-volumes.ts';
 
-/** A cache leaves this many reserves spare. Below one, the disk is full. */
-const SPARE_RESERVES = 2;
-/** A tick asks for this share of what is missing, because the pages of the last victims may not be free yet. */
-const STEP_SHARE = 1 / 2;
+/** With less spare space than this many reserves, a cache stops growing, and then it shrinks. Below one, the disk is full. */
+const RESERVES = { stopping: 2, shrinking: 1.5 } as const;
+/** Checkpoints and reads change the spare space by less than this share of the reserve. */
+const NOISE_SHARE = 1 / 16;
 
-/** The limit for data until the next tick; Infinity if the disks have room, or if eviction wouldn't help. */
-export function crowdedLimitOf(state: StateMachine, account: VolumeAccount, peersSpareBytes: number): number {
-  if (!state.eviction.isEnabled || account.isOverdrawn) return Infinity;
-  const { reserveBytes } = account;
-  const storedBytes = storedBytesOf(state);
-  // Merges will free the outdated records, but only if there are enough of them.
-  const outdatedBytes = Math.min(state.pages.counts.own * PAGE_BYTES - storedBytes, reserveBytes / 2);
-  const spareBytes = Math.min(account.spareBytes, peersSpareBytes);
-  const missingBytes = SPARE_RESERVES * reserveBytes - spareBytes - outdatedBytes;
-  if (missingBytes <= 0) return Infinity;
-  const { dataBytes, evictableBytes } = state;
-  const ratio = Math.max(1, dataBytes / Math.max(1, storedBytes));
-  // Beside durable keys, it keeps room for some writes of its own until the disk is full.
-  const leastBytes = dataBytes - evictableBytes + Math.max(reserveBytes / 4, spareBytes - reserveBytes);
-  const helps = evictableBytes > reserveBytes - spareBytes;
-  return helps ? Math.max(leastBytes, Math.floor(dataBytes - STEP_SHARE * ratio * missingBytes)) : Infinity;
+export class CrowdedCache {
+  /** The limit for data until the next tick; Infinity if the disks have room, or if eviction wouldn't help. */
+  limitBytes = Infinity;
+  readonly #replica: Replica;
+  readonly #account: VolumeAccount;
+  readonly #peers: PeerVolumes;
+  /** The most since this member began to evict. Unless a disk is full, it only wins back what was lost, so choosing a policy evicts nothing. */
+  #mostSpareBytes = 0;
+
+  constructor(replica: Replica, account: VolumeAccount, peers: PeerVolumes) {
+    [this.#replica, this.#account, this.#peers] = [replica, account, peers];
+  }
+
+  onTick(): void {
+    const { status, state, appliedIndex } = this.#replica;
+    // The entries of earlier leaders add data without evicting, so a limit from before them would be too low.
+    const evicts = state.eviction.isEnabled && status.role === 'leader' && this.#replica.termAt(appliedIndex) === status.term;
+    const spareBytes = evicts ? Math.min(this.#account.spareBytes, this.#peers.spareBytes) : 0;
+    this.#mostSpareBytes = evicts ? Math.max(this.#mostSpareBytes, spareBytes) : 0;
+    const isCrowded = evicts && spareBytes < RESERVES.stopping * this.#account.reserveBytes && !this.#account.isOverdrawn;
+    this.limitBytes = isCrowded ? this.#limitWith(spareBytes) : Infinity;
+  }
+
+  #limitWith(spareBytes: number): number {
+    const { state } = this.#replica;
+    const { reserveBytes, isFull } = this.#account;
+    const { dataBytes, evictableBytes } = state;
+    if (evictableBytes <= reserveBytes - spareBytes) return Infinity;
+    const storedBytes = storedBytesOf(state);
+    // Merges will free the outdated records, but only if there are enough of them.
+    const outdatedBytes = Math.min(state.pages.counts.own * PAGE_BYTES - storedBytes, reserveBytes / 4);
+    const formerBytes = isFull || this.#peers.fullMember !== null ? Infinity : this.#mostSpareBytes - NOISE_SHARE * reserveBytes;
+    const missingBytes = Math.max(0, Math.min(RESERVES.shrinking * reserveBytes, formerBytes) - spareBytes - outdatedBytes);
+    const ratio = Math.max(1, dataBytes / Math.max(1, storedBytes));
+    // Beside durable keys, it keeps room for some writes of its own until the disk is full.
+    const leastBytes = dataBytes - evictableBytes + Math.max(reserveBytes / 4, spareBytes - reserveBytes);
+    return Math.max(leastBytes, Math.floor(dataBytes - ratio * missingBytes));
+  }
 }

@@ -10,7 +10,7 @@ import type { Replica } from '../replica.ts';
 import type { SnapshotTaker } from '../snapshots/taker.ts';
 import { PAGES_SHARE } from './account.ts';
 import type { VolumeAccount } from './account.ts';
-import { crowdedLimitOf } from './crowded-cache.ts';
+import { CrowdedCache } from './crowded-cache.ts';
 import type { Room } from './fullness.ts';
 import type { PeerVolumes } from './peer-volumes.ts';
 
@@ -53,8 +53,7 @@ export class VolumeKeeper {
   stopReason: string | null = null;
   /** The room that there was before the last entry was applied. */
   roomBeforeBytes = 0;
-  /** See `crowdedLimitOf`. */
-  crowdedBytes = Infinity;
+  readonly crowded: CrowdedCache;
   readonly #parts: VolumeKeeperParts;
   #waitingSinceMs: number | null = null;
   /** An entry has had to wait since the last tick. */
@@ -65,6 +64,7 @@ export class VolumeKeeper {
   constructor(parts: VolumeKeeperParts) {
     this.#parts = parts;
     this.#overflow = parts.overflow;
+    this.crowded = new CrowdedCache(parts.replica, parts.account, parts.peers);
   }
 
   /** That of this member. */
@@ -173,7 +173,7 @@ export class VolumeKeeper {
     const attainableBytes = pageRoomBytes + this.#savableBytes;
     if (copiesBytes > 0 && attainableBytes < Math.max(2 * stepBytes, Math.min(copiesBytes, reserveBytes / 2))) endCopies();
     this.#watch(nowMs);
-    this.crowdedBytes = crowdedLimitOf(this.#parts.replica.state, account, this.#parts.peers.spareBytes);
+    this.crowded.onTick();
   }
 
   get #savableBytes(): number {
