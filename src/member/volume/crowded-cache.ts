@@ -26,6 +26,11 @@ export class CrowdedCache {
     [this.#replica, this.#account, this.#peers] = [replica, account, peers];
   }
 
+  /** Whether writes may use a part of the reserve, because each of them evicts as much. */
+  get paysForWrites(): boolean {
+    return this.limitBytes < Infinity && this.#account.spareBytes > this.#account.reserveBytes / 2;
+  }
+
   onTick(): void {
     const { status, state, appliedIndex } = this.#replica;
     // The entries of earlier leaders add data without evicting, so a limit from before them would be too low.
@@ -42,8 +47,8 @@ export class CrowdedCache {
     const { dataBytes, evictableBytes } = state;
     if (evictableBytes <= reserveBytes - spareBytes) return Infinity;
     const storedBytes = storedBytesOf(state);
-    // Merges will free the outdated records, but only if there are enough of them.
-    const outdatedBytes = Math.min(state.pages.counts.own * PAGE_BYTES - storedBytes, reserveBytes / 4);
+    // What was evicted may still have its pages. That must not cost further keys.
+    const outdatedBytes = state.pages.garbage.count > 0 ? Infinity : state.pages.counts.own * PAGE_BYTES - storedBytes;
     const formerBytes = isFull || this.#peers.fullMember !== null ? Infinity : this.#mostSpareBytes - NOISE_SHARE * reserveBytes;
     const missingBytes = Math.max(0, Math.min(RESERVES.shrinking * reserveBytes, formerBytes) - spareBytes - outdatedBytes);
     const ratio = Math.max(1, dataBytes / Math.max(1, storedBytes));

@@ -69,13 +69,17 @@ export class VolumeKeeper {
 
   /** That of this member. */
   get isFull(): boolean {
-    return this.#parts.account.isFull || this.stopReason !== null;
+    return this.#refusesData || this.stopReason !== null;
+  }
+
+  get #refusesData(): boolean {
+    return this.#parts.account.isFull && !this.crowded.paysForWrites;
   }
 
   /** Why the leader refuses writes that add data; null if it doesn't. */
   get fullReason(): string | null {
-    const { account, peers } = this.#parts;
-    if (account.isFull) return "the leader's disk is full";
+    const { peers } = this.#parts;
+    if (this.#refusesData) return "the leader's disk is full";
     return peers.fullMember === null ? null : `the disk of ${peers.fullMember} is full`;
   }
 
