@@ -68,7 +68,7 @@ describe('a power failure at every operation, with every 512-byte tear', () => {
   });
 
   test('a log that acknowledges before it syncs is detected', async () => {
-    const ignoreSync = ({ kind, site }: Operation): boolean => kind === 'datasync' && site.includes('LogWriter.#writeBatch');
+    const ignoreSync = ({ kind, site }: Operation): boolean => kind === 'datasync' && site.includes('untilSpace');
     expect((await sweepTears(fullLife, { ignoreSync })).broken).toMatch(/S10|damaged|corrupt/);
   });
 });

@@ -88,7 +88,7 @@ test.each(['create', 'write', 'datasync', 'rename'])('S17: a start waits while e
   member.disk = member.disk.fork(optionsAt(0));
   faults.fails = (operation) => operation.kind === kind;
   const started = group.start(member);
-  await group.until('it has tried again', () => faults.count > 2);
+  await group.until('it has tried again', () => faults.count > 8);
   expect(member.node?.stopReason).toEqual(expect.any(String));
   expect(member.node?.readiness().ready).toBe(false);
   faults.fails = () => false;
