@@ -4,7 +4,7 @@ import { filesUnder } from './source-files.ts';
 
 const shipped = filesUnder('src', ['.ts', '.tsx']);
 const written = ['src', 'test', 'scripts', 'charts', 'crds', 'examples', 'docs', '.ci'].flatMap((folder) =>
-  filesUnder(folder, ['']).filter(({ path }) => !/\.(sum|png|gz)$/.test(path) && !path.startsWith('test/tidy/')),
+  filesUnder(folder, ['']).filter(({ path }) => !/\.(sum|png|gz|br)$/.test(path) && !path.startsWith('test/tidy/')),
 );
 
 /** `path:line: text` of each line that matches. */
