@@ -24,6 +24,10 @@ export abstract class GaplessState<Message = unknown, PeerType extends GaplessPe
       this.lostThroughTerm === null || this.lostThroughTerm < this.term,
       'a member that lost entries must be in a later term than they were',
     );
+    // The entries of earlier protocols are applied without a leader, because there may be none until a member that missed the switch has
+    // got them in a snapshot (rule S23). A damaged log may end before them, or have entries that were replaced.
+    const since = options.protocolSince ?? 0;
+    if (!this.isHealing && since <= this.log.lastIndex) this.commitIndex = Math.max(this.commitIndex, since);
   }
 
   get lastIndex(): number {

@@ -1,5 +1,5 @@
 /** Majorities of healthy members that never elect a leader, because they use different protocols. */
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { NodeGroup } from '../../support/node-group.ts';
@@ -32,6 +32,31 @@ test('two of three members that have all data elect a leader, although one of th
   expect(group.leader()?.name).toBeDefined();
   expect(group.running().some((each) => group.servingOf(each).replica.status.settled)).toBe(true);
 });
+
+test.each(['Raft', 'PrimaryReplica', 'ThreePhaseCommit', 'MultiPaxos'] as const)(
+  'a member that restarts after a switch to %s brings one that missed it up to date, without a leader',
+  async (protocol) => {
+    const group = await NodeGroup.create(3);
+    if (protocol === 'Raft') {
+      request(group, 'MultiPaxos');
+      await untilAllUse(group, 'MultiPaxos');
+      await group.time.advance(1000);
+    }
+    const leader = present(group.leader(), 'a leader');
+    const [missing, second] = [present(group.followers()[0], 'a follower'), present(group.followers()[1], 'the other one')];
+    await group.kill(missing);
+    // Its disk has the new protocol, but not the checkpoint that follows.
+    const crash = jest.spyOn(group.servingOf(second).leader, 'onProtocolSwitched').mockImplementation(() => second.disk.freeze());
+    request(group, protocol);
+    await group.until('it has switched', () => crash.mock.calls.length > 0);
+    await group.kill(leader);
+    await group.kill(second);
+    await group.start(second);
+    await group.start(missing);
+    await group.time.advance(20_000);
+    expect(group.running().some((each) => group.servingOf(each).replica.status.settled)).toBe(true);
+  },
+);
 
 test('three healthy members elect a leader after two switches in a row', async () => {
   const group = await NodeGroup.create(3);
