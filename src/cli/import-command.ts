@@ -53,7 +53,7 @@ expire in the target only when the source deletes them.
 For a Redis Cluster, run one import with --replace for each primary, all at the same time.
 
 Passwords can also be part of the address, or in QUORATE_SOURCE_PASSWORD and REDISCLI_AUTH (target).
-The exit code is 1 if something could not be imported or differs, or if the source still takes writes.
+The exit code is 1 if something could not be imported or differs, or if writes still arrive.
 
 Examples:
   quorate import redis://old-redis:6379 --to redis://orders:6379 --verify

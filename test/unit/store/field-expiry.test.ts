@@ -53,7 +53,7 @@ describe('the deadlines of hash fields', () => {
       'HGETALL h',
       'HGET h f1',
       'HRANDFIELD h -2',
-      'HSCAN h 0',
+      `HSCAN h 0 COUNT ${3 * EXPIRIES_PER_TICK_MAX}`,
       'HTTL h FIELDS 1 f1',
       'SORT_RO l BY x GET *->f1',
     ];
