@@ -110,9 +110,11 @@ export class DeliveryWatch implements ReplicaComponent {
   }
 
   applied(): void {
-    const { role, term } = this.#parts.replica.status;
-    if (role === 'leader') this.#ledTerm = term;
+    const { status, state } = this.#parts.replica;
+    if (status.role === 'leader') this.#ledTerm = status.term;
     this.#unappliedTicks = 0;
+    // A copy skips entries of the primary site, as a snapshot does.
+    if (state.primarySite?.isCopying) this.#parts.subscriptions.disconnect();
   }
 
   installed(): void {

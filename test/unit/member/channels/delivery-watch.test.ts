@@ -1,10 +1,11 @@
 /** A subscriber gets every message, or is disconnected (rule S36). */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { ChannelResult } from '../../../../src/member/channels/channel-call.ts';
 import type { Subscriber } from '../../../../src/member/channels/subscriptions.ts';
 import { MESSAGE_LATE_MS } from '../../../../src/member/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
+import { copyEntries } from '../../../../src/store/changes/copy.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 
@@ -102,6 +103,33 @@ test('a member that skips entries with a snapshot disconnects its subscribers', 
   await group.until('it has the snapshot', () => follower.logged.includes('snapshot-received'), 2000);
   await group.time.advance(100);
   expect(heard).toEqual(['closed']);
+});
+
+test('a standby that skips entries of the primary with a copy disconnects its subscribers', async () => {
+  const [primary, standby] = [await NodeGroup.create(1), await NodeGroup.create(1)];
+  const [east, west] = [present(primary.leader(), 'a leader'), present(standby.leader(), 'a leader')];
+  const [source, target] = [primary.servingOf(east), standby.servingOf(west)];
+  target.replica.state.belongTo('west');
+  const text = JSON.stringify({ history: 'h', epoch: 0, site: 'east', cluster: { id: 'group', generation: '1-0' } });
+  for (const { commands } of [source, target])
+    commands.proposeOperation({ type: 'primary-site', text, payload: Buffer.alloc(0) }, () => undefined);
+  for (const group of [primary, standby]) await group.time.advance(200);
+  const follow = async (payloads: readonly Buffer[]): Promise<void> => {
+    target.leader.follow(payloads, () => undefined);
+    await standby.time.advance(200);
+  };
+  const copy = async (attempt: number): Promise<void> => {
+    const { drafts, timeMs } = target.replica.state;
+    await follow([...copyEntries(source.replica.state.fork(), { link: drafts.committed.link, attempt, timeMs })]);
+  };
+  await copy(1);
+  const heard = listen(standby, west);
+  const applied = jest.spyOn(source.replica.state, 'apply');
+  await primary.run(east, 'EVAL', SCRIPT, '0', 'followed');
+  await follow(applied.mock.calls.map(([, payload]) => Buffer.from(payload)));
+  await primary.run(east, 'EVAL', SCRIPT, '0', 'skipped');
+  await copy(2);
+  expect(heard).toEqual(['followed', 'closed']);
 });
 
 describe.each(PROTOCOL_NAMES)('with %s, nobody is disconnected', (protocol) => {
