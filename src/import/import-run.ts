@@ -403,6 +403,8 @@ class ImportRun {
   /** A live import is only complete if the applications have stopped before it ends. */
   async #untilQuiet(control: SteadyConnection, replica: Replica): Promise<void> {
     const { clock } = this.#environment;
+    // Writes that still wait for the target don't count as taken yet.
+    await this.#untilApplied(replica, await offsetOf(control));
     for (let waits = 0; ; waits += 1) {
       const { lastWriteMs } = this.#followed;
       const leftMs = lastWriteMs + QUIET_MS - clock.monotonicMs();

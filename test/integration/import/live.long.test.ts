@@ -1,4 +1,5 @@
 /** `quorate import` from a running Redis server into our keyspace. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import type { Clock } from '../../../src/base/clock.ts';
 import { systemClock } from '../../../src/system/clock.ts';
@@ -169,4 +170,24 @@ test('an import that is ended while an application still writes fails, and resto
   const result = await finish().finally(() => clearInterval(application));
   expect(result).toMatchObject({ code: 1, err: expect.stringContaining('still takes writes') });
   expect(await target.run('PEXPIRETIME lock')).toBe(await source.run('PEXPIRETIME lock'));
+});
+
+test('an import fails if an application still writes, also if the target is slow to take writes during the comparison', async () => {
+  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const proxy = await startProxy(target);
+  await source.run('SET ready 1');
+  const finish = await startImport([source.address, '--to', proxy.address, '--verify'], { target, key: 'ready' });
+  let application: NodeJS.Timeout | undefined;
+  let isSlow = true;
+  proxy.onRequest = async (text) => {
+    if (text.includes('SCAN') && !application) {
+      application = setInterval(() => void source.run('INCR orders'), 50);
+      await sleep(1500);
+    } else if (text.includes('orders') && isSlow) {
+      isSlow = false;
+      await sleep(2500);
+    }
+  };
+  const result = await finish().finally(() => clearInterval(application));
+  expect(result).toMatchObject({ code: 1, err: expect.stringContaining('still takes writes') });
 });
