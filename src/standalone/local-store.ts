@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { TlsMode } from '../api/tls.ts';
 import type { NodeSettings } from '../api/node-settings.ts';
 import { addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
@@ -14,7 +15,7 @@ import type { CommandContext } from '../system/command.ts';
 import { Discovery } from './discovery.ts';
 import { keepCertificate, MEMBER_TLS_FOLDER } from './member-certificates.ts';
 import { MemberProcess } from './member-process.ts';
-import { memberTlsMode } from './member-tls-mode.ts';
+import { memberTlsMode, TLS_LEVEL } from './member-tls-mode.ts';
 import { Membership, NO_LEADER } from './membership.ts';
 import type { Leader, SeenMember } from './membership.ts';
 import { availablePorts, derivedPort } from './ports.ts';
@@ -26,6 +27,7 @@ const STARTING_ROUND_MS = 50;
 const ROUND_MS = 1000;
 /** A start that takes longer says what it waits for. */
 const QUIET_WAIT_MS = 3000;
+const MODES_FILE = `${MEMBER_TLS_FOLDER}/modes.yaml`;
 /** A member that ended before it ever answered would probably do so again, so it is started only this often. */
 const FAILED_START_RETRY_MS = 60_000;
 
@@ -71,6 +73,7 @@ export class LocalStore {
   readonly #discovery: Discovery;
   readonly #membership: Membership;
   readonly #processes = new Map<string, MemberProcess>();
+  readonly #wasTlsRequired: boolean;
   #lastSaid = '';
   /** The highest that a local member has reported. */
   #featureLevel = 0;
@@ -121,6 +124,7 @@ export class LocalStore {
       ...(settings.ports.cluster === undefined ? [] : ['--cluster-port']),
       ...(settings.ports.sentinel === undefined ? [] : ['--sentinel-port']),
     ];
+    this.#wasTlsRequired = settings.folder.read(MODES_FILE) === modesText('Require');
     const names = own.map(({ name }) => name);
     const certificate = keepCertificate(settings.folder, settings.secret, names, settings.bind);
     this.#discovery = new Discovery({ ...settings, certificate, flags, own, others, onChange: () => this.#updateFiles() });
@@ -272,9 +276,9 @@ export class LocalStore {
     const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction, databases } =
       this.#settings;
     const { members, others } = this.#discovery;
-    const mode = memberTlsMode(bind, others, this.#featureLevel);
-    if (mode === 'Require') this.#discovery.requireTls();
-    folder.write(`${MEMBER_TLS_FOLDER}/modes.yaml`, `clients: Disabled\nmembers: ${mode}\nhttp: AcceptBoth\n`);
+    const mode = memberTlsMode(bind, others, this.#featureLevel, this.#wasTlsRequired);
+    if (mode === 'Require' && this.#featureLevel >= TLS_LEVEL) this.#discovery.requireTls();
+    folder.write(MODES_FILE, modesText(mode));
     folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
     const peers = members.map(({ name, host, ports }) => {
       const announced = ports.sentinel && { clientPort: ports.client, sentinelPort: ports.sentinel, replicaPort: ports.replica };
@@ -310,6 +314,10 @@ export class LocalStore {
     if (text !== this.#lastSaid) this.#context.stdout.write(`${text}\n`);
     this.#lastSaid = text;
   }
+}
+
+function modesText(members: TlsMode): string {
+  return `clients: Disabled\nmembers: ${members}\nhttp: AcceptBoth\n`;
 }
 
 function textOf(failed: readonly FailedMember[]): string {

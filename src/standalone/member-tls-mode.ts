@@ -6,10 +6,20 @@ import type { MemberAddress } from './store-folder.ts';
 /** From this level on, no machine can run release 0.6.0, which only has plain text. */
 export const TLS_LEVEL = 6;
 
-/** @param others the members on other machines @param featureLevel 0 while it is unknown */
-export function memberTlsMode(bind: string, others: readonly MemberAddress[], featureLevel: number): TlsMode {
+/**
+ * @param others the members on other machines
+ * @param featureLevel 0 while it is unknown
+ * @param wasRequired before this start. That stays, because a full disk would fail a change of the mode
+ */
+export function memberTlsMode(
+  bind: string,
+  others: readonly MemberAddress[],
+  featureLevel: number,
+  wasRequired: boolean,
+): TlsMode {
   // Its traffic never leaves this machine.
   if (others.length === 0 && isLoopback(bind)) return 'Disabled';
   if (featureLevel >= TLS_LEVEL) return 'Require';
-  return others.every(({ hasTls }) => hasTls === true) ? 'AcceptBoth' : 'Disabled';
+  if (others.some(({ hasTls }) => hasTls !== true)) return 'Disabled';
+  return wasRequired ? 'Require' : 'AcceptBoth';
 }

@@ -1,6 +1,6 @@
 /** `quorate serve` shows its secrets neither to the network nor to other users. Other machines are further loopback addresses. */
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -73,6 +73,16 @@ test('new machines require TLS, and a tool can verify them', async () => {
   const files = { 'token-file': '3/cluster-secret', cacert: '3/cluster-tls/ca.crt', out: 'saved' };
   const flags = Object.entries(files).flatMap(([name, file]) => [`--${name}`, join(home, file)]);
   expect(await runProgram(program, ['snapshot', 'save', '--address', ...addresses, ...flags])).toMatchObject({ code: 0 });
+});
+
+test('a machine that requires TLS does so from its next start on, without writing a file for that', async () => {
+  await startAll([2, 3]);
+  await untilMode([2, 3], 'Require');
+  // Like a full disk, this fails any change of the file.
+  mkdirSync(join(home, '2', 'cluster-tls', 'modes.yaml.new'));
+  const { output } = await (await start(2)).ready();
+  expect(output).not.toContain('Warning');
+  expect((await statusOf(2)).tls?.modes.members).toBe('Require');
 });
 
 test('machines with a certificate for clients join, although it does not name them', async () => {
