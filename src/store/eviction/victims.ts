@@ -177,8 +177,7 @@ export class Victims {
     this.#isPreparing = true;
     // The current command has to end first.
     await Promise.resolve();
-    const isListed = this.#list !== null;
-    while (!isListed && keyspace.pages.isOpen && !this.#isEnough(sample) && sample.seen < 2 * COLD_SAMPLE_RECORDS) {
+    while (!this.#list && keyspace.pages.isOpen && !this.#isEnough(sample) && sample.seen < 2 * COLD_SAMPLE_RECORDS) {
       const draw = this.#draw(2 ** 32);
       await readPatiently(keyspace.pages.store, () => keyspace.pages.isOpen && this.#addRun(sample, draw), true);
     }
@@ -245,7 +244,10 @@ export class Victims {
     const sample: Sample = { candidates: [], seen: 0 };
     while (!this.#isEnough(sample) && sample.seen < Math.min(SAMPLED_RECORDS_MAX, total / 4))
       this.#addRun(sample, this.#draw(2 ** 32));
-    if (this.#isEnough(sample)) return sample;
+    if (this.#isEnough(sample)) {
+      if (this.#keyspace.expiry.isSliced && !this.#keyspace.pages.isCached && this.#isWorthListing(sample)) this.#beginList();
+      return sample;
+    }
     this.#beginList();
     this.#findsSoon = false;
     if (this.#keyspace.expiry.isSliced && total > SEARCHED_AT_ONCE_MAX) return sample;
@@ -271,7 +273,16 @@ export class Victims {
     return !this.#list && isSparse && (bytes / seen) * this.#recordCount < this.#listBytesMax / 2;
   }
 
-  #beginList(start = Math.floor((this.#draw(2 ** 32) / 2 ** 32) * LAST_ORDER)): void {
+  /**
+   * A top that exceeds the cache, as after a start with less memory, is being cooled from its first key on. Behind that walk, the search
+   * finds compressed layers instead of reading the same pages again.
+   */
+  get #searchStart(): number {
+    const warmBytes = this.#databases.reduce((sum, { records }) => sum + records.warm.bytes, 0);
+    return warmBytes > this.#keyspace.pages.cache.bytesMax ? 0 : Math.floor((this.#draw(2 ** 32) / 2 ** 32) * LAST_ORDER);
+  }
+
+  #beginList(start = this.#searchStart): void {
     this.#findsSoon = true;
     const databases = this.#databases;
     const numbers = databases.map(({ number }) => number);

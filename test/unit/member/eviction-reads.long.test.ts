@@ -1,8 +1,13 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
+import { nextWork } from '../../../src/layers/policy.ts';
+import { EvictionSettings } from '../../../src/store/eviction/settings.ts';
 import { MemberClient } from '../../support/member-client.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 import { NodeGroup } from '../../support/node-group.ts';
+import { handFor } from '../layers/model.ts';
+import { Driver, stateAt } from '../store/driver.ts';
 
 const valueOf = (key: string): string => createHash('shake128', { outputLength: 300 }).update(key).digest('base64');
 
@@ -27,4 +32,28 @@ test('beside many durable keys on disk, an eviction reads only a few pages', asy
   await add('cache:', 200, 1, 'EX', '9999');
   expect(state.keys).toBeLessThan(8000 + 160);
   expect((counts.misses + counts.readAhead - before) / 200).toBeLessThan(3);
+});
+
+test('while a top that exceeds the cache is cooled, evictions search the part that has cooled', async () => {
+  const cacheBytes = 1024 * 1024;
+  const driver = new Driver(stateAt(5, memoryPages(cacheBytes)));
+  const { state } = driver;
+  const set = (keys: readonly string[]): unknown => driver.run('MSET', ...keys.flatMap((key) => [key, key.padEnd(500, key)]));
+  driver.apply({ type: 'eviction', text: new EvictionSettings({ policy: 'allkeys-lru', prefixes: ['cache:'] }).text });
+  for (let first = 0; first < 30_000; first += 3000)
+    set(Array.from({ length: 3000 }, (_, at) => `${at % 30 === 0 ? 'cache' : 'order'}:${first + at}`));
+  while (state.isScanningEvictable) state.scanEvictable(1000);
+  const hand = handFor(state);
+  const room = { cacheBytes: 8 * cacheBytes, volumeBytes: Infinity, pageBytes: state.dataBytes, freeBytes: Infinity };
+  for (const { warmBytes } = hand.totals; hand.totals.warmBytes > 0.6 * warmBytes;) {
+    const work = present(nextWork(hand.totals, room), 'the top is too large');
+    await (work === 'count' ? hand.countMore() : hand.round(work));
+  }
+  state.workInBackground();
+  driver.dataBytesMax = state.dataBytes;
+  const { counts } = state.pages.cache;
+  const before = counts.misses + counts.readAhead;
+  for (let number = 0; number < 200; number += 1) expect(set([`cache:${90_000 + number}`])).toBe('+OK');
+  expect(state.counts.evictedKeys).toBeGreaterThanOrEqual(200);
+  expect((counts.misses + counts.readAhead - before) / 200).toBeLessThan(4);
 });
