@@ -34,19 +34,32 @@ export function canRepair({ damage, hasPeers }: UnopenedLog): boolean {
   return hasPeers && !damage.mayHideVote && (damage.type === 'corrupt' || damage.type === 'gap');
 }
 
-export async function openMember(parts: RunningMemberParts): Promise<Result<RunningMember, UnopenedLog>> {
+export async function openMember(parts: RunningMemberParts, mayRescue = true): Promise<Result<RunningMember, UnopenedLog>> {
   const { config, ports, catalog, log } = parts;
   const saved = await SavedStates.open(ports.disk, (file, message) =>
     log.error({ event: 'snapshot-damaged', file, message }, 'a snapshot is damaged'),
   );
   const cache = { bytesMax: config.limits.cacheBytesMax, poisonsFrames: ports.poisonsFrames === true };
   const opened = await MemberPages.open({ ...ports, catalog, saved, cache, failed: (error) => parts.events.pagesFailed(error) });
-  const member = await continueLog(parts, saved, opened).catch(async (error: unknown) => {
-    await opened.pages.close();
-    throw error;
-  });
-  if (!member.ok) await opened.pages.close();
-  return member;
+  let member: Result<RunningMember, UnopenedLog> | undefined;
+  try {
+    if (!mayRescue || (await rescue(parts, saved, opened))) member = await continueLog(parts, saved, opened);
+  } finally {
+    if (!member?.ok) await opened.pages.close();
+  }
+  return member ?? openMember(parts, false);
+}
+
+/** See `rescueFullVolume`. */
+async function rescue(parts: RunningMemberParts, saved: SavedStates, { pages, state, source }: OpenedState): Promise<boolean> {
+  if (!source || !pages.checkpointPin || (await saved.checkpoints.hasLater(source))) return true;
+  const { config, ports, log } = parts;
+  const files = { disk: ports.disk, logFolder: logFolderOf(parts), segmentBytes: config.limits.segmentBytes };
+  return rescueFullVolume({ ...files, pages, state, source, deflate: deflateOf(ports), log });
+}
+
+function logFolderOf({ folder }: RunningMemberParts): string {
+  return `${folder}/wal`;
 }
 
 async function continueLog(
@@ -54,34 +67,21 @@ async function continueLog(
   saved: SavedStates,
   { pages, state, source }: OpenedState,
 ): Promise<Result<RunningMember, UnopenedLog>> {
-  const { config, identity, membership, folder, ports } = parts;
+  const { config, identity, membership, ports } = parts;
   const name = present(identity.protocol, 'the protocol is recorded before the log is opened');
   const { protocolSince = 0 } = identity;
   const base: LogBase = source?.header.base ?? initialBase(membership);
-  const logFolder = `${folder}/wal`;
-  const { segmentBytes } = config.limits;
-  if (source && pages.checkpointPin && !(await saved.checkpoints.hasLater(source)))
-    await rescueFullVolume({
-      disk: ports.disk,
-      logFolder,
-      pages,
-      state,
-      source,
-      segmentBytes,
-      deflate: deflateOf(ports),
-      log: parts.log,
-    });
   const late: { serving: RunningMember | null } = { serving: null };
   const opened = await openLog({
     disk: ports.disk,
-    folder: logFolder,
+    folder: logFolderOf(parts),
     identity,
     base,
     clock: ports.clock,
     random: ports.random,
     isGapless: PROTOCOLS[name].isGapless,
     protocolSince,
-    options: { segmentBytes, featureLevel: state.featureLevel },
+    options: { segmentBytes: config.limits.segmentBytes, featureLevel: state.featureLevel },
     persisted: (sequence) => late.serving?.replica.onPersisted(sequence),
     failed: (error) => parts.events.logFailed(error),
     reserveBytes: () => late.serving?.volume.neededFreeBytes ?? 0,

@@ -11,6 +11,7 @@ import type { Deflate } from '../../layers/block.ts';
 import { Hand } from '../../layers/hand.ts';
 import { nextWork } from '../../layers/policy.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
+import { isPageError } from '../../pages/page-file.ts';
 import { tidy } from '../../pages/tidy.ts';
 import type { Bookmark } from '../../pages/tidy.ts';
 import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
@@ -43,24 +44,28 @@ export interface RescueParts {
   readonly log: Log;
 }
 
-/** @throws DiskError, PagesUnwritableError */
-export async function rescueFullVolume(parts: RescueParts): Promise<void> {
+/**
+ * False if it has failed halfway. The last checkpoint is intact then, but the pages must be opened again before anything uses them (rule S10).
+ * @throws DiskError
+ */
+export async function rescueFullVolume(parts: RescueParts): Promise<boolean> {
   const { disk, pages, state, segmentBytes, log } = parts;
   const space = state.featureLevel < LAYERS_LEVEL || pages.keepsOverwritten ? null : await disk.space().catch(() => null);
-  if (!space || pages.store.fileBytes < FILE_SHARE_MIN * space.totalBytes) return;
+  if (!space || pages.store.fileBytes < FILE_SHARE_MIN * space.totalBytes) return true;
   await removeTemporaries(disk, parts.logFolder);
   const bytesBefore = pages.store.usedBytes;
   try {
     if ((await fileBytesMaxOf(parts)) - bytesBefore < STUCK_SEGMENTS * segmentBytes) await cool(parts);
     await shorten(parts);
   } catch (error) {
-    if (!(error instanceof DiskError)) throw error;
-    // The last checkpoint is intact, so the member can still serve reads.
+    if (!(error instanceof DiskError || isPageError(error))) throw error;
     log.warn({ event: 'volume-not-rescued', error: error.message }, 'failed to free space on a full volume');
+    return false;
   }
   const bytes = pages.store.usedBytes;
   if (bytes < bytesBefore)
     log.warn({ event: 'volume-rescued', bytesBefore, bytes }, 'compressed keys to free space on a full volume');
+  return true;
 }
 
 /** How long the file of pages can get while a checkpoint still fits. */
