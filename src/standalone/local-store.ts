@@ -1,6 +1,7 @@
 /** Runs the members of `quorate serve` on this machine, and makes them voters of one cluster. */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TlsMode } from '../api/tls.ts';
 import type { NodeSettings } from '../api/node-settings.ts';
@@ -9,7 +10,9 @@ import type { Address } from '../base/address-book.ts';
 import { present } from '../base/assert.ts';
 import type { EvictionChoice } from '../base/eviction-policy.ts';
 import { errorMessage } from '../base/error-message.ts';
+import type { TlsSettings } from '../net/tls/files.ts';
 import { pause } from '../base/timing.ts';
+import { isNoSpace } from '../disk/errno.ts';
 import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
 import { Discovery } from './discovery.ts';
@@ -20,7 +23,8 @@ import { Membership, NO_LEADER } from './membership.ts';
 import type { Leader, SeenMember } from './membership.ts';
 import { availablePorts, derivedPort } from './ports.ts';
 import type { ChosenPorts } from './ports.ts';
-import type { MemberAddress, StoreFolder } from './store-folder.ts';
+import { StoreFolder } from './store-folder.ts';
+import type { MemberAddress } from './store-folder.ts';
 import { CONFIG_HEADING } from './upgrade-room.ts';
 
 const STARTING_ROUND_MS = 50;
@@ -74,6 +78,8 @@ export class LocalStore {
   readonly #membership: Membership;
   readonly #processes = new Map<string, MemberProcess>();
   readonly #wasTlsRequired: boolean;
+  /** It has the members' configuration and certificate. It is a temporary folder if the store's was full at the start. */
+  #configFolder: StoreFolder;
   #lastSaid = '';
   /** The highest that a local member has reported. */
   #featureLevel = 0;
@@ -125,15 +131,33 @@ export class LocalStore {
       ...(settings.ports.sentinel === undefined ? [] : ['--sentinel-port']),
     ];
     this.#wasTlsRequired = settings.folder.read(MODES_FILE) === modesText('Require');
-    const names = own.map(({ name }) => name);
-    const certificate = keepCertificate(settings.folder, settings.secret, names, settings.bind);
+    this.#configFolder = settings.folder;
+    const certificate = this.#evenIfFull(() => this.#keepCertificate());
     this.#discovery = new Discovery({ ...settings, certificate, flags, own, others, onChange: () => this.#updateFiles() });
+  }
+
+  #keepCertificate(): TlsSettings {
+    const names = this.#own.map(({ name }) => name);
+    return keepCertificate(this.#configFolder, this.#settings.secret, names, this.#settings.bind);
+  }
+
+  /** Only a store that runs can delete data, so it must start on a full disk, also after an upgrade or with other options. */
+  #evenIfFull<Value>(write: () => Value): Value {
+    try {
+      return write();
+    } catch (error) {
+      if (!isNoSpace(error) || this.#configFolder !== this.#settings.folder) throw error;
+      this.#configFolder = new StoreFolder(mkdtempSync(join(tmpdir(), 'quorate-serve-')));
+      this.#keepCertificate();
+      return write();
+    }
   }
 
   /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
   async run(signal: AbortSignal, onReady: (store: ReadyStore) => void): Promise<void> {
     try {
-      this.#writeFiles();
+      this.#evenIfFull(() => this.#writeConfigurations());
+      this.#updateFiles();
       for (const { name } of this.#own) this.#start(name);
       const ready = await this.#becomeReady(signal);
       if (ready !== null) onReady(ready);
@@ -141,6 +165,7 @@ export class LocalStore {
     } finally {
       await Promise.all([...this.#processes.values()].map((member) => member.stop()));
       await Promise.all([this.#discovery.close(), this.#membership.close()]);
+      if (this.#configFolder !== this.#settings.folder) rmSync(this.#configFolder.path, { recursive: true, force: true });
     }
   }
 
@@ -260,26 +285,27 @@ export class LocalStore {
   #start(name: string): void {
     const { folder, memoryBytes } = this.#settings;
     mkdirSync(join(folder.path, name), { recursive: true });
-    this.#processes.set(name, new MemberProcess(join(folder.path, `${name}.yaml`), memoryBytes, this.#context.env));
+    this.#processes.set(name, new MemberProcess(join(this.#configFolder.path, `${name}.yaml`), memoryBytes, this.#context.env));
   }
 
   #updateFiles(): void {
     try {
-      this.#writeFiles();
+      this.#writeConfigurations();
+      const addresses = this.#discovery.members.map((member) => ({ ...member, isLocal: this.#own.includes(member) }));
+      this.#settings.folder.saveAddresses(addresses);
     } catch (error) {
       this.#say(`Warning: failed to save the addresses of the members: ${errorMessage(error)}`);
     }
   }
 
   /** Members read the list of peers again when it changes. */
-  #writeFiles(): void {
+  #writeConfigurations(): void {
     const { folder, bind, passwordFile, memoryBytes, logLevel, reads, scriptMsMax, dataBytesMax, eviction, databases } =
       this.#settings;
     const { members, others } = this.#discovery;
     const mode = memberTlsMode(bind, others, this.#featureLevel, this.#wasTlsRequired);
     if (mode === 'Require' && this.#featureLevel >= TLS_LEVEL) this.#discovery.requireTls();
-    folder.write(MODES_FILE, modesText(mode));
-    folder.saveAddresses(members.map((member) => ({ ...member, isLocal: this.#own.includes(member) })));
+    this.#configFolder.write(MODES_FILE, modesText(mode));
     const peers = members.map(({ name, host, ports }) => {
       const announced = ports.sentinel && { clientPort: ports.client, sentinelPort: ports.sentinel, replicaPort: ports.replica };
       return {
@@ -303,10 +329,10 @@ export class LocalStore {
           adminTokenFile: folder.secretFile,
           clientPasswordFile: passwordFile ?? undefined,
         },
-        ...{ ...this.#settings.tls, memberTlsFolder: join(folder.path, MEMBER_TLS_FOLDER) },
+        ...{ ...this.#settings.tls, memberTlsFolder: join(this.#configFolder.path, MEMBER_TLS_FOLDER) },
         ...{ reads, eviction, databases, limits: { scriptMsMax, dataBytesMax } },
       };
-      folder.write(`${name}.yaml`, `${CONFIG_HEADING}${JSON.stringify(config, null, 2)}\n`);
+      this.#configFolder.write(`${name}.yaml`, `${CONFIG_HEADING}${JSON.stringify(config, null, 2)}\n`);
     }
   }
 

@@ -31,23 +31,18 @@ export function authorityOf(secret: string): KeyPair {
   return issueAuthority(ISSUED_AT_MS, key.export({ type: 'pkcs8', format: 'pem' }).toString(), LIFETIME_MS);
 }
 
-/** Keeps the files in the folder if they still fit, so that a store also starts on a full disk. */
+/** Keeps the files in the folder if they still fit. */
 export function keepCertificate(folder: StoreFolder, secret: string, members: readonly string[], bind: string): TlsSettings {
   const authority = authorityOf(secret);
   const read = () =>
     parseTlsFiles(tlsFiles((name) => (name === 'modes.yaml' ? '' : folder.read(`${MEMBER_TLS_FOLDER}/${name}`))));
   const [kept, names] = [read(), [MACHINE_NAME, ...members]];
-  const hosts = hostsOf(bind);
+  const hosts = [...names, ...hostsOf(bind)];
   const isOurs = kept.ok && isIssuedBy(kept.value.chain, [new X509Certificate(authority.certificate)]);
-  const isUsable = isOurs && names.every((name) => isValidFor(kept.value.certificate, name));
-  if (isUsable && hosts.every((host) => isValidFor(kept.value.certificate, host))) return kept.value;
-  const { certificate, key } = issueCertificate(authority, [...names, ...hosts], ISSUED_AT_MS, LIFETIME_MS);
-  try {
-    for (const [name, text] of Object.entries({ 'ca.crt': authority.certificate, 'tls.key': key, 'tls.crt': certificate }))
-      folder.write(`${MEMBER_TLS_FOLDER}/${name}`, text);
-  } catch (error) {
-    if (!isUsable || !read().ok) throw error;
-  }
+  if (isOurs && hosts.every((host) => isValidFor(kept.value.certificate, host))) return kept.value;
+  const { certificate, key } = issueCertificate(authority, hosts, ISSUED_AT_MS, LIFETIME_MS);
+  for (const [name, text] of Object.entries({ 'ca.crt': authority.certificate, 'tls.key': key, 'tls.crt': certificate }))
+    folder.write(`${MEMBER_TLS_FOLDER}/${name}`, text);
   const written = read();
   assert(written.ok, 'our own certificate is valid');
   return written.value;

@@ -139,7 +139,7 @@ export class WaitingReads implements ReplicaComponent {
   }
 
   /** Runs it like a read that doesn't wait, whose reply can be streamed. */
-  #run(read: WaitingRead): void {
+  #run(read: WaitingRead, isWoken = false): void {
     const { command } = read;
     let repeated = command;
     const beforeRun = (): number => {
@@ -149,6 +149,8 @@ export class WaitingReads implements ReplicaComponent {
     this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
       if (!this.#open.has(read)) return;
       if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
+      // Its caller would repeat it with `$`, and skip the entries that have woken it.
+      else if (isWoken && outcome.type !== 'replied') this.#reply(read, REPLY_TOO_LONG);
       else this.#finish(read, outcome);
     });
   }
@@ -210,7 +212,7 @@ export class WaitingReads implements ReplicaComponent {
         }
         if (answer.reply === REPLY_TOO_LONG) {
           this.#endWait(read);
-          this.#run(read);
+          this.#run(read, true);
         } else if (answer.reply !== NULL_ARRAY) this.#answer(read, answer);
       }
       this.#due.delete(read);

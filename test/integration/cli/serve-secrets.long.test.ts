@@ -1,4 +1,5 @@
 /** `quorate serve` shows its secrets neither to the network nor to other users. Other machines are further loopback addresses. */
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -156,4 +157,24 @@ test('the password is not in the process list, and still works', async () => {
   expect(shown).toContain('--requirepass *');
   expect(shown).not.toContain('sesame');
   expect(await askStore({ host: hostOf(2), port, password: 'open sesame' }, 'PING')).toBe('PONG');
+});
+
+test('a store of release 0.6.0 starts on a disk without room for the certificate', async () => {
+  const folder = join(home, '2');
+  mkdirSync(folder);
+  execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=200m', 'tmpfs', folder]);
+  try {
+    await startAll([2], [], buildRelease('0.6.0'));
+    expect(await ask(2, 'SET', 'key', 'value')).toBe('OK');
+    await stores.get(2)?.stop();
+    expect(() => writeFileSync(join(folder, 'filler'), Buffer.alloc(200 * 2 ** 20))).toThrow('ENOSPC');
+    const store = await start(2);
+    await store.printed('failed to save the addresses');
+    rmSync(join(folder, 'filler'));
+    await store.ready();
+    expect(await ask(2, 'GET', 'key')).toBe('value');
+  } finally {
+    await stores.get(2)?.stop();
+    execFileSync('umount', [folder]);
+  }
 });
