@@ -109,7 +109,7 @@ export interface RunningMemberEvents extends ProtocolEvents {
   needsReopening(discardsData: boolean): void;
   /** It has stopped, and its pages must be opened again (rule S32). */
   needsOtherPages(reopening: Reopening): void;
-  /** The pages can't be synced or written, so the process must exit (rules S10, S32). */
+  /** The pages can't be synced or written, so the member must open them again or exit (rules S10, S32). */
   pagesFailed(error: Error): void;
 }
 

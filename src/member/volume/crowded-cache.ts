@@ -54,6 +54,6 @@ export class CrowdedCache {
     const ratio = Math.max(1, dataBytes / Math.max(1, storedBytes));
     // Beside durable keys, it keeps room for some writes of its own until the disk is full.
     const leastBytes = dataBytes - evictableBytes + Math.max(reserveBytes / 4, spareBytes - reserveBytes);
-    return Math.max(leastBytes, Math.floor(dataBytes - ratio * missingBytes));
+    return Math.floor(Math.max(leastBytes, dataBytes - ratio * missingBytes));
   }
 }
