@@ -307,6 +307,9 @@ export class World implements MachineWorld {
     for (const machine of up) machine.die('power-lost');
     for (const machine of up) machine.start();
     await this.#pass(ELECTED_MS);
+    // Some plans make snapshots slow, and several members may need one.
+    const endMs = this.nowMs + REST_MS_MAX;
+    while (up.some(({ node }) => node?.serving?.needsSnapshot) && this.nowMs < endMs) await this.#pass(1000);
     const keys = this.history.keys();
     const queues = this.#queues;
     let isChecked = queues === null;
