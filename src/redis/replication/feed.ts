@@ -19,7 +19,7 @@ const BLOCK_BYTES = 64 * 1024;
 /** An entry is joined, applied, encoded and appended. */
 const COPIES_PER_ENTRY = 4;
 const NO_MEMORY = 'the member has no memory for its commands';
-const FIRST_JSON = 'a JSON document was written; it is sent in a full copy, which a replica without a JSON module rejects';
+export const FIRST_JSON = 'a JSON document was written, which only a full copy can bring to a replica that had none';
 
 export interface FeedReader {
   /** It has taken everything before this. */

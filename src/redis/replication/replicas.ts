@@ -9,7 +9,7 @@ import type { RunningMember } from '../../member/running-member.ts';
 import type { StorageNode } from '../../member/storage-node.ts';
 import type { Keyspace } from '../../store/keyspace.ts';
 import { CommittedEntries } from './committed-entries.ts';
-import { Feed } from './feed.ts';
+import { Feed, FIRST_JSON } from './feed.ts';
 import { backlogBytesMax, PING_MS, REPLICAS_MAX, RESUME_MS_MAX, SPOOLED_PER_DATA_BYTE } from './limits.ts';
 import { ReplicaLink } from './replica-link.ts';
 import type { TakeOver } from './replica-link.ts';
@@ -23,6 +23,10 @@ export const NOT_READY = errorReply("NOMASTERLINK Can't SYNC while this member i
 const TOO_MANY_REPLICAS = errorReply(`ERR a member serves at most ${REPLICAS_MAX} replicas; connect to another member`);
 const NEEDS_LEVEL_2 = errorReply(
   'ERR a replica can only follow a cluster at feature level 2; raise the level, or take a single copy with `quorate export`',
+);
+/** After ERR, a replica would fall back to SYNC. */
+const NEEDS_JSON_MODULE = errorReply(
+  `NOMASTERLINK ${FIRST_JSON}; if this server has a JSON module, send it REPLICAOF NO ONE, and then REPLICAOF again`,
 );
 export const SEVERAL_SHARDS = 'ERR this cluster has several shards';
 const SHARDED = errorReply(
@@ -56,6 +60,8 @@ export class Replicas {
   readonly #spoolDisk: SpoolDisk;
   #spooledBytes = 0;
   #feed: Feed | null = null;
+  /** The ID of the last feed that a JSON document has ended. */
+  #endedByJson: string | null = null;
   #feedUsedAtMs = 0;
   #cancelCheck: (() => void) | null = null;
 
@@ -95,6 +101,8 @@ export class Replicas {
       const copy = await this.#committedCopy(member);
       return copy ? this.#start(request, null, copy) : NOT_READY;
     }
+    // Valkey has no JSON of its own. It would drop its data for the copy, and then exit at the first document.
+    if (request.resume?.id === this.#endedByJson && request.content.dialect !== 'redis') return NEEDS_JSON_MODULE;
     const feed = this.#feedOf(member);
     if (!(await feed.isReady)) return NOT_READY;
     if (this.#links.size >= REPLICAS_MAX) return TOO_MANY_REPLICAS;
@@ -162,6 +170,7 @@ export class Replicas {
       holders: this.#node.memory.holders,
       closed: (reason) => {
         this.#links.delete(link);
+        if (feed && reason === FIRST_JSON) this.#endedByJson = feed.id;
         this.#log.info({ event: 'replica-disconnected', address, reason }, 'a replica is disconnected');
       },
     });

@@ -25,7 +25,7 @@ async function startMember() {
   return { client, port: member.clientPort };
 }
 
-test('Valkey without the module never gets a marker that was written after a document', async () => {
+test('Valkey without the module keeps its data, and gets no marker that was written after a document', async () => {
   const [{ client, port }, valkey] = await Promise.all([startMember(), startValkey(['--masterauth', PASSWORD])]);
   const replica = await RespClient.connect({ host: '127.0.0.1', port: valkey.port });
   cleanups.push(
@@ -38,9 +38,10 @@ test('Valkey without the module never gets a marker that was written after a doc
   await eventually('the replica follows', async () => (await marker()) === '"before"');
   await client.ask('JSON.SET', 'order', '$', '{"state":"paid"}');
   await client.ask('SET', 'marker', 'after');
-  expect(await ask(client, 'INFO', 'replication')).toContain('external_replicas:0');
-  await eventually('the full copy has failed', async () => (await marker()) !== '"before"');
-  expect(await marker()).not.toBe('"after"');
+  const attempts = async () => Number(/cmdstat_psync:calls=(\d+)/.exec(String(await ask(client, 'INFO', 'commandstats')))?.[1]);
+  await eventually('it has tried again twice', async () => (await attempts()) >= 3);
+  expect(await ask(replica, 'INFO', 'replication')).toContain('master_link_status:down');
+  expect(await marker()).toBe('"before"');
 });
 
 test('an import from another cluster gets the first document without a new copy', async () => {
