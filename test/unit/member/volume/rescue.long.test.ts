@@ -63,7 +63,7 @@ test('a power failure during the rescue loses nothing', async () => {
     await crashing.group.until('it crashes', () => hasCrashed);
     await expectAllKeys(disk.afterCrash(new SeededRandom(number), 'random', { capacityBytes }));
   }
-}, 120_000);
+});
 
 test('after a failed sync in the rescue, the member opens its pages again, and can save them', async () => {
   let syncs = 0;
