@@ -1,12 +1,13 @@
 /** Compresses the blocks of layers in the thread pool. A new stream for each block would cost almost as much as the compression. */
 import { constants, createDeflateRaw } from 'node:zlib';
 import type { DeflateRaw } from 'node:zlib';
+import { THREAD_SHARES } from '../base/thread-shares.ts';
 import { Semaphore } from '../base/semaphore.ts';
 import type { Deflate } from '../layers/block.ts';
 import { DEFLATE_OPTIONS } from '../layers/block.ts';
 
 /** Each takes about 160 KiB, and stays for the next block. */
-const STREAMS_MAX = 16;
+const STREAMS_MAX = THREAD_SHARES.compressions;
 /** Each write is a whole block, and must not wait for a reader. */
 const STREAM_OPTIONS = { ...DEFLATE_OPTIONS, flush: constants.Z_FINISH, chunkSize: 32 * 1024, readableHighWaterMark: 2 ** 30 };
 

@@ -13,6 +13,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { promisify } from 'node:util';
+import { THREAD_SHARES } from '../base/thread-shares.ts';
 import { Semaphore } from '../base/semaphore.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { DiskError } from './disk.ts';
@@ -23,7 +24,7 @@ import type { ReadRun } from '../pages/read-runs.ts';
 import { allocateAligned } from './aligned-buffers.ts';
 
 /** Further reads wait here, because the log shares the threads for the disk and must not queue behind them. */
-const READS_AT_ONCE = 16;
+const READS_AT_ONCE = THREAD_SHARES.pageReads;
 
 const STAT_BLOCK_BYTES = 512;
 /** One for the blocking calls, and the others for those in the background. */

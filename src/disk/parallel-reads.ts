@@ -3,12 +3,13 @@
  * So this watches the buffers instead: a page has arrived when its number, stamp and checksum match (rule S32).
  */
 import { read } from 'node:fs';
+import { THREAD_SHARES } from '../base/thread-shares.ts';
 import { damageOf, PAGE_BYTES } from '../pages/layout.ts';
 import type { ReadRun } from '../pages/read-runs.ts';
 import { pageIn, RUN_PAGES_MAX } from '../pages/read-runs.ts';
 import { allocateAligned } from './aligned-buffers.ts';
 
-const READS_AT_ONCE = 8;
+const READS_AT_ONCE = THREAD_SHARES.parallelReads;
 const POLL_MS = 0.05;
 /** A damaged page never arrives. */
 const PATIENCE_MS = 250;

@@ -2,6 +2,7 @@
  * Orders the calls to the file of pages. A disk at its limit delays all calls alike, including those of the log. So the log bypasses this
  * queue, and the queue keeps few calls in flight.
  */
+import { THREAD_SHARES } from '../base/thread-shares.ts';
 import { present } from '../base/assert.ts';
 
 /** Most urgent first: merges, without which the cache overflows, a few pages for a command, many pages for one command, writes, and copies and checks. */
@@ -9,7 +10,7 @@ const URGENCIES = ['cooling', 'command', 'long-command', 'write', 'upkeep'] as c
 export type Urgency = (typeof URGENCIES)[number];
 
 /** Writers keep to this themselves. Their calls never wait here, because the pages could change meanwhile. */
-export const WRITES_AT_ONCE = 10;
+export const WRITES_AT_ONCE: number = THREAD_SHARES.pageWrites;
 /** A call starts while fewer than this many calls of any kind are in flight. */
 const IN_FLIGHT_MAX: Readonly<Record<Urgency, number>> = {
   cooling: 16,

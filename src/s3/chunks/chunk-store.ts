@@ -6,6 +6,7 @@
  *
  * A member that gets a new ID (rules S3, S5) inherits the folders of its former IDs: it moves what it needs into its own folder.
  */
+import { THREAD_SHARES } from '../../base/thread-shares.ts';
 import type { Blob } from '../objects/records.ts';
 import { Semaphore } from '../../base/semaphore.ts';
 import { countStreamed } from '../../system/garbage.ts';
@@ -25,8 +26,7 @@ import {
 } from './blocks.ts';
 import type { Block, BlockRange, Chunk } from './blocks.ts';
 
-/** Node.js has four threads for files. One must stay free for the log. */
-const DISK_CALLS_MAX = 3;
+const DISK_CALLS_MAX = THREAD_SHARES.chunkCalls;
 /** These don't indicate a damaged file. */
 const TRANSIENT_ERRORS: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM']);
 
