@@ -37,6 +37,7 @@ export const ADMIN_PATHS = {
   restoreReplayBytes: '/admin/restore-replay-bytes',
   restore: '/admin/restore',
   freeze: '/admin/freeze',
+  awaitVoters: '/admin/await-voters',
   check: '/admin/check',
   giveUp: '/admin/give-up-damaged-keys',
   emptyShard: '/admin/empty-shard',
@@ -262,6 +263,10 @@ export type EmptyShardRequest = DeepReadonly<z.output<typeof emptyShardRequest>>
 /** Sent to every member. While it is frozen, it rejects the writes of clients if it leads, also after a restart (S29). */
 export const freezeRequest = z.object({ isFrozen: z.boolean() });
 export type FreezeRequest = DeepReadonly<z.output<typeof freezeRequest>>;
+
+/** Sent to every member. While it leads fewer voters than this, it rejects the writes of clients, also after a restart (S37). */
+export const awaitVotersRequest = z.object({ votersMin: z.int().min(0).max(16) });
+export type AwaitVotersRequest = DeepReadonly<z.output<typeof awaitVotersRequest>>;
 
 export const adminRefusal = z.object({
   /** A stable code such as `not-leader`; docs/reference/errors.md lists them all. */

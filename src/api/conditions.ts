@@ -30,6 +30,7 @@ export const CONDITION_REASONS = {
     'Bootstrapping',
     'InitialMembersLost',
     'Restoring',
+    'AwaitingCopies',
     'RestoreFailed',
     'ArchivingFailed',
     'SiteFailing',

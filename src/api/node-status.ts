@@ -271,6 +271,8 @@ const nodeStatus = z.object({
   isFrozen: z.boolean().optional(),
   /** Only while it is frozen, and absent up to 0.4.0. No write has a later time. */
   logTimeMs: z.int().min(0).max(Date.UTC(9999, 0)).optional(),
+  /** While it leads fewer voters than this, it rejects the writes of clients (S37). Absent up to 0.6.0. */
+  votersMin: count.optional(),
   /** The latest since the process started, oldest first. */
   writeGaps: list(writeGap).optional(),
   /** Absent if the member has no certificate. */

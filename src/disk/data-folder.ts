@@ -50,6 +50,11 @@ export interface MembershipRefusal {
   readonly message: string;
 }
 
+interface Aside {
+  readonly name: string;
+  readonly bytes: number;
+}
+
 export interface SetAsideOutcome {
   /** The new, empty folder, with a new member id. The old object must not be used any more. */
   readonly fresh: DataFolder;
@@ -229,8 +234,10 @@ async function removeLeftovers(disk: Disk, identity: Identity): Promise<void> {
   for (const name of leftovers) await disk.remove(name);
 }
 
-async function findAside(disk: Disk): Promise<string | null> {
-  return (await disk.list('')).find((name) => name.startsWith(ASIDE_PREFIX)) ?? null;
+async function findAside(disk: Disk): Promise<Aside | null> {
+  const name = (await disk.list('')).find((each) => each.startsWith(ASIDE_PREFIX));
+  // A crash may have interrupted its deletion, and nothing depends on it.
+  return name === undefined ? null : { name, bytes: await measureFolder(disk, name).catch(() => Infinity) };
 }
 
 /** Rule S2: random, and never reused. */
@@ -239,11 +246,11 @@ export function generateMemberId(random: Random): MemberId {
 }
 
 /** Counts only the files that we create: the identity, the pages, and those in `wal` and `snapshots`. */
-async function measureCurrent(disk: Disk): Promise<number> {
+async function measureFolder(disk: Disk, root: string): Promise<number> {
   let total = 0;
-  for (const folder of [CURRENT_FOLDER, WAL_FOLDER, SNAPSHOTS_FOLDER]) {
+  for (const folder of [root, pathIn(root, 'wal'), pathIn(root, 'snapshots')]) {
     for (const name of await disk.list(folder)) {
-      if (folder === CURRENT_FOLDER && name !== IDENTITY_FILE && pathIn(folder, name) !== PAGES_FILE) continue;
+      if (folder === root && name !== IDENTITY_FILE && name !== 'pages') continue;
       const file = await disk.open(pathIn(folder, name));
       total += await file.size();
       await file.close();
@@ -258,17 +265,17 @@ export class DataFolder {
   readonly #disk: Disk;
   readonly #random: Random;
   #identity: Identity;
-  #asideFolder: string | null;
+  #aside: Aside | null;
   #isRetired = false;
   /** Changes run one at a time, because two admin requests can arrive together. */
   #last: Promise<unknown> = Promise.resolve();
 
   /** Use `openDataFolder`. */
-  constructor(disk: Disk, random: Random, identity: Identity, asideFolder: string | null) {
+  constructor(disk: Disk, random: Random, identity: Identity, aside: Aside | null) {
     this.#disk = disk;
     this.#random = random;
     this.#identity = identity;
-    this.#asideFolder = asideFolder;
+    this.#aside = aside;
   }
 
   get identity(): Identity {
@@ -277,7 +284,11 @@ export class DataFolder {
 
   /** Name of the folder set aside on this volume; null if there is none (rule S3). */
   get asideFolder(): string | null {
-    return this.#asideFolder;
+    return this.#aside?.name ?? null;
+  }
+
+  get asideBytes(): number {
+    return this.#aside?.bytes ?? 0;
   }
 
   /**
@@ -344,9 +355,9 @@ export class DataFolder {
   /** Deletes the folder set aside, because the volume needs the space. */
   deleteAside(): Promise<void> {
     return this.#inTurn(async () => {
-      if (this.#asideFolder === null) return;
-      await this.#disk.remove(this.#asideFolder);
-      this.#asideFolder = null;
+      if (this.#aside === null) return;
+      await this.#disk.remove(this.#aside.name);
+      this.#aside = null;
     });
   }
 
@@ -375,8 +386,8 @@ export class DataFolder {
   async #setAside(reserveBytes: number): Promise<SetAsideOutcome> {
     this.#isRetired = true;
     const { memberId, formerIds } = this.#identity;
-    const oldBytes = await measureCurrent(this.#disk);
-    if (this.#asideFolder !== null) await this.#disk.remove(this.#asideFolder);
+    const oldBytes = await measureFolder(this.#disk, CURRENT_FOLDER);
+    if (this.#aside !== null) await this.#disk.remove(this.#aside.name);
     const { freeBytes } = await this.#disk.space();
     const identity: Identity = {
       memberId: generateMemberId(this.#random),
@@ -391,7 +402,8 @@ export class DataFolder {
     const aside = await replaceCurrent(this.#disk, memberId);
     const kept = freeBytes >= oldBytes + reserveBytes ? aside : null;
     if (kept === null) await this.#disk.remove(aside);
-    return { fresh: new DataFolder(this.#disk, this.#random, identity, kept), asideFolder: kept, oldBytes };
+    const fresh = new DataFolder(this.#disk, this.#random, identity, kept === null ? null : { name: kept, bytes: oldBytes });
+    return { fresh, asideFolder: kept, oldBytes };
   }
 }
 

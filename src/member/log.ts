@@ -4,6 +4,8 @@ export type Log = StructuredLog<LogEvent>;
 export type LogFields = EventFields<LogEvent>;
 
 export type LogEvent =
+  | 'aside-deleted'
+  | 'aside-kept'
   | 'blocked-by-disk'
   | 'chunk-damaged'
   | 'chunk-upkeep-failed'

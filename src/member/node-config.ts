@@ -18,6 +18,8 @@ export type NodeConfig = Omit<NodeSettings, 'clientPasswordFile' | 'memoryLimitB
   readonly limits: NodeLimits;
   /** Without `memoryLimitBytes`: the most that the member plans with. */
   readonly machineBytes?: number;
+  /** An operator adds the other members after a restore or recovery (rule S37). */
+  readonly hasOperator?: boolean;
 };
 
 const FILE = 'docs/reference/configuration.md shows a complete file';
@@ -83,7 +85,10 @@ export function nodeConfigFromEnvironment(environment: Environment): Result<Node
   }
   const given = settingsIn(variables, Object.keys(NODE_SETTINGS), NEVER_EMPTY);
   const parsed = nodeSettings.safeParse(given);
-  if (parsed.success) return succeed(configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES }));
+  if (parsed.success) {
+    const config = configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES });
+    return succeed({ ...config, hasOperator: typeof config.peers === 'string' });
+  }
   const issues = issuesText(parsed.error, given, NODE_SETTINGS, (key) => formerNames.get(key) ?? variableOf(key));
   return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
 }

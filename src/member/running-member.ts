@@ -53,6 +53,7 @@ import type { ReplicaParts } from './replica.ts';
 import type { LocalNode } from './shards/local-node.ts';
 import type { Admission } from './writes/admission.ts';
 import type { Freeze } from './writes/freeze.ts';
+import type { VotersWait } from './writes/voters-wait.ts';
 import type { Catalog } from '../store/catalog.ts';
 import { EvictionSettings } from '../store/eviction/settings.ts';
 import { CHANGES_CHECK_MS, ChangeSource } from './key-changes.ts';
@@ -123,6 +124,9 @@ export interface RunningMemberParts {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
+  readonly votersWait: VotersWait;
+  /** Frees what else is on the volume, if it has only this much to spare. It never rejects. */
+  readonly makeRoom: (spareBytes: number) => Promise<void>;
   readonly ownCatchUp: OwnCatchUp;
   readonly capacity: Capacity;
   readonly subscriptions: Subscriptions;
@@ -435,6 +439,7 @@ export class RunningMember implements PeerHandler {
       ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
       segmentBytes,
       roomBytes: () => this.volume.pageRoomBytes,
+      makeRoom: parts.makeRoom,
       deflate: deflateOf(parts.ports),
       adopt: (state) => this.#adopt(state),
       needsReopening: (discardsData) => parts.events.needsReopening(discardsData),
@@ -743,6 +748,7 @@ export class RunningMember implements PeerHandler {
     if (keepsFiles && volume.isFull && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await volume.measure();
     if (this.#stopped) return;
     if (volume.totalBytes !== null) this.#parts.capacity.measuredWith(replica.state, volume.totalBytes, volume.growthBytes);
+    void this.#parts.makeRoom(Math.min(volume.growthBytes, (volume.freeBytes ?? Infinity) - volume.reservedFreeBytes));
     this.#taker.check(volume.isFull);
     const couldOthersWrite = this.#peerVolumes.fullMember === null && !this.#peerVolumes.isBinding;
     if (this.volumeKeeper.stopReason !== null || (volume.isFull && couldOthersWrite && !this.#taker.mayFreeSpace))

@@ -18,6 +18,7 @@ import type { LogDamage } from '../disk/types.ts';
 import { Subscriptions } from './channels/subscriptions.ts';
 import { Admission } from './writes/admission.ts';
 import { Freeze } from './writes/freeze.ts';
+import { VotersWait } from './writes/voters-wait.ts';
 import { WriteGaps } from './calls/write-gaps.ts';
 import type { AdminRefusalReason } from './membership/admin-handler.ts';
 import { RECOVER_LEADERLESS_MS, TICK_MS } from './limits.ts';
@@ -81,6 +82,7 @@ export class StorageNode {
   readonly subscriptions: Subscriptions;
   readonly spaceListeners = new Set<() => void>();
   readonly freeze = new Freeze();
+  readonly votersWait = new VotersWait();
   readonly damage: Damage;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
@@ -172,11 +174,27 @@ export class StorageNode {
       const opened = await openDataFolder(disk, random);
       if (!opened.ok) throw new Error(`${opened.reason.file}: ${opened.reason.message}`);
       this.#dataFolder = opened.value;
+      await this.#dropAside(0);
       if (!this.#halt) await this.#load();
     };
     this.#onNoSpace(error);
     await untilSpace(restart, clock, 0, (next) => this.#onNoSpace(next)).catch((last: unknown) => this.#unlessNoSpace(last));
     this.#lacksSpace = false;
+  }
+
+  /** A folder that was set aside stays only while the volume has as much to spare as it takes (rule S3). */
+  async #dropAside(spareBytes: number): Promise<void> {
+    const { asideFolder, asideBytes } = this.#dataFolder;
+    if (asideFolder === null || spareBytes > asideBytes) return;
+    await this.#dataFolder.deleteAside().then(
+      () =>
+        this.#log.warn(
+          { event: 'aside-deleted', asideFolder },
+          'deleted an older data folder, because the volume needs the space',
+        ),
+      (error: unknown) =>
+        this.#log.warn({ event: 'aside-kept', reason: errorMessage(error) }, 'failed to delete an older data folder'),
+    );
   }
 
   /** Returns whether to wait for space. */
@@ -242,6 +260,11 @@ export class StorageNode {
     await this.#runExclusively(() => (isFrozen ? this.freeze.begin(disk) : this.freeze.end(disk)));
     this.#serving?.commands.keepOrder();
     if (isFrozen) this.freeze.settle(this.#serving?.leader);
+  }
+
+  async awaitVoters(votersMin: number): Promise<void> {
+    await this.#runExclusively(() => this.votersWait.set(this.ports.disk, votersMin));
+    this.#serving?.commands.keepOrder();
   }
 
   /** Whether this member is empty and has this ID. A restore gives it a new ID, so a request can succeed only once. */
@@ -372,6 +395,7 @@ export class StorageNode {
     const { membership } = this.#dataFolder.identity;
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
+    await this.votersWait.load(this.ports.disk);
     const { identity } = this.#dataFolder;
     const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp, capacity } = this;
     const isStopping = (): boolean => this.#stopping;
@@ -396,6 +420,8 @@ export class StorageNode {
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
       damage,
+      votersWait: this.votersWait,
+      makeRoom: (spareBytes: number) => this.#dropAside(spareBytes),
       overflow: reopening?.overflow ?? null,
     };
     let opened = await openMember({ ...parts, identity, events: this.#events() });

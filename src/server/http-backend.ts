@@ -9,6 +9,7 @@ import type {
   ChunkRequest,
   KeepGarbageRequest,
   RestoreChunkRequest,
+  AwaitVotersRequest,
   FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
@@ -414,7 +415,7 @@ export class NodeHttpBackend implements HttpBackend {
     const { number = node.config.shard } = state.shard ?? {};
     if (number !== node.config.shard)
       return notRestorable(`the data is for shard ${number}, but this member belongs to shard ${node.config.shard}`);
-    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config.name, request, state, scratch);
+    const install = async (): Promise<DataFolder> => installRestored(node.ports, node.config, request, state, scratch);
     return (await node.restore(request.memberId, install)) ? { ok: true, body: {} } : notRestorable(NOT_EMPTY);
   }
 
@@ -434,6 +435,11 @@ export class NodeHttpBackend implements HttpBackend {
 
   async freeze({ isFrozen }: FreezeRequest): Promise<AdminOutcome> {
     await this.#parts.node.setFrozen(isFrozen);
+    return { ok: true, body: {} };
+  }
+
+  async awaitVoters({ votersMin }: AwaitVotersRequest): Promise<AdminOutcome> {
+    await this.#parts.node.awaitVoters(votersMin);
     return { ok: true, body: {} };
   }
 

@@ -20,6 +20,7 @@ import {
   chunkRequest,
   DIGEST_TRAILER,
   emptyShardRequest,
+  awaitVotersRequest,
   freezeRequest,
   joinRequest,
   keepGarbageRequest,
@@ -44,6 +45,7 @@ import type {
   ChunkRequest,
   KeepGarbageRequest,
   RestoreChunkRequest,
+  AwaitVotersRequest,
   FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
@@ -124,6 +126,7 @@ export interface HttpBackend {
   check(): Promise<AdminOutcome>;
   giveUp(): Promise<AdminOutcome>;
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
+  awaitVoters(request: AwaitVotersRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   /** @param bytes as text, in base64 */
   restoreReplay(request: ReplayRequest | ReplayBytesRequest, body?: readonly Buffer[]): Promise<AdminOutcome>;
@@ -317,6 +320,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.check, z.object({}), () => backend.check());
   call(ADMIN_PATHS.giveUp, z.object({ acceptsLoss: z.literal(true) }), () => backend.giveUp());
   call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));
+  call(ADMIN_PATHS.awaitVoters, awaitVotersRequest, (body) => backend.awaitVoters(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {
     backend.stop();
     return { ok: true, body: {} };

@@ -19,6 +19,7 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { generateMemberId, openDataFolder } from '../disk/data-folder.ts';
 import type { DataFolder } from '../disk/data-folder.ts';
+import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts } from '../member/ports.ts';
 import { CATALOG } from '../catalog.ts';
 import { RestoreReplay } from './restore-replay.ts';
@@ -154,7 +155,7 @@ export function emptyShardState(number: number, { featureLevel, slots }: EmptySh
 /** Replaces an empty data folder with that of the only member of a new cluster. @throws DiskError */
 export async function installRestored(
   { disk, clock, random }: Pick<NodePorts, 'disk' | 'clock' | 'random'>,
-  name: string,
+  { name, hasOperator }: Pick<NodeConfig, 'name' | 'hasOperator'>,
   request: RestoreRequest,
   state: StateMachine,
   scratch: RestoreScratch | null,
@@ -171,7 +172,16 @@ export async function installRestored(
   };
   const base = soleMemberBase({ index: request.index, term: 0 }, 0, EMPTY_CONFIGURATION, { id: memberId, name }, []);
   await scratch?.keepOnly(state);
-  await writeNewMember({ disk, clock, random, identity, base, state, movePages: scratch?.moveTo.bind(scratch) });
+  await writeNewMember({
+    disk,
+    clock,
+    random,
+    identity,
+    base,
+    state,
+    awaitsVoters: hasOperator,
+    movePages: scratch?.moveTo.bind(scratch),
+  });
   // The member needs the memory.
   await scratch?.close();
   const opened = await openDataFolder(disk, random);

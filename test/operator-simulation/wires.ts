@@ -310,6 +310,8 @@ function deliver(backend: NodeHttpBackend, { type, request }: MemberCall): Promi
       return backend.transferLeadership(request);
     case 'raise-feature-level':
       return backend.raiseFeatureLevel(request);
+    case 'await-voters':
+      return backend.awaitVoters(request);
     case 'freeze':
       return backend.freeze(request);
     case 'pod-gone':

@@ -69,6 +69,7 @@ export class NodeGroup {
   protocol: ProtocolName;
   /** The same for their settings for eviction. */
   eviction: EvictionChoice | undefined;
+  hasOperator = false;
   readonly members: GroupMember[];
   /** Return false to drop the frame. */
   passes: (sent: SentFrame) => boolean = () => true;
@@ -189,6 +190,7 @@ export class NodeGroup {
         minReplicasToAck: 0,
         stopDelayMs: 0,
         eviction: this.eviction,
+        hasOperator: this.hasOperator,
         limits: this.#limits,
       },
       ports: {

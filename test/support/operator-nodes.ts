@@ -22,6 +22,7 @@ export interface Disk {
   generation: Generation | null;
   bootstrap: BootstrapRequest | null;
   isFrozen?: boolean;
+  votersMin?: number;
 }
 
 export interface FakeNode {
@@ -127,7 +128,7 @@ export class FakeNodes {
     const generation = { number: disk.generation.number + 1, id: this.#newId() };
     const { clusterId, index, term, featureLevel, protocol } = old;
     disk.formerIds.unshift(disk.memberId);
-    this.#rename(disk, { generation, bootstrap: null });
+    this.#rename(disk, { generation, bootstrap: null, votersMin: 2 });
     const removed = [...old.removed, ...old.members.map(({ id }) => ({ id, index: index + 1 }))];
     const members: NodeMember[] = [{ id: disk.memberId, name, role: 'voter' }];
     this.#begin({
@@ -148,7 +149,7 @@ export class FakeNodes {
     const node = this.nodeWith(id as MemberId);
     if (node?.disk.clusterId !== null) return false;
     const [clusterId, generation] = [cluster as ClusterId, { number, id }];
-    this.#rename(node.disk, { clusterId, generation });
+    this.#rename(node.disk, { clusterId, generation, votersMin: 2 });
     const members: NodeMember[] = [{ id: node.disk.memberId, name: node.name, role: 'voter' }];
     this.#begin({
       clusterId,
@@ -247,6 +248,7 @@ export class FakeNodes {
       state,
       halt: node.halt,
       isFrozen: disk.isFrozen,
+      votersMin: disk.votersMin ?? 0,
       ready: this.isReady(node),
       readyReason: '',
       version: node.version,
@@ -346,6 +348,11 @@ export class FakeNodes {
           case 'freeze':
             return call(made.request.isFrozen ? 'freeze' : 'thaw', host, ({ disk }) => {
               disk.isFrozen = made.request.isFrozen;
+              return null;
+            });
+          case 'await-voters':
+            return call(`await ${made.request.votersMin} voters on`, host, ({ disk }) => {
+              disk.votersMin = made.request.votersMin;
               return null;
             });
           case 'pod-gone':

@@ -338,6 +338,8 @@ function shortOf(step: Step): string {
       return `${step.type} ${step.leader} to ${step.member}`;
     case 'switch-protocol':
       return `${step.type} ${step.protocol} @${step.expectedIndex}`;
+    case 'await-voters':
+      return `${step.type} ${step.member} ${step.votersMin}`;
     case 'freeze-node':
       return `${step.type} ${step.member} ${step.isFrozen}`;
     case 'raise-feature-level':

@@ -14,9 +14,10 @@ import type { Clock } from '../../base/clock.ts';
 import type { Generation, MemberId } from '../../base/ids.ts';
 import type { Random } from '../../base/random.ts';
 import type { Disk, DiskError } from '../../disk/disk.ts';
-import { installFolder } from '../../disk/data-folder.ts';
+import { installFolder, NEXT_FOLDER } from '../../disk/data-folder.ts';
 import type { Identity, PeerRecord } from '../../disk/types.ts';
 import { openLog } from '../../disk/write-ahead-log.ts';
+import { beginVotersWait } from '../../member/writes/voters-wait.ts';
 import { writeFirstState } from './first-state.ts';
 import type { FirstStateParts } from './first-state.ts';
 
@@ -58,6 +59,8 @@ export interface NewMemberParts extends FirstStateParts {
   readonly changes?: readonly SpaceOperation[];
   /** The same cluster continues, so a standby stays one (rule S28). Restored data belongs to no site. */
   readonly keepsRole?: boolean;
+  /** It rejects writes until further members have joined (rule S37). */
+  readonly awaitsVoters?: boolean | undefined;
 }
 
 /**
@@ -71,6 +74,7 @@ export async function writeNewMember(parts: NewMemberParts): Promise<string | nu
   const role = keepsRole || !state.primarySite ? [] : [{ type: 'primary-site', text: 'null', payload: Buffer.alloc(0) } as const];
   applyOffline(state, base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async (folders) => {
+    if (parts.awaitsVoters === true) await beginVotersWait(disk, NEXT_FOLDER);
     await writeFirstState(parts, folders);
     const log = { disk, folder: folders.wal, identity, clock, random, featureLevel: state.featureLevel };
     await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });

@@ -55,7 +55,15 @@ async function rewriteFolder(
   const sources = (order.survivors ?? []).flatMap((peer): ChunkSource[] =>
     chunks ? [(chunk) => readResuming(chunks, peer, chunk)] : [],
   );
-  return recoverFrom({ disk, clock, random, verdict: { ...verdict, dropped }, content, sources });
+  return recoverFrom({
+    disk,
+    clock,
+    random,
+    verdict: { ...verdict, dropped },
+    content,
+    sources,
+    awaitsVoters: config.hasOperator,
+  });
 }
 
 /** At a damaged block, a member can only close the connection. Asking again from that block tells damage from an outage. */

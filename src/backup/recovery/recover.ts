@@ -46,7 +46,7 @@ export interface Recovered {
   readonly asideFolder: string | null;
 }
 
-export interface RecoverParts {
+export interface RecoverParts extends Pick<NewMemberParts, 'awaitsVoters'> {
   /** Of the best folder, open for writing and locked by the caller. */
   readonly disk: Disk;
   readonly clock: Clock;
@@ -98,7 +98,7 @@ export async function recoverFrom(parts: RecoverParts): Promise<Result<Recovered
     // Everything that is kept is in the snapshot, and any protocol can continue from it.
     protocol: null,
   };
-  const member = { disk, clock, random, identity, base, keepsRole: true };
+  const member = { disk, clock, random, identity, base, keepsRole: true, awaitsVoters: parts.awaitsVoters };
   const asideFolder = await (inherits ? writeWithOldPages(member, content) : writeNewMember({ ...member, state: state.value }));
   return succeed({ memberId, name: self.name, generation, last: facts.last, keys: state.value.keys, s3: s3.value, asideFolder });
 }

@@ -18,6 +18,7 @@ export interface InstallerParts extends IncomingParts {
   readonly taker: SnapshotTaker;
   readonly segmentBytes: number;
   readonly log: Log;
+  readonly makeRoom: (spareBytes: number) => Promise<void>;
   readonly adopt: (state: StateMachine) => void;
   /** @param discardsData the member has yet to get the snapshot */
   readonly needsReopening: (discardsData: boolean) => void;
@@ -76,7 +77,8 @@ export class SnapshotInstaller {
 
   /** The disk space that further pages lack beside the current ones; 0 if those are too few to matter. */
   async #missingBytes(pageBytes: number): Promise<number> {
-    const { volume, pages, segmentBytes } = this.#parts;
+    const { volume, pages, segmentBytes, makeRoom } = this.#parts;
+    await makeRoom(volume.growthBytes - pageBytes);
     await volume.measure();
     return pages.store.usedBytes > segmentBytes ? pageBytes + segmentBytes - volume.pageRoomBytes : 0;
   }

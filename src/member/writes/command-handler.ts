@@ -14,6 +14,7 @@ import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../cal
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
 import type { Freeze } from './freeze.ts';
+import type { VotersWait } from './voters-wait.ts';
 import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
 import { addsData, connectionOf, workOf, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
@@ -46,6 +47,7 @@ export class CommandHandler implements ReplicaComponent {
   readonly #leader: Leader;
   readonly #clock: Clock;
   readonly #freeze: Freeze;
+  readonly #votersWait: VotersWait;
   readonly #watchdog: Watchdog;
   readonly #capacity: Capacity;
   readonly #firstFeatureLevel: number;
@@ -75,6 +77,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#replica = replica;
     this.#leader = leader;
     this.#freeze = freeze;
+    this.#votersWait = parts.votersWait;
     this.#watchdog = parts.watchdog;
     this.#capacity = capacity;
     this.#volume = volume;
@@ -207,9 +210,15 @@ export class CommandHandler implements ReplicaComponent {
     if (leader.isReady && this.#replica.state.timeMs === 0) this.#beginCluster();
     if (!leader.isReady) return;
     const ahead = this.#replica.timeAhead();
-    const writeError = this.#freeze.rejectsWrites ? FROZEN : this.#damageKeeper.refusesWrites ? QUORUM_DAMAGED : null;
+    const writeError = this.#writeError;
     const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, writeError);
     this.#mayOvertake = isComplete && !ahead && !writeError && this.#volume.fullReason === null && this.#arrived.length === 0;
+  }
+
+  get #writeError(): Reply | null {
+    if (this.#freeze.rejectsWrites) return FROZEN;
+    if (this.#damageKeeper.refusesWrites) return QUORUM_DAMAGED;
+    return this.#votersWait.errorWith(this.#replica.status.committedConfiguration);
   }
 
   /** False if some writes have to wait for a later turn. */

@@ -23,6 +23,7 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Watchdog } from '../watchdog.ts';
 import type { Admission } from './admission.ts';
 import type { Freeze } from './freeze.ts';
+import type { VotersWait } from './voters-wait.ts';
 import { connectionOf, operationBytes, waitingPart } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 import { ReplyGrants } from './reply-grants.ts';
@@ -60,6 +61,7 @@ export interface LeaderParts {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
+  readonly votersWait: VotersWait;
   readonly capacity: Capacity;
   readonly volume: VolumeKeeper;
   readonly cooler: () => Pick<Cooler, 'mayChange' | 'isExhausted'>;

@@ -236,6 +236,8 @@ class Execution {
         return this.#call(step.leader, { type: 'transfer-leadership', request: { to: step.id } });
       case 'raise-feature-level':
         return this.#call(step.leader, { type: 'raise-feature-level', request: { level: step.level } });
+      case 'await-voters':
+        return this.#call(step.member, { type: 'await-voters', request: { votersMin: step.votersMin } });
       case 'freeze-node':
         return this.#call(step.member, { type: 'freeze', request: { isFrozen: step.isFrozen } });
       case 'evict-pod':

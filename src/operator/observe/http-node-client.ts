@@ -40,6 +40,7 @@ const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
   'change-configuration': ADMIN_PATHS.changeConfiguration,
   'transfer-leadership': ADMIN_PATHS.transferLeadership,
   freeze: ADMIN_PATHS.freeze,
+  'await-voters': ADMIN_PATHS.awaitVoters,
   'raise-feature-level': ADMIN_PATHS.raiseFeatureLevel,
   'pod-gone': ADMIN_PATHS.podGone,
   'empty-shard': ADMIN_PATHS.emptyShard,

@@ -7,6 +7,7 @@ import type {
   ChangeConfigurationRequest,
   BootstrapRequest,
   EmptyShardRequest,
+  AwaitVotersRequest,
   FreezeRequest,
   JoinRequest,
   PodDeletedRequest,
@@ -58,6 +59,7 @@ export type AdminCall =
   | { readonly type: 'raise-feature-level'; readonly request: RaiseFeatureLevelRequest }
   | { readonly type: 'pod-gone'; readonly request: PodDeletedRequest }
   | { readonly type: 'freeze'; readonly request: FreezeRequest }
+  | { readonly type: 'await-voters'; readonly request: AwaitVotersRequest }
   | { readonly type: 'empty-shard'; readonly request: EmptyShardRequest }
   | ShardCall;
 

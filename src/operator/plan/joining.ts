@@ -15,6 +15,7 @@ import { protocolInUse } from './protocol.ts';
 import type { Gate, Proposal } from './proposal.ts';
 import { replacementReason } from './replacing.ts';
 import type { Step } from './step.ts';
+import { isEveryMemberTold } from './voters-wait.ts';
 import { hasFailedTemplate } from './outdated.ts';
 
 export function planJoining(facts: Facts, nowMs: number): Proposal {
@@ -94,7 +95,7 @@ function planPromotion(facts: Facts, leader: ConfirmedLeader, member: MemberObse
     return proposal({ blockedBy: [gate('QuorumMargin', member.name, message, 'Waiting for more members to catch up.')] });
   }
   if (isHandsOff(facts, member.name)) return proposal({ blockedBy: [maintenanceGate(member.name, 'it would become a voter')] });
-  if (!facts.configurationRecorded) return NOTHING;
+  if (!facts.configurationRecorded || !isEveryMemberTold(facts)) return NOTHING;
   return proposal({
     steps: [
       {

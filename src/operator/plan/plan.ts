@@ -37,6 +37,7 @@ import { inTurn, unlessFailedElsewhere } from './turns.ts';
 import { planVolumeChange } from './volume-change.ts';
 import { withTemplateOfNewPods } from './new-pods.ts';
 import { planVolumeAttributes } from './volume-attributes.ts';
+import { planVotersWait } from './voters-wait.ts';
 import { planDiskDamage } from './disk-damage.ts';
 
 export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
@@ -65,7 +66,8 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     return [proposal({ activity: { reason: 'Deleting', message: 'Kubernetes deletes the child objects' } })];
   }
   // The user manages the cluster; only the role labels, which a Service selects by, are still updated (S21), and volumes stay safe.
-  if (cluster.spec.paused) return [planPause(), planClaimDeletion(facts), planRoles(facts), planRetainedClaims(facts)];
+  if (cluster.spec.paused)
+    return [planPause(), planClaimDeletion(facts), planRoles(facts), planVotersWait(facts), planRetainedClaims(facts)];
   const restoring = planRestoring(facts, nowMs);
   const growth = [
     planClaimDeletion(facts),
@@ -105,6 +107,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     ...growth,
     planGeneration(facts),
     planFreeze(facts),
+    planVotersWait(facts),
     ...withTemplateOfNewPods(facts, members, nowMs),
     inTurn(facts, planProtocol(facts)),
     planDiscardedWrites(facts),

@@ -45,6 +45,8 @@ export function stepText(step: Action): string {
       return `tell ${step.member} to join the cluster${step.leader === null ? '' : ` led by ${step.leader.name}`}`;
     case 'freeze-node':
       return `tell ${step.member} to ${step.isFrozen ? 'reject' : 'accept'} writes`;
+    case 'await-voters':
+      return `tell ${step.member} to accept writes${step.votersMin === 0 ? '' : ` only with ${step.votersMin} voters`}`;
     case 'add-learner':
       return `add ${step.member} as a learner`;
     case 'promote':

@@ -116,6 +116,7 @@ export type Action =
     }
   | { readonly type: 'transfer-leadership'; readonly leader: string; readonly member: string; readonly id: MemberId }
   | { readonly type: 'freeze-node'; readonly member: string; readonly isFrozen: boolean }
+  | { readonly type: 'await-voters'; readonly member: string; readonly votersMin: number }
   | { readonly type: 'evict-pod'; readonly member: string; readonly uid: string }
   | ({ readonly type: 'resize-pod'; readonly isTakenBack: boolean } & Pick<
       PodResize,
@@ -221,6 +222,7 @@ export function isDisruptive(step: Action): boolean {
     case 'bootstrap-node':
     case 'join-node':
     case 'freeze-node':
+    case 'await-voters':
     case 'add-learner':
     case 'promote':
     case 'switch-protocol':

@@ -25,6 +25,7 @@ import type { Gate } from '../plan/proposal.ts';
 import { outdatedMembers } from '../plan/outdated.ts';
 import { hasExistingData } from '../plan/past.ts';
 import { progressText } from '../plan/restore-in-place.ts';
+import { votersWaitText } from '../plan/voters-wait.ts';
 import { convergence } from './convergence.ts';
 import { lackingText, lostText } from './interfaces.ts';
 import type { Outcome } from './outcome.ts';
@@ -192,6 +193,8 @@ function readiness(snapshot: Snapshot, quorum: Finding<'QuorumAvailable'>, nowMs
     return { status: 'False', reason: 'InitialMembersLost', message: `${initialMembers.message} ${initialMembers.unblock}` };
   const failure = archiveFailure(snapshot.archive);
   if (failure?.reason === 'RestoreFailed') return { status: 'False', ...failure };
+  const waiting = votersWaitText(facts);
+  if (waiting !== null) return { status: 'False', reason: 'AwaitingCopies', message: waiting };
   const { restoreInPlace } = snapshot.archive;
   if (isUnderWay(restoreInPlace)) return { status: 'False', reason: 'Restoring', message: progressText(restoreInPlace) };
   if (quorum.reason === 'NotCreated') {

@@ -10,6 +10,7 @@ import { NodeService } from '../../../src/member/calls/node-service.ts';
 import type { RecoverRequest } from '../../../src/api/admin-calls.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import type { GroupMember } from '../../support/node-group.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { commandOf } from '../../support/commands.ts';
 import { inspectMember, recoverMember } from '../../../src/backup/recovery/recover-own.ts';
 
@@ -112,6 +113,57 @@ describe('S5: a user recovers the remaining member', () => {
     expect(await group.run(left, 'SET', 'k', 'w')).toBe('OK');
     expect(group.servingOf(left).replica.status.configuration.members).toMatchObject([{ name: left.name, role: 'voter' }]);
     expect(node.dataFolder.identity.formerIds).toEqual([before]);
+  });
+
+  test('S37: under an operator, it rejects writes until enough voters have the data, also after a restart', async () => {
+    const { group, left } = await withOneLeft(3);
+    const others = group.running().filter((each) => each !== left);
+    for (const member of group.running()) await group.kill(member);
+    group.hasOperator = true;
+    await group.start(left);
+    expect(await recover(group, left, await orderFor(left))).toMatchObject({ ok: true });
+    const outcome = async () => {
+      await group.until('it leads', () => group.leader() === left);
+      expect(await group.run(left, 'GET', 'k')).toBe('v');
+      return group.run(left, 'SET', 'new', 'v');
+    };
+    expect(await outcome()).toMatch(/NOREPLICAS/);
+    await left.node?.awaitVoters(3);
+    await group.kill(left);
+    await group.start(left);
+    for (const other of others) {
+      expect(await outcome()).toMatch(/NOREPLICAS/);
+      other.disk = new SimulatedDisk();
+      await group.start(other);
+      const { clusterId, generation } = present(left.node?.dataFolder.identity.membership, 'it is a member');
+      await other.node?.join({ clusterId, generation, leader: null });
+      const [id, { admin, replica }] = [group.idOf(other), group.servingOf(left)];
+      for (const change of [
+        { type: 'add-learner', id, name: other.name },
+        { type: 'promote', id },
+      ] as const) {
+        expect(await outcome()).toMatch(/NOREPLICAS/);
+        const changed = admin.changeConfiguration(change, replica.status.configuration.index);
+        await group.time.advance(2000);
+        expect(await changed).toMatchObject({ ok: true });
+      }
+    }
+    expect(await outcome()).toBe('OK');
+  });
+
+  test('S37: the operator can end the wait of a single member for good', async () => {
+    const { group, left } = await withOneLeft(3);
+    for (const member of group.running()) await group.kill(member);
+    group.hasOperator = true;
+    await group.start(left);
+    await recover(group, left, await orderFor(left));
+    await group.until('it leads', () => group.leader() === left);
+    await left.node?.awaitVoters(0);
+    expect(await group.run(left, 'SET', 'k', 'w')).toBe('OK');
+    await group.stop(left);
+    await group.start(left);
+    await group.until('it leads', () => group.leader() === left);
+    expect(await group.run(left, 'SET', 'k', 'x')).toBe('OK');
   });
 
   test('a member that was halted by a higher generation cannot be recovered, because both would serve', async () => {

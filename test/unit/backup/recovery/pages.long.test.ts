@@ -76,7 +76,7 @@ test('S31: the pages of a restore become those of the member, without what a fai
   const restorer = new StateMachineRestorer(CATALOG, scratch.pages);
   restorer.push(bytes);
   const request = { memberId: folder.value.identity.memberId, clusterId: CLUSTER, index: 30 };
-  await installRestored(ports, 'orders-0', request, restorer.finish(), scratch);
+  await installRestored(ports, { name: 'orders-0' }, request, restorer.finish(), scratch);
   expect(ports.disk.listing().join()).not.toMatch(/\.snapshot|restore-/);
   const state = await stateIn(ports.disk.afterCrash(ports.random, 'lose-all', HOP));
   expect([Buffer.concat([...state.chunks()]).equals(bytes), stateProblems(state, 1)]).toEqual([true, []]);
