@@ -1553,7 +1553,8 @@ spec:
                 restoreFrom:
                   description: >-
                     Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be
-                    corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.
+                    corrected until the restore has completed, and removed afterwards, or if it is refused. It has no effect with
+                    spec.adoptClusterId.
                   type: object
                   properties:
                     storage:
@@ -1824,6 +1825,13 @@ spec:
                       enum:
                         - Fail
                         - Skip
+                    replaces:
+                      description: >-
+                        Confirms a restore that was refused as a repetition: the ID of the last cluster in the archive of
+                        spec.backup, whose later writes are dropped. It works only once.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
                   required:
                     - storage
                     - cluster
@@ -4176,11 +4184,14 @@ spec:
                   type: object
                   properties:
                     state:
-                      description: A failing restore is retried. A completed one is never repeated.
+                      description: >-
+                        A failing restore is retried. Refused: it would repeat an earlier restore, and drop the writes since. A
+                        completed one is never repeated.
                       type: string
                       enum:
                         - Restoring
                         - Failing
+                        - Refused
                         - Completed
                     since:
                       description: When the state last changed.
@@ -4199,6 +4210,14 @@ spec:
                       description: Time that the data was restored to.
                       type: string
                       format: date-time
+                    origin:
+                      description: Identifies the requested data, also after spec.restoreFrom is removed.
+                      type: string
+                      maxLength: 64
+                    surveyed:
+                      description: Identifies the request that was checked against the archive of spec.backup.
+                      type: string
+                      maxLength: 64
                   required:
                     - state
                 hibernation:
@@ -4946,6 +4965,7 @@ spec:
             - rule: >-
                 has(self.status) && has(self.status.clusterId) ? !has(self.spec.restoreFrom) || has(oldSelf.spec.restoreFrom) &&
                 self.spec.restoreFrom == oldSelf.spec.restoreFrom : has(self.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom)
+                || has(self.spec.backup) && has(self.status) && has(self.status.restore) && self.status.restore.state == "Refused"
               message: >-
                 spec.restoreFrom cannot be added later, removed during the restore, or changed after it; create a new
                 StorageCluster instead

@@ -117,6 +117,10 @@ export const restoreFromSchema = field(
       z.enum(DAMAGED_OBJECTS).optional(),
       'What to do if the archived content of an S3 object is missing or damaged: Fail, the default, or Skip that object.',
     ),
+    replaces: field(
+      clusterId().optional(),
+      'Confirms a restore that was refused as a repetition: the ID of the last cluster in the archive of spec.backup, whose later writes are dropped. It works only once.',
+    ),
   }),
   'An archive to restore.',
   {
@@ -178,10 +182,15 @@ export const hibernationStatusSchema = z.object({
 export type HibernationStatus = DeepReadonly<z.output<typeof hibernationStatusSchema>>;
 
 export const restoreStatusSchema = z.object({
-  state: field(z.enum(['Restoring', 'Failing', 'Completed']), 'A failing restore is retried. A completed one is never repeated.'),
+  state: field(
+    z.enum(['Restoring', 'Failing', 'Refused', 'Completed']),
+    'A failing restore is retried. Refused: it would repeat an earlier restore, and drop the writes since. A completed one is never repeated.',
+  ),
   since: timeField('When the state last changed.'),
   message: field(z.string().max(1024).optional(), 'What the restore is waiting for, or why it fails.'),
   memberId: field(memberId().optional(), 'ID of the empty member that receives the data.'),
   time: timeField('Time that the data was restored to.'),
+  origin: field(z.string().max(64).optional(), 'Identifies the requested data, also after spec.restoreFrom is removed.'),
+  surveyed: field(z.string().max(64).optional(), 'Identifies the request that was checked against the archive of spec.backup.'),
 });
 export type RestoreStatus = DeepReadonly<z.output<typeof restoreStatusSchema>>;

@@ -63,9 +63,24 @@ const checkResult = z.object({
 });
 export type CheckResult = DeepReadonly<z.output<typeof checkResult>>;
 
+/** A cluster in the archive came from the same request, and the archive has continued since. */
+const repetition = z.object({
+  lastClusterId: z.string().max(63),
+  /** The end of that cluster's archive. */
+  lastTime: z.iso.datetime(),
+  /** False if the archive has no record of where a cluster came from. */
+  isCertain: z.boolean(),
+});
+export type Repetition = DeepReadonly<z.output<typeof repetition>>;
+
 /** Each call replaces those of the previous one. */
 const standingRequests = z.object({
   check: checkRequest.optional(),
+  /** The request that the cluster was created from. Archivers up to 0.6.0 don't record it. */
+  origin: z
+    .string()
+    .regex(/^[0-9a-z]{1,64}$/)
+    .optional(),
   finalBackup: backupRequest.optional(),
   /** The members are waiting for the archive before they stop. Archivers up to 0.4.0 ignore it. */
   isUrgent: z.boolean().optional(),
@@ -93,7 +108,7 @@ export type ArchiverRequest = DeepReadonly<z.output<typeof archiverRequest>>;
 const gap = recoverableSchema.shape.gaps.unwrap().element;
 
 export const archiverReport = z.object({
-  task: z.enum(['archive', 'restore']),
+  task: z.enum(['archive', 'restore', 'survey']),
   problem: printableText.nullable(),
   /** Set for the problems on which the operator acts. Absent up to 0.3.0. */
   problemCode: z.string().max(64).optional(),
@@ -113,6 +128,8 @@ export const archiverReport = z.object({
   /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
   directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),
+  /** The result of a survey; absent until it has one. */
+  repetition: repetition.nullable().optional(),
   /** Null until the requested check has finished. Absent from archivers of 0.2.0. */
   check: checkResult.nullable().optional(),
 });

@@ -24,7 +24,7 @@ const rootRules: readonly ValidationRule[] = [
     fieldPath: '.spec.adoptClusterId',
   },
   {
-    rule: 'has(self.status) && has(self.status.clusterId) ? !has(self.spec.restoreFrom) || has(oldSelf.spec.restoreFrom) && self.spec.restoreFrom == oldSelf.spec.restoreFrom : has(self.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom)',
+    rule: 'has(self.status) && has(self.status.clusterId) ? !has(self.spec.restoreFrom) || has(oldSelf.spec.restoreFrom) && self.spec.restoreFrom == oldSelf.spec.restoreFrom : has(self.spec.restoreFrom) || !has(oldSelf.spec.restoreFrom) || has(self.spec.backup) && has(self.status) && has(self.status.restore) && self.status.restore.state == "Refused"',
     message:
       'spec.restoreFrom cannot be added later, removed during the restore, or changed after it; create a new StorageCluster instead',
     reason: 'FieldValueForbidden',

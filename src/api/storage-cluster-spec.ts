@@ -315,7 +315,7 @@ export const storageClusterSpecSchema = field(
       ),
       restoreFrom: field(
         restoreFromSchema.optional(),
-        'Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be corrected until the restore has completed, and removed afterwards. It has no effect with spec.adoptClusterId.',
+        'Creates this cluster with the data in an archive, instead of the latest data in spec.backup. It can be corrected until the restore has completed, and removed afterwards, or if it is refused. It has no effect with spec.adoptClusterId.',
       ),
       restoreInPlace: restoreInPlaceField,
       limits: field(

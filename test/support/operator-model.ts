@@ -33,6 +33,7 @@ const builds: ReadonlyMap<string, number> = new Map([
   ['0.1.0', 1],
   ['0.1.1', 1],
   ['0.2.0', 2],
+  ['0.7.0', 2],
 ]);
 
 export const clusters = '/apis/quorate.io/v1alpha1/namespaces/shop/storageclusters';

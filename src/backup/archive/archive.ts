@@ -13,6 +13,8 @@
  *     checked/<time>-<random>             the result of the last check of this kept backup (kept-scrubber.ts)
  *     ….damaged                           marks an object that failed verification
  *
+ * Beside the clusters' folders, `origins/` records where each cluster came from (origins.ts).
+ *
  * With several shards, that is shard 0. The others are in its cluster's folder:
  *
  *     <cluster ID>/shards/                an archive of the same form, with the cluster IDs of the shards
@@ -28,6 +30,7 @@ import { ArchivedSummaries } from './archived-summaries.ts';
 import { Holds } from './holds.ts';
 import type { NamedHold } from './holds.ts';
 import { LongWork } from './long-work.ts';
+import { Origins } from './origins.ts';
 import type { Summary } from './shard-summary.ts';
 import { ArchiveDamagedError, KeyMissingError, PAGE_NAMES, substore, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
@@ -101,6 +104,7 @@ export function encodeSegment(entries: readonly ArchivedEntry[]): Buffer {
 export class Archive {
   readonly chunks: ArchivedChunks;
   readonly holds: Holds;
+  readonly origins: Origins;
   /** Shared by all views of the same archive. */
   readonly work: LongWork;
   /** For further shards: the cluster ID of shard 0. */
@@ -127,6 +131,7 @@ export class Archive {
     this.#snapshots = new ArchivedSnapshots(store, work);
     this.holds = parent?.holds ?? new Holds(store);
     this.#parentId = parent?.clusterId ?? null;
+    this.origins = new Origins(store);
     this.chunks = new ArchivedChunks(store);
   }
 

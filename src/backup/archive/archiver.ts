@@ -32,7 +32,7 @@ const RETRY_MS_MAX = { collect: 2000, upload: 2000, follow: 2000, verify: 60_000
 
 type Task = keyof typeof RETRY_MS_MAX;
 /** Parts of the task `verify` whose failure doesn't stop it. */
-type Chore = 'keep' | 'release' | 'prune';
+type Chore = 'keep' | 'origin' | 'release' | 'prune';
 
 interface Failure {
   readonly sinceMs: number;
@@ -78,6 +78,7 @@ export class Archiver {
   #finalBackup: BackupRequest | undefined;
   #retention: NonNullable<ArchiverRequest['retention']> = [];
   #replacedIds: readonly string[] = [];
+  #origin: string | undefined;
   #addresses = '';
   #prunedAtMs = -Infinity;
 
@@ -108,6 +109,7 @@ export class Archiver {
   /** @param request absent for a probe */
   report(request?: Omit<ArchiverRequest, 'atMs'>): ArchiverReport {
     if (request) this.#accept(request);
+    if (request && !this.#parts.shard) this.#origin = request.origin;
     if (request?.members) this.#setMembers(request.members);
     const { recoverable, ledger, audit } = this.#verifier;
     const { periods } = audit;
@@ -229,6 +231,9 @@ export class Archiver {
     const { clock } = this.#parts;
     const { leader } = this.#shipper;
     if (!leader) return;
+    const request = this.#origin;
+    if (request !== undefined)
+      await this.#attempt('origin', () => this.#parts.archive.origins.record({ clusterId: leader.clusterId, request }));
     const retention = this.#retention;
     const toKeep = retention.flatMap(({ uid, keep }) => (keep ? uid : []));
     // On a full volume, a manifest can only be written after the pruning.

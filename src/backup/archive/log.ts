@@ -2,6 +2,7 @@ import type { StructuredLog } from '../../base/structured-log.ts';
 
 export type ArchiveLog = StructuredLog<
   | 'archive-damaged'
+  | 'archive-surveyed'
   | 'archiving-failed'
   | 'backup-verified'
   | 'chunk-lost'
@@ -11,4 +12,5 @@ export type ArchiveLog = StructuredLog<
   | 'restore-checked'
   | 'restore-failed'
   | 'restored'
+  | 'survey-failed'
 >;

@@ -1,4 +1,4 @@
-/** `quorate archive`: `list` and `export` only read an archive; `run` and `seed` are the programs of an archiver's pod. */
+/** `quorate archive`: `list` and `export` only read an archive; `run`, `seed` and `survey` are the programs of an archiver's pod. */
 import { rename, writeFile } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
@@ -27,6 +27,7 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { variableOf, wholeNumber } from '../../api/settings.ts';
 import { Archiver } from '../../backup/archive/archiver.ts';
 import { Restorer } from '../../backup/archive/restorer.ts';
+import { Surveyor } from '../../backup/archive/surveyor.ts';
 import { ALL_ADDRESSES } from '../../base/address-book.ts';
 import { PROTOCOL_NAMES } from '../../base/protocol-name.ts';
 import { systemClock } from '../../system/clock.ts';
@@ -54,6 +55,7 @@ export function addArchiveCommands(program: CommandUnknownOpts, context: Command
   addExportCommand(parent, context);
   addReleaseCommand(parent, context);
   addSeedCommand(parent, context);
+  addSurveyCommand(parent, context);
 }
 
 function addListCommand(parent: CommandUnknownOpts, context: CommandContext): void {
@@ -294,6 +296,20 @@ function addSeedCommand(parent: CommandUnknownOpts, context: CommandContext): vo
     });
 }
 
+function addSurveyCommand(parent: CommandUnknownOpts, context: CommandContext): void {
+  restoringCommand(parent, 'survey')
+    .description('tell the operator whether a restore would repeat an earlier one')
+    .requiredOption('--request <ID>', 'status.restore.origin of the new cluster')
+    .addOption(TOKEN_FILE)
+    .addOption(CA_FILE)
+    .addOption(PORT)
+    .action(async (location, options) => {
+      const log = openLog('info').child({ role: 'archiver' });
+      const [archive, target] = [await openArchive(location, options, context), { ...options, timeMs: options.time }];
+      await serve(new Surveyor({ archive, request: options.request, target, clock: systemClock, log }), options, log, context);
+    });
+}
+
 function needed<Value>(value: Value | undefined, flag: string, neededBy: string): Value {
   if (value === undefined) throw new UsageError(`${neededBy} needs ${flag}`);
   return value;
@@ -301,7 +317,7 @@ function needed<Value>(value: Value | undefined, flag: string, neededBy: string)
 
 /** With a port, the process outlives its task, so that the operator can read the result. */
 async function serve(
-  task: Archiver | Restorer,
+  task: Archiver | Restorer | Surveyor,
   { tokenFile, port }: ConnectionOptions,
   log: Logger,
   { env }: CommandContext,

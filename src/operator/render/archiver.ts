@@ -13,20 +13,23 @@ import {
   companionTemplate,
   initialAddresses,
   memberAddress,
+  runsRelease,
   scratchSizeOf,
 } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
 import { archiverLabels, memberName, shardNamed } from './names.ts';
 import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
-import { restoreSourceOf } from './restore-source.ts';
+import { dueSurveyOf, requestOf, restoresFromOwnArchive, restoreSourceOf } from './restore-source.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { objectAt } from '../../base/json.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
+/** These releases can't survey an archive. */
+const WITHOUT_SURVEY = /^v?0\.[1-6]\./;
 
 interface Task {
-  readonly command: 'run' | 'seed';
+  readonly command: 'run' | 'seed' | 'survey';
   readonly storage: ArchiveStorage;
   /** The cluster whose archive it is. */
   readonly source: { readonly namespace: string; readonly name: string };
@@ -116,6 +119,11 @@ function taskOf(
   const order = status.sharding?.restores?.find((each) => each.shard === shard);
   if (order !== undefined) return shardRestoreOf(cluster, order, memberAddress(cluster, memberName(named, 0)));
   if (shard === 0 && restoreFrom !== undefined && status.restore?.memberId !== undefined) {
+    const point = { 'cluster-id': restoreFrom.clusterId, time: restoreFrom.time, backup: restoreFrom.backup };
+    if (backup !== undefined && dueSurveyOf(cluster) !== null && !runsRelease(WITHOUT_SURVEY, cluster, members)) {
+      const flags = { request: requestOf(cluster), ...(restoresFromOwnArchive(cluster) && point) };
+      return { command: 'survey', storage: backup.storage, source: metadata, flags };
+    }
     const flags = {
       address: memberAddress(cluster, memberName(named, 0)),
       'member-id': status.restore.memberId,
@@ -123,9 +131,7 @@ function taskOf(
       'new-generation': status.restoreInPlace?.generation,
       protocol: spec.replication.protocol,
       shards: spec.shards > 1 ? spec.shards : undefined,
-      'cluster-id': restoreFrom.clusterId,
-      time: restoreFrom.time,
-      backup: restoreFrom.backup,
+      ...point,
       'damaged-objects': restoreFrom.damagedObjects,
     };
     const source = { namespace: restoreFrom.namespace ?? namespace, name: restoreFrom.cluster };
@@ -179,6 +185,6 @@ function companionOf(cluster: StorageCluster, shard: number, { command, storage,
     command: ['archive', command, archiveLocation(storage, source)],
     flags,
     chosen: cluster.spec.backup ?? {},
-    archive: { storage, isReadOnly: command === 'seed', podAffinity },
+    archive: { storage, isReadOnly: command !== 'run', podAffinity },
   };
 }

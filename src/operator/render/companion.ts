@@ -106,7 +106,7 @@ function containerOf(members: PodTemplateSpec): Container {
   );
 }
 
-function runsRelease(releases: RegExp, { status }: StorageCluster, members: PodTemplateSpec): boolean {
+export function runsRelease(releases: RegExp, { status }: StorageCluster, members: PodTemplateSpec): boolean {
   const tag = containerOf(members).image?.split('@')[0]?.split(':').at(-1);
   return [tag, status?.version].some((version) => releases.test(version ?? ''));
 }

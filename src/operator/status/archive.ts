@@ -1,7 +1,7 @@
 /** `status.backup` and `status.restore`, from the archiver's report. Without a report, archiving never counts as working (S20). */
 import { recoverableSchema } from '../../api/archive-fields.ts';
 import type { ArchiveStatus, RestoreStatus } from '../../api/archive-fields.ts';
-import type { ArchiverReport } from '../../api/archiver-calls.ts';
+import type { ArchiverReport, Repetition } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
@@ -12,6 +12,7 @@ import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { copyAllowanceMs } from '../plan/copy-time.ts';
 import { withNeededSize } from '../plan/restore-size.ts';
+import { dueSurveyOf, requestOf, restoresFromOwnArchive } from '../render/restore-source.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
 export const ARCHIVER_SILENT_MS_MAX = 120_000;
@@ -48,6 +49,8 @@ export function archiveFailure({
   backup,
   restore,
 }: ArchiveStatuses): { readonly reason: 'RestoreFailed' | 'ArchivingFailed'; readonly message: string } | null {
+  if (restore?.state === 'Refused')
+    return { reason: 'RestoreFailed', message: `The restore is refused: ${restore.message ?? ''}` };
   if (restore?.state === 'Failing')
     return { reason: 'RestoreFailed', message: `The restore is failing: ${restore.message ?? ''}` };
   return backup?.state === 'Failing'
@@ -117,12 +120,34 @@ function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): 
   const { report, silence } = reportOf(facts, 'restore');
   const previous = statusOfThisSpec(facts).restore;
   const time = report?.restoredTime ?? previous?.time;
-  if (facts.identity !== null) return { ...stateOf(previous, 'Completed', null, nowMs), time };
+  if (facts.identity !== null) return { ...stateOf(previous, 'Completed', null, nowMs), time, origin: before?.origin };
+  const known = { memberId, time, origin: requestOf(facts.cluster), surveyed: before?.surveyed };
+  const [survey, due] = [reportOf(facts, 'survey').report, dueSurveyOf(facts.cluster)];
+  if (survey !== undefined && due !== null) return { ...known, ...surveyStatus(facts, survey, due, nowMs) };
   // Without a message, the previous call was answered, so the silence begins now.
   if (silence !== undefined && previous?.message === undefined)
-    return { ...stateOf(undefined, 'Restoring', silence, nowMs), memberId, time };
+    return { ...stateOf(undefined, 'Restoring', silence, nowMs), ...known };
+  if (silence !== undefined && previous?.state === 'Refused') return { ...previous, ...known };
   const isOverdue = previous?.state === 'Failing' || nowMs - Date.parse(previous?.since ?? '') >= ARCHIVER_SILENT_MS_MAX;
   const isFailing = report ? report.problem !== null : isOverdue && !mayHibernate(facts);
   const problem = report?.problem && withNeededSize(facts.cluster.spec, report.problem);
-  return { ...stateOf(previous, isFailing ? 'Failing' : 'Restoring', problem ?? silence ?? null, nowMs), memberId, time };
+  return { ...stateOf(previous, isFailing ? 'Failing' : 'Restoring', problem ?? silence ?? null, nowMs), ...known };
+}
+
+function surveyStatus(facts: Facts, { problem, repetition }: ArchiverReport, due: string, nowMs: number): RestoreStatus {
+  const [{ cluster }, previous] = [facts, statusOfThisSpec(facts).restore];
+  const other = restoresFromOwnArchive(cluster) ? '' : 'cannot check the archive of spec.backup for newer data: ';
+  if (problem !== null) return stateOf(previous, 'Failing', other + problem, nowMs);
+  if (repetition === undefined)
+    return stateOf(previous, 'Restoring', 'checking the archive of spec.backup for newer data', nowMs);
+  if (repetition !== null && repetition.lastClusterId !== cluster.spec.restoreFrom?.replaces)
+    return stateOf(previous, 'Refused', refusalText(repetition), nowMs);
+  return { ...stateOf(undefined, 'Restoring', null, nowMs), surveyed: due };
+}
+
+function refusalText({ lastClusterId, lastTime, isCertain }: Repetition): string {
+  return (
+    `spec.restoreFrom ${isCertain ? 'was' : 'may have been'} restored before, and cluster ${lastClusterId} has archived data since, until ${lastTime}. ` +
+    `To continue with that data, remove spec.restoreFrom. To drop it and go back, set spec.restoreFrom.replaces to ${lastClusterId}`
+  );
 }

@@ -5,6 +5,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { CANNOT_CHECK, replacedClusterIds } from '../plan/restore-in-place.ts';
 import { nextTimeMs } from '../plan/schedule.ts';
+import { originOf } from '../render/restore-source.ts';
 import { truncate } from './text.ts';
 
 /** A failed drill is repeated after this time, so that its alert ends soon after the repair. */
@@ -17,6 +18,7 @@ export function standingRequests(cluster: StorageCluster, nowMs: number): Standi
   const isUrgent = cluster.status?.hibernation?.state === 'Archiving';
   return {
     ...checkRequests(cluster, nowMs),
+    origin: originOf(cluster),
     ...(isUrgent && { isUrgent }),
     ...(replacedClusters.length > 0 && { replacedClusters }),
   };

@@ -123,14 +123,14 @@ function restoreOf({ cluster, shards: [first], plan }: ShardingSnapshot, nowMs: 
       plan.restoreProblem ?? 'restoring the further shards',
       nowMs,
     );
-    return { ...state, time: new Date(plan.restorePoint.timeMs).toISOString() };
+    return { ...state, time: new Date(plan.restorePoint.timeMs).toISOString(), origin: before?.origin };
   }
   if (before === undefined || before.state === 'Completed' || !first?.facts.identity) return own;
   if (own === undefined && before.memberId !== undefined) return undefined;
   const time = own?.time ?? before.time;
   return reportOf(first.facts) === null
     ? { ...before, memberId: undefined, time }
-    : { ...stateOf(before, 'Completed', null, nowMs), time };
+    : { ...stateOf(before, 'Completed', null, nowMs), time, origin: before.origin };
 }
 
 /** A shard that is being added or removed doesn't make the cluster unavailable, unless it may have keys or content. */

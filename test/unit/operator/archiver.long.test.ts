@@ -93,6 +93,56 @@ describe('a new cluster with spec.backup', () => {
   });
 });
 
+describe('a new cluster with spec.backup and spec.restoreFrom', () => {
+  const version = '0.7.0';
+  const restoreFrom = { storage, cluster: 'orders', backup: 'before-migration' };
+  const repetition = { lastClusterId: 'last', lastTime: '2026-01-01T00:00:00.000Z', isCertain: true };
+  const untilTask = (task: string): Promise<void> =>
+    model.until(`the archiver runs ${task}`, () => model.exists(ARCHIVER) && container('args.1') === task);
+
+  async function refused(from: typeof restoreFrom = restoreFrom): Promise<void> {
+    restoring = succeed({ task: 'survey', problem: null, repetition });
+    model.sync({ version, replicas: 1, backup, restoreFrom: from });
+    await model.untilReason('Ready', 'RestoreFailed');
+    await model.clock.advance(15_000);
+    expect([model.status.restore?.state, model.status.clusterId, container('args.1')]).toEqual(['Refused', undefined, 'survey']);
+  }
+
+  test('is not created if it repeats a restore, and continues the archive once the field is removed', async () => {
+    await refused();
+    expect(model.status.restore?.message).toMatch(/remove spec.restoreFrom.*spec.restoreFrom.replaces to last$/);
+    model.sync({ version, replicas: 1, backup });
+    await untilTask('seed');
+    expect(container('args')).not.toContain('--backup=before-migration');
+  });
+
+  test('repeats a restore only if it names the last cluster', async () => {
+    await refused();
+    model.sync({ version, replicas: 1, backup, restoreFrom: { ...restoreFrom, replaces: 'earlier' } });
+    await model.clock.advance(15_000);
+    expect(model.status.restore?.state).toBe('Refused');
+    model.sync({ version, replicas: 1, backup, restoreFrom: { ...restoreFrom, replaces: 'last' } });
+    await untilTask('seed');
+    expect(container('args')).toContain('--backup=before-migration');
+  });
+
+  test('surveys its own archive, also if it restores another one', async () => {
+    await refused({ ...restoreFrom, cluster: 'production' });
+    expect(container('args.2')).toBe('s3://backups/shop/orders');
+    expect(container('args')).not.toContain('--backup=before-migration');
+  });
+
+  test('waits while its archive cannot be read, and surveys it again for a corrected request', async () => {
+    restoring = succeed({ task: 'survey', problem: 'access denied' });
+    model.sync({ version, replicas: 1, backup, restoreFrom: { ...restoreFrom, backup: 'typo' } });
+    await model.untilReason('Ready', 'RestoreFailed');
+    expect(container('args.1')).toBe('survey');
+    restoring = succeed({ task: 'survey', problem: null, repetition: null });
+    await untilTask('seed');
+    await refused();
+  });
+});
+
 test('the archiver gets a template only after the members work with it, even if it was deleted meanwhile', async () => {
   await model.deploy({ backup });
   const { template } = model.get(ARCHIVER).spec;
