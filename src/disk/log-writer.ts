@@ -12,6 +12,7 @@ import { rememberPeers } from './replay.ts';
 import type { OpenSegment, SegmentFiles, SegmentPlan } from './segment-files.ts';
 import type { ColdSegment, PeerRecord, WriteAheadLog } from './types.ts';
 import { KeptLog } from './kept-log.ts';
+import type { Leftovers } from './kept-log.ts';
 import { SEGMENT_HEADER_BYTES } from './segment.ts';
 import { untilSpace } from './until-space.ts';
 
@@ -46,6 +47,7 @@ export interface LogWriterParts {
   readonly memory: Map<MemberId, PeerRecord>;
   /** Oldest first. The last one is `segment`. */
   readonly segments: ColdSegment[];
+  readonly leftovers: Leftovers;
 }
 
 interface Waiting {
@@ -86,7 +88,7 @@ export class LogWriter implements WriteAheadLog {
 
   constructor(parts: LogWriterParts) {
     this.#parts = parts;
-    this.kept = new KeptLog(parts.disk, parts.lastIndex);
+    this.kept = new KeptLog(parts);
     this.#memory = parts.memory;
     this.#isGapless = parts.isGapless;
     this.#segments = [...parts.segments];
@@ -162,7 +164,7 @@ export class LogWriter implements WriteAheadLog {
     await this.#compacting;
     await this.#guard(async () => {
       if (this.#storedSyncedThrough < this.#lastContent) await this.#writeBatch([]);
-      await this.kept.keep(Number.POSITIVE_INFINITY, 0);
+      await this.kept.close();
     });
     await this.#segment.file.close();
     await this.#parts.files.close();

@@ -3,6 +3,7 @@ import type { Configuration, DurableState, Entry, LogBase, LogPosition, Persist 
 import type { ProtocolName } from '../base/protocol-name.ts';
 import type { Durations } from '../base/durations.ts';
 import type { ClusterId, Generation, MemberId } from '../base/ids.ts';
+import type { KeptLog } from './kept-log.ts';
 
 /** The initial members in the list that this member has durably accepted (rule S6); null for a member that joined later. */
 export interface BootstrapRecord {
@@ -115,13 +116,7 @@ export interface WriteAheadLog {
   readonly syncs: Durations;
   /** Oldest first. */
   readonly coldSegments: readonly ColdSegment[];
-  /** See kept-log.ts. */
-  readonly kept: {
-    readonly floor: number;
-    readonly bytes: number;
-    keep(after: number, bytesMax: number): Promise<void>;
-    read(from: number): Promise<Entry[]>;
-  };
+  readonly kept: KeptLog;
   /** Gives up segments that only contain entries up to `through`. There must be a durable snapshot at `through` or later. */
   compact(through: number): Promise<void>;
   /** Another protocol continues the log (see `Protocol.isGapless`). Everything that was appended must be durable. */

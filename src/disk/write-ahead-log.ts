@@ -16,7 +16,7 @@ import type { Result } from '../base/result.ts';
 import { recordEntries } from './batch.ts';
 import type { LogRecord } from './batch.ts';
 import type { Disk, DiskError } from './disk.ts';
-import { removeTemporaries } from './durable-file.ts';
+import { sortLeftovers } from './kept-log.ts';
 import { LogWriter } from './log-writer.ts';
 import { recoverLog } from './recovery.ts';
 import { removeDamagedSegments, salvageLog, setAsideSegments } from './salvage.ts';
@@ -79,7 +79,8 @@ export async function openLog(parts: OpenLogOptions): Promise<Result<OpenedLog, 
   const recoveryParts = { disk, folder, owner, base, levels: options.levels, isGapless, protocolSince };
   const recovery = await recoverLog(recoveryParts);
   if (!recovery.ok && !maySalvage(parts, recovery.reason)) return recovery;
-  await removeTemporaries(disk, folder);
+  // The log that is held for others never costs a start its segment and its spare one.
+  const leftovers = await sortLeftovers(disk, folder, recovery.ok ? 2 * options.segmentBytes : Number.POSITIVE_INFINITY);
   await disk.willOverwrite?.(folder);
   const files = new SegmentFiles(disk, folder, owner, random, options.segmentBytes);
   if (!recovery.ok)
@@ -107,6 +108,7 @@ export async function openLog(parts: OpenLogOptions): Promise<Result<OpenedLog, 
     lastIndex: after.reset ? (after.entries.at(-1)?.index ?? base.index) : replay.lastIndex,
     memory: replay.memory,
     segments: summarize(recovery.value, segment, plan.batch.sequence, after),
+    leftovers,
   });
   const recovered: RecoveredLog = {
     state: stateOf(parts, hardState, after.entries, replay.commitIndex),
@@ -190,6 +192,7 @@ async function startFromSalvage(
       segments,
     },
     lastBatch: batch.sequence,
+    leftovers: { holds: new Map(), names: [] },
   });
   const state = stateOf(parts, hardState, entries, commitIndex);
   return { log, recovered: { state, peerRecord: [...memory.values()], tornBytes: 0, salvagedFrom: damage } };

@@ -8,6 +8,7 @@ import type { PrimarySite } from '../base/primary-site.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { RunningMember } from '../member/running-member.ts';
+import { loggedEntry } from '../member/snapshots/log-tail.ts';
 import { holdsChanges } from '../store/changes/entry.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 
@@ -27,6 +28,9 @@ export async function answerSiteCall(
   // More writes may follow in this millisecond. PrimaryReplica acknowledges a write once it is applied.
   const [timeMs, appliedIndex] = [replica.timeMs() - 1, replica.appliedIndex];
   const index = await admin.confirmIndex();
+  const wanted = request.type === 'read' && index !== null ? request.after : null;
+  // First, so that the state is at least as new as the entries.
+  const log = wanted === null ? undefined : await logAfter(member, wanted);
   if (index === null || replica.isStopped) return refuse(request.type === 'read' ? 'not-leader' : 'unknown');
   // A new leader may not have applied the writes of the previous one.
   if (replica.termAt(replica.appliedIndex) !== replica.status.term) return refuse('busy');
@@ -38,7 +42,7 @@ export async function answerSiteCall(
     diskSpareBytes: member.volume.freeBytes === null ? undefined : Math.floor(member.volume.growthBytes),
     featureLevelMax: replica.commonFeatureLevel,
     confirmed: { index: Math.max(index, appliedIndex), timeMs },
-    log: request.type === 'read' && request.after !== null ? logAfter(member, request.after) : undefined,
+    log,
   });
 }
 
@@ -55,15 +59,15 @@ function votersOf({ replica }: RunningMember): readonly string[] {
   return replica.status.configuration.members.filter(({ role }) => role === 'voter').map(({ id }) => id);
 }
 
-function logAfter({ tail, shards }: RunningMember, wanted: number): SiteAnswer['log'] {
-  const after = wanted >= tail.baseIndex && wanted <= tail.lastIndex ? wanted : tail.baseIndex;
+async function logAfter({ tail, shards }: RunningMember, wanted: number): Promise<SiteAnswer['log']> {
+  const oldest = tail.oldestFor('link');
+  const from = wanted >= oldest && wanted <= tail.lastIndex ? wanted : oldest;
+  const page = await tail.read(from, 'link');
+  const { after, hashBefore, entries } = page ? { ...page, after: from } : tail.readAnew('link');
   return {
     after,
-    stateHash: tail.stateHashAt(after) ?? '',
-    entries: (tail.entriesAfter(after, 'link') ?? []).map((entry, at) => {
-      const effects = tail.effectsAt(after + 1 + at);
-      return { ...entry, dependencies: effects && dependenciesOf(effects, shards.number) };
-    }),
+    stateHash: hashBefore.toString(),
+    entries: entries.map((each) => ({ ...loggedEntry(each), dependencies: each.effects && dependenciesOf(each.effects, shards.number) })),
     lastIndex: tail.lastIndex,
   };
 }

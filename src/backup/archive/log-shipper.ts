@@ -7,6 +7,7 @@ import { Semaphore } from '../../base/semaphore.ts';
 import { encodeSegment } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import type { ArchiveLog } from './log.ts';
+import { LogHold } from './log-hold.ts';
 import type { MemberClient } from './member-client.ts';
 import { folderOf, runsOf } from './timeline.ts';
 import { UnsentSegments } from './unsent-segments.ts';
@@ -19,6 +20,8 @@ const ENTRY_OVERHEAD_BYTES = 128;
 const IDLE_INTERVALS = 6;
 const IDLE_MS_MAX = 300_000;
 const AWAITED_INTERVAL_MS = 1000;
+/** A member that doesn't answer may be the only one with the next entries. It gets this long to restart before the archive has a gap. */
+export const SILENT_MEMBER_MS_MAX = 120_000;
 
 export interface ShipperParts {
   readonly archive: Archive;
@@ -56,6 +59,10 @@ export class LogShipper {
   /** The log time at which a standby last began to copy its primary; 0 if it never did. */
   #copiedAtMs = 0;
   #endedAtMs = -Infinity;
+  /** A new process would continue after this index. */
+  #archivedIndex = 0;
+  #lackingSinceMs: number | null = null;
+  readonly #hold: LogHold;
   readonly #segments: UnsentSegments;
   readonly #reading = new Semaphore(1);
   readonly #uploading = new Semaphore(1);
@@ -63,6 +70,7 @@ export class LogShipper {
   constructor(parts: ShipperParts) {
     this.#parts = parts;
     this.members = parts.members;
+    this.#hold = new LogHold('archiver', parts.clock);
     this.#segments = new UnsentSegments(
       parts.scratchBytes === undefined ? UNSENT_MAX.bytes : UNSENT_MAX.share * parts.scratchBytes,
     );
@@ -91,6 +99,7 @@ export class LogShipper {
   /** The first half of `ship`. Within a timeline, it never waits for the storage. */
   collect(isUrgent = false): Promise<void> {
     return this.#reading.run(async () => {
+      if (this.#leader) this.#hold.tell(this.members, this.#archivedIndex);
       if (this.#segments.isFull) return;
       try {
         await this.#readAll();
@@ -111,6 +120,7 @@ export class LogShipper {
         const { folder, span, bytes } = present(this.#segments.first(), 'only this call removes segments');
         await this.#parts.archive.writeSegment(folder, span, bytes);
         this.#segments.shift();
+        this.#archivedIndex = span.last;
       }
     });
   }
@@ -140,6 +150,7 @@ export class LogShipper {
     this.#leader = leader;
     this.#checkHistory(leader);
     const page = leader.entries ? leader : await this.#askOthers(leader);
+    this.#lackingSinceMs = null;
     if (!page) this.#skipTo(leader.lastIndex);
     for (const { isCopying, ...entry } of page?.entries ?? []) {
       if (isCopying) {
@@ -186,11 +197,14 @@ export class LogShipper {
     return this.#leader ? ask(this.#leader.member).catch(askAll) : askAll();
   }
 
-  /** A leader that has just restarted has fewer entries in memory than the others. */
+  /** A leader that has got a snapshot, or has a fuller volume, has fewer entries than the others. */
   async #askOthers(leader: Leader): Promise<LogPage | undefined> {
     const answers = await Promise.allSettled(this.members.map((member) => member.log(this.#index)));
     const pages = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
-    return pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
+    const found = pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
+    const [silent, nowMs] = [answers.find((answer) => answer.status === 'rejected'), this.#parts.clock.monotonicMs()];
+    if (found || !silent || nowMs - (this.#lackingSinceMs ??= nowMs) >= SILENT_MEMBER_MS_MAX) return found;
+    throw new Error(`the leader lacks the entries after ${this.#index}; waiting for a member that may have them: ${errorMessage(silent.reason)}`);
   }
 
   async #enterTimeline(leader: Leader): Promise<void> {
@@ -201,9 +215,11 @@ export class LogShipper {
     const timeline = archive.timeline(folderOf(leader));
     const end = runsOf(timeline).at(-1);
     this.#after = end?.last ?? timeline.backups.at(-1)?.index ?? leader.lastIndex;
+    this.#archivedIndex = this.#after;
     this.#throughMs = end?.throughMs ?? 0;
     this.#isClusterBehind = false;
     this.#leader = leader;
+    this.#hold.tell(this.members, this.#archivedIndex);
     await this.#read();
   }
 

@@ -1,4 +1,4 @@
-/** Segments that wait for their upload. The members only keep their log for a moment, so during an outage of the storage, it piles up here. */
+/** Segments that wait for their upload. During an outage of the storage, the log piles up here, and then on the members' disks. */
 import { tmpdir } from 'node:os';
 import { DiskError } from '../../disk/disk.ts';
 import { ScratchFile } from '../../disk/scratch-pages.ts';

@@ -6,7 +6,7 @@ import type { Dependencies, ShardEvent } from '../../api/site-calls.ts';
 import { countSlots, SlotMap, slotsWithout } from '../../base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
 import type { WatchedRow } from '../../base/space.ts';
-import type { EntryEffects } from '../../member/snapshots/log-tail.ts';
+import type { EntryEffects } from '../../member/snapshots/entry-notes.ts';
 import { shardKey } from '../../s3/objects/records.ts';
 import type { Blob, Rows } from '../../s3/objects/records.ts';
 import type { Outgoing, ShardState } from '../../store/shard/shard-state.ts';

@@ -47,6 +47,10 @@ export interface BufferEnd {
 
 export class LogBuffer {
   bytesMax: number;
+  /** The limit instead, while the standby needs the oldest entry. */
+  neededBytesMax = 0;
+  /** The standby has the entries up to this index. Until it has called, it may need all. */
+  neededAfter: number;
   /** The first one is the base: only its hash and time count. */
   readonly #entries: SpilledEntries<KeptEntry>;
   /** By name, oldest first. */
@@ -61,7 +65,7 @@ export class LogBuffer {
     file: OpenPageFile = new ScratchFile(tmpdir()),
   ) {
     this.bytesMax = bytesMax;
-    this.#baseIndex = base.index;
+    this.#baseIndex = this.neededAfter = base.index;
     this.#last = { timeMs: 0, stateHash: base.stateHash, payload: Buffer.alloc(0), endBytes: 0 };
     this.#entries = new SpilledEntries(base.index, file);
     this.#entries.push(this.#last);
@@ -80,8 +84,7 @@ export class LogBuffer {
       for (const event of entry.dependencies?.events ?? [])
         this.#events.set(event.name, [...(this.#events.get(event.name) ?? []), { index, event }]);
     }
-    const bytesMax = Math.min(this.bytesMax, this.#entries.isUnwritable ? UNWRITABLE_BYTES_MAX : Infinity);
-    while (this.#bytes > bytesMax || this.#entries.lastIndex - this.#baseIndex > ENTRIES_MAX) {
+    while (this.#bytes > this.#limitBytes || this.#entries.lastIndex - this.#baseIndex > ENTRIES_MAX) {
       this.#entries.dropBefore((this.#baseIndex += 1));
       const base = this.#entries.get(this.#baseIndex) ?? this.#last;
       this.#bytes -= sizeOf(base);
@@ -91,6 +94,11 @@ export class LogBuffer {
         else this.#events.delete(name);
       }
     }
+  }
+
+  get #limitBytes(): number {
+    const bytes = Math.max(this.bytesMax, this.#baseIndex === this.neededAfter ? this.neededBytesMax : 0);
+    return Math.min(bytes, this.#entries.isUnwritable ? UNWRITABLE_BYTES_MAX : Infinity);
   }
 
   /** Whether an entry after this index has the event. */

@@ -4,6 +4,7 @@ import type { Completeness, FollowRequest, Page, Position, ShardEvent, SiteAnswe
 import { ADMIN_PATHS } from '../../api/admin-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
+import { LogHold } from '../archive/log-hold.ts';
 import type { MemberClient } from '../archive/member-client.ts';
 import { encodeFollow } from './follow-body.ts';
 import { LogBuffer } from './log-buffer.ts';
@@ -18,6 +19,8 @@ const BUSY_RETRY = { pauseMs: 20, countMax: 500 } as const;
 export const BUFFER_PER_DATA_BYTE = 0.5;
 /** Of a large limit, only this much counts, or twice the data. The entries must outlast a copy, whose time depends on the data. */
 const COUNTED_BYTES_MIN = 2 ** 30;
+/** The same for entries that the standby still lacks. They may be all that the members have kept while this link was away. */
+const COUNTED_NEEDED_BYTES_MIN = 16 * 2 ** 30;
 
 export type SiteMember = Pick<MemberClient, 'post' | 'snapshot' | 'chunk'> & Partial<Pick<MemberClient, 'follow'>>;
 
@@ -33,10 +36,12 @@ export class OwnShard {
   #latest: { readonly answer: SiteAnswer; readonly atMs: number } | null = null;
   /** The buffer has all entries that were committed before this time of our monotonic clock. */
   #completeAtMs = -Infinity;
+  readonly #hold: LogHold;
 
   constructor(members: readonly SiteMember[], clock: Clock) {
     this.members = members;
     this.#clock = clock;
+    this.#hold = new LogHold('link', clock);
   }
 
   /** What the other site is told. Null until a leader has answered. */
@@ -103,7 +108,10 @@ export class OwnShard {
       const atMs = this.#clock.monotonicMs();
       const answer = await this.read(after);
       const isSource = keepsEntries && (isPrimary(answer.state) || isHandedOver(answer.state));
-      if (!isSource) this.#buffer = null;
+      if (!isSource) {
+        this.#buffer = null;
+        this.#hold.tell(this.members, null);
+      }
       if (isSource && after !== null && !answer.log) throw new Error('the leader has sent no entries');
       this.#latest = { answer, atMs };
       if (isSource && !this.#keep(answer, shards)) continue;
@@ -120,8 +128,17 @@ export class OwnShard {
     const nowMs = confirmed.timeMs + this.#clock.monotonicMs() - this.#latest.atMs;
     const end = { index, throughMs: index >= confirmed.index ? confirmed.timeMs : null, nowMs };
     const page = this.#buffer.pageAfter(position, end, limits);
+    if (page) this.#noteStandby(this.#buffer, position);
     if (!page && index < log.lastIndex) throw new Error('its link is still reading the newest entries');
     return page;
+  }
+
+  /** The buffer ends with this process, so the members keep what the standby lacks. That includes all parts of a long entry. */
+  #noteStandby(buffer: LogBuffer, { stateHash }: Position): void {
+    const after = this.#hold.isDue ? buffer.find({ stateHash }) : null;
+    if (after === null) return;
+    buffer.neededAfter = after;
+    this.#hold.tell(this.members, after);
   }
 
   /** Null if the position isn't in the buffer. */
@@ -140,8 +157,9 @@ export class OwnShard {
     const { index, stateHash } = this.#buffer?.end ?? {};
     if (!this.#buffer || log.after !== index || log.stateHash !== stateHash)
       this.#buffer = new LogBuffer({ index: log.after, stateHash: log.stateHash }, 0);
-    this.#buffer.bytesMax =
-      (BUFFER_PER_DATA_BYTE * Math.min(dataBytesMax, Math.max(COUNTED_BYTES_MIN, 2 * state.dataBytes))) / shards;
+    const limitOf = (countedBytesMin: number): number =>
+      (BUFFER_PER_DATA_BYTE * Math.min(dataBytesMax, Math.max(countedBytesMin, 2 * state.dataBytes))) / shards;
+    [this.#buffer.bytesMax, this.#buffer.neededBytesMax] = [limitOf(COUNTED_BYTES_MIN), limitOf(COUNTED_NEEDED_BYTES_MIN)];
     const knownAtMs = this.#clock.monotonicMs();
     this.#buffer.add(
       log.entries.map(({ payload, dependencies, ...entry }) => ({

@@ -1,4 +1,4 @@
-/** Decides how much of the log stays on disk for other members (rule S17), and reads it for the core. */
+/** Decides how much of the log stays on disk for other members, the archiver and the link (rule S17), and reads it for the core. */
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { EntriesToRead } from '../../consensus/core.ts';
@@ -42,9 +42,13 @@ export class LogKeeper {
 
   /** What it would keep if the volume had enough free space. */
   get wantedBytesMax(): number {
-    const { limits, replica, volume } = this.#parts;
-    const worthwhileBytes = Math.max(WORTHWHILE_SEGMENTS * limits.segmentBytes, 2 * replica.state.dataBytes);
-    return Math.min(limits.keptLogBytesMax, worthwhileBytes, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity));
+    const { limits, replica } = this.#parts;
+    return Math.min(this.#allowedBytes, Math.max(WORTHWHILE_SEGMENTS * limits.segmentBytes, 2 * replica.state.dataBytes));
+  }
+
+  get #allowedBytes(): number {
+    const { limits, volume } = this.#parts;
+    return Math.min(limits.keptLogBytesMax, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity));
   }
 
   /** The entries after this index are in memory or on disk. */
@@ -61,8 +65,7 @@ export class LogKeeper {
 
   onTick(nowMs: number): void {
     const { replica, kept, limits, sender } = this.#parts;
-    if (limits.keptLogBytesMax === 0) return;
-    replica.enqueue({ type: 'log-kept', after: kept.floor });
+    if (limits.keptLogBytesMax > 0) replica.enqueue({ type: 'log-kept', after: kept.floor });
     this.#noteAbsences(nowMs);
     const { firstIndex, progress } = replica.status;
     const needs = [
@@ -72,8 +75,10 @@ export class LogKeeper {
     ];
     if (this.#isTrimming) return;
     this.#isTrimming = true;
+    const after = Math.min(firstIndex - 1, ...needs.filter((index) => index >= this.floor));
+    // No snapshot replaces the log in an archive, so a hold is worthwhile however small the data is.
     void kept
-      .keep(Math.min(firstIndex - 1, ...needs.filter((index) => index >= this.floor)), this.bytesMax)
+      .keep(after, this.bytesMax, Math.min(this.#allowedBytes, this.#roomBytes))
       .catch((error: unknown) => this.#report(error))
       .finally(() => (this.#isTrimming = false));
   }

@@ -1,142 +1,148 @@
 /**
- * The newest applied entries, for the archiver and the link of a site. Every member keeps them, so the archive has no gap after a failover.
- * Each comes with the state hash after it, which a restore must reproduce. A slow reader never holds up writes: it misses entries instead.
+ * Serves the applied entries to the archiver and the link of a site: the newest from memory, and older ones from disk (held-log.ts). Every
+ * member keeps them, so the archive has no gap after a failover. Each comes with the state hash after it, which a restore must reproduce.
+ * A slow reader never holds up writes: it misses entries instead.
  */
-import type { LogPage } from '../../api/admin-calls.ts';
+import type { LogPage, LogReader } from '../../api/admin-calls.ts';
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { Entry } from '../../consensus/core.ts';
-import { isPart } from '../../store/changes/entry.ts';
 import { asBuffer } from '../../base/bytes.ts';
-import type { Clock } from '../../base/clock.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
-import type { WatchedRow } from '../../base/space.ts';
 import type { ShardState } from '../../store/shard/shard-state.ts';
 import type { StateHash } from '../../store/state-hash.ts';
+import { HeldLog, NO_BYTES, PAGE_BYTES } from './held-log.ts';
+import type { AppliedEntry, AppliedPage, HeldLogParts } from './held-log.ts';
 
-/** A page ends with the entry that exceeds this size. */
-const PAGE_BYTES = 1024 * 1024;
-/** A reader that hasn't asked for this long is gone. */
-const READER_SILENCE_MS_MAX = 10_000;
 /** The memory of one row or claim in the effects of an entry. */
 const EFFECT_BYTES = 256;
-const NO_BYTES = new Uint8Array(0);
 
-type TailReader = 'archiver' | 'link';
-
-/** What an entry has changed that concerns other shards or files (rule S28). */
-export interface EntryEffects {
-  readonly rows: readonly WatchedRow[];
-  readonly shardBefore: ShardState | null;
-  readonly shard: ShardState | null;
+export interface LogTailParts extends HeldLogParts {
+  readonly replica: Replica;
+  /** Of the entries in memory. */
+  readonly bytesMax: number;
 }
 
-interface AppliedEntry {
-  readonly timeMs: number;
-  readonly hash: StateHash;
-  readonly payload: Uint8Array;
-  readonly isCopying: boolean | undefined;
-  readonly effects: EntryEffects | undefined;
+interface RecentEntry extends AppliedEntry {
+  isNoted: boolean;
+}
+
+export function loggedEntry({ timeMs, hash, payload, isCopying }: AppliedEntry): NonNullable<LogPage['entries']>[number] {
+  return { timeMs, stateHash: hash.toString(), payload: asBuffer(payload).toString('base64'), isCopying };
 }
 
 export class LogTail implements ReplicaComponent {
-  readonly #replica: Replica;
-  readonly #bytesMax: number;
-  readonly #entries = new Map<number, AppliedEntry>();
-  /** The entries follow this index. */
-  #baseIndex = 0;
-  #baseHash: StateHash | null = null;
+  readonly #parts: LogTailParts;
+  readonly #held: HeldLog;
+  readonly #entries = new Map<number, RecentEntry>();
+  /** The entries in memory follow this index. */
+  #baseIndex: number;
+  #baseHash: StateHash;
   #bytes = 0;
   /** After the last entry. */
-  #shard: ShardState | null = null;
-  readonly #clock: Clock;
-  /** The last request of each reader. */
-  readonly #asked = new Map<TailReader, { readonly after: number; readonly atMs: number }>();
-  /** The parts of a long entry arrive faster than any archiver reads, so one such entry gets extra room. */
-  #partsBytes = 0;
-  #extraBytes = 0;
+  #shard: ShardState | null;
 
-  constructor(replica: Replica, bytesMax: number, clock: Clock) {
-    this.#clock = clock;
-    this.#replica = replica;
-    this.#bytesMax = bytesMax;
-    this.installed();
+  constructor(parts: LogTailParts) {
+    this.#parts = parts;
+    this.#held = new HeldLog(parts);
+    [this.#baseIndex, this.#baseHash, this.#shard] = this.#start;
+  }
+
+  get #start(): readonly [number, StateHash, ShardState | null] {
+    const { appliedIndex, state } = this.#parts.replica;
+    return [appliedIndex, state.drafts.committed.hash.clone(), state.shard];
   }
 
   /** PrimaryReplica applies entries that a failover may still discard. They must not reach the archive. */
   get lastIndex(): number {
-    return Math.min(this.#replica.appliedIndex, this.#replica.status.commitIndex);
-  }
-
-  /** The oldest index after which all entries are here. */
-  get baseIndex(): number {
-    return this.#baseIndex;
+    const { appliedIndex, status } = this.#parts.replica;
+    return Math.min(appliedIndex, status.commitIndex);
   }
 
   installed(): void {
     this.#entries.clear();
-    this.#bytes = this.#partsBytes = this.#extraBytes = 0;
-    this.#shard = this.#replica.state.shard;
-    this.#baseIndex = this.#replica.appliedIndex;
-    this.#baseHash = this.#replica.state.drafts.committed.hash.clone();
+    this.#bytes = 0;
+    // The snapshot may have replaced entries that were applied, but not committed.
+    this.#held.notes.dropThrough(Number.POSITIVE_INFINITY);
+    [this.#baseIndex, this.#baseHash, this.#shard] = this.#start;
   }
 
-  applied(entry: Entry): void {
-    const { nowMs: timeMs, hash, primarySite, shard, watchedRows } = this.#replica.state.drafts.committed;
-    const payload = entry.kind === 'command' ? entry.payload : NO_BYTES;
+  applied({ index, term, kind, payload: logged }: Entry): void {
+    const { nowMs: timeMs, hash, primarySite, shard, watchedRows } = this.#parts.replica.state.drafts.committed;
+    const payload = kind === 'command' ? logged : NO_BYTES;
     const hasEffects = primarySite !== null && payload.length > 0 && (watchedRows.length > 0 || shard !== this.#shard);
     const effects = hasEffects ? { rows: watchedRows, shardBefore: this.#shard, shard } : undefined;
-    const applied = { timeMs, hash: hash.clone(), payload, isCopying: primarySite?.isCopying, effects };
+    const applied = { term, timeMs, hash: hash.clone(), payload, isCopying: primarySite?.isCopying, effects, isNoted: false };
     this.#shard = shard;
-    this.#entries.set(entry.index, applied);
+    this.#entries.set(index, applied);
     this.#bytes += memoryOf(applied);
-    if (isPart(payload)) {
-      this.#partsBytes += payload.length + ENTRY_MEMORY_BYTES;
-      this.#extraBytes = Math.max(this.#extraBytes, this.#partsBytes);
-    }
-    if (!this.#replica.state.hasParts) this.#partsBytes = 0;
-    this.#trim();
-  }
-
-  #trim(): void {
-    while (this.#bytes > this.#bytesMax) {
+    while (this.#bytes > this.#parts.bytesMax) {
       const oldest = this.#entries.get(this.#baseIndex + 1);
-      if (!oldest || (this.#bytes <= this.#bytesMax + this.#extraBytes && this.#isOldestAwaited)) return;
-      this.#baseIndex += 1;
+      if (!oldest) return;
+      this.#note((this.#baseIndex += 1), this.#baseHash, oldest);
       this.#baseHash = oldest.hash;
       this.#entries.delete(this.#baseIndex);
       this.#bytes -= memoryOf(oldest);
     }
-    this.#extraBytes = this.#partsBytes;
   }
 
-  get #isOldestAwaited(): boolean {
-    for (const { after, atMs } of this.#asked.values())
-      if (after === this.#baseIndex && this.#clock.monotonicMs() - atMs < READER_SILENCE_MS_MAX) return true;
-    return false;
+  #note(index: number, hashBefore: StateHash, entry: RecentEntry): void {
+    if (index <= this.#parts.kept.heldAfter || entry.isNoted) return;
+    entry.isNoted = true;
+    this.#held.notes.add(index, hashBefore, entry, entry.payload.length);
   }
 
+  /** Call this before a checkpoint or snapshot at this index becomes durable. A restart won't apply the entries up to there again. */
+  saveThrough(through: number): Promise<void> {
+    for (let index = Math.max(this.#baseIndex, this.#parts.kept.heldAfter) + 1; index <= through; index += 1) {
+      const [hashBefore, entry] = [this.#hashAt(index - 1), this.#entries.get(index)];
+      if (hashBefore && entry) this.#note(index, hashBefore, entry);
+    }
+    return this.#held.save(through);
+  }
+
+  /** The reader needs the entries after this index, also after a restart of either side. Null if it needs none any more. */
+  hold(reader: LogReader, after: number | null): void {
+    this.#held.hold(reader, after);
+  }
+
+  /** The oldest index after which this reader can get all entries. */
+  oldestFor(reader: LogReader): number {
+    return this.#held.oldestFor(reader, this.#baseIndex);
+  }
+
+  #hashAt(index: number): StateHash | undefined {
+    return index === this.#baseIndex ? this.#baseHash : this.#entries.get(index)?.hash;
+  }
+
+  /** Only for the entries in memory. */
   stateHashAt(index: number): string | null {
-    return (index === this.#baseIndex ? this.#baseHash : this.#entries.get(index)?.hash)?.toString() ?? null;
+    return this.#hashAt(index)?.toString() ?? null;
   }
 
-  effectsAt(index: number): EntryEffects | undefined {
-    return this.#entries.get(index)?.effects;
+  /** Null if the next entry is gone. A reader without a hold gets one here. */
+  async read(after: number, reader: LogReader): Promise<AppliedPage | null> {
+    const { kept, replica } = this.#parts;
+    const page = after < this.#baseIndex ? await this.#held.read(after, this.lastIndex, replica.status.durableIndex) : this.#pageAfter(after);
+    if (page && !kept.holds.has(reader)) this.hold(reader, after);
+    return page;
   }
 
-  entriesAfter(after: number, reader: TailReader = 'archiver'): LogPage['entries'] {
-    if (after < this.#baseIndex) return null;
-    this.#asked.set(reader, { after, atMs: this.#clock.monotonicMs() });
-    this.#trim();
-    const page = [];
+  /** The oldest entries in memory, for a reader that has to begin anew. */
+  readAnew(reader: LogReader): AppliedPage & { readonly after: number } {
+    this.hold(reader, this.#baseIndex);
+    return { ...this.#pageAfter(this.#baseIndex), after: this.#baseIndex };
+  }
+
+  #pageAfter(after: number): AppliedPage {
+    const entries: AppliedEntry[] = [];
     for (let index = after + 1, bytes = 0; index <= this.lastIndex && bytes < PAGE_BYTES; index += 1) {
       const entry = this.#entries.get(index);
       if (!entry) break;
-      const { timeMs, hash, payload, isCopying } = entry;
-      page.push({ timeMs, stateHash: hash.toString(), payload: asBuffer(payload).toString('base64'), isCopying });
+      entries.push(entry);
       bytes += entry.payload.length + ENTRY_MEMORY_BYTES;
     }
-    return page;
+    return { hashBefore: this.#hashAt(after) ?? this.#baseHash, entries };
   }
 }
 

@@ -52,6 +52,8 @@ export interface SnapshotTakerParts {
   readonly report: Log;
   /** Those of the snapshots that this member is sending, or has just sent. */
   readonly sentIndexes: () => readonly number[];
+  /** Called before the state after this committed entry is saved. It never fails. */
+  readonly beforeSave: (index: number) => Promise<void>;
 }
 
 export class SnapshotTaker implements ReplicaComponent {
@@ -277,6 +279,7 @@ export class SnapshotTaker implements ReplicaComponent {
       captured?.checkpoint.pin.release();
       return null;
     }
+    await this.#parts.beforeSave(base.index);
     const stored = await this.#parts.pages.save(captured.checkpoint, base);
     if (stored && replica.state === state) this.#lacksCheckpoint = false;
     return stored;
@@ -287,6 +290,7 @@ export class SnapshotTaker implements ReplicaComponent {
     const forked = await this.#fork();
     if (!forked) return null;
     const { fork, header, stateHash } = forked;
+    await this.#parts.beforeSave(header.base.index);
     const stored = await saved.snapshots.write(header, keyspaceChunks(fork, true)).finally(() => fork.end());
     this.#lastWritten = { index: header.base.index, stateHash };
     await saved.snapshots.retainNewest();
