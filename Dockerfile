@@ -10,7 +10,8 @@ RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY tsconfig.json LICENSE NOTICE ./
 COPY scripts scripts
 COPY src src
-COPY docs/guides/runbooks.md docs/guides/
+COPY docs docs
+COPY charts/quorate/README.md charts/quorate/
 # These come last, so that builds of another version reuse the layers above.
 ARG VERSION=
 ARG FEATURE_LEVEL=

@@ -4,6 +4,7 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { bundledPackages, noticesText, spdxDocument } from './bundled-packages.mjs';
 import { consoleFiles } from './console-files.mjs';
@@ -78,7 +79,7 @@ const options = {
   define: {
     __QUORATE_VERSION__: JSON.stringify(version),
     __QUORATE_CHART_SCRIPT__: JSON.stringify(outputFiles[0].text),
-    __QUORATE_CONSOLE_FILES__: JSON.stringify(JSON.stringify(await consoleFiles(root))),
+    __QUORATE_CONSOLE_FILES__: JSON.stringify(gzipSync(JSON.stringify(await consoleFiles(root))).toString('base64')),
     ...(featureLevel === '' ? {} : { __QUORATE_FEATURE_LEVEL__: featureLevel }),
     // CommonJS has no import.meta.url, which some packages use.
     'import.meta.url': '__importMetaUrl',

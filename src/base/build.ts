@@ -21,5 +21,5 @@ export const NEW_CLUSTER_FEATURE_LEVEL: number = Math.min(6, FEATURE_LEVEL_MAX);
 /** The script of the page that `kubectl quorate advise --chart` writes: src/inspect/view/chart-script.ts, for browsers. */
 export const CHART_SCRIPT: string = typeof __QUORATE_CHART_SCRIPT__ === 'string' ? __QUORATE_CHART_SCRIPT__ : '';
 
-/** The files of the web console as JSON, from scripts/console-files.mjs. */
-export const CONSOLE_FILES: string = typeof __QUORATE_CONSOLE_FILES__ === 'string' ? __QUORATE_CONSOLE_FILES__ : '{}';
+/** The files of the web console as JSON, compressed with gzip and in base64, from scripts/console-files.mjs. */
+export const CONSOLE_FILES: string | null = typeof __QUORATE_CONSOLE_FILES__ === 'string' ? __QUORATE_CONSOLE_FILES__ : null;

@@ -14,7 +14,8 @@ import type { Access } from '../inspect/access.ts';
 import { openMemberPort } from '../inspect/tunnel.ts';
 import { HttpError } from './http-error.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
-import { limitStream, permittedPassword, shownText } from './member-data.ts';
+import { limitStream, permittedPassword } from './member-data.ts';
+import { shownName } from './shown-text.ts';
 import type { ObjectRow, Views } from './views.ts';
 import { podFor } from '../inspect/connection-target.ts';
 
@@ -40,7 +41,7 @@ export async function listObjects(
     if (status === 200) return parseXml(body, root);
     throw new HttpError(status === 404 ? 404 : 502, parseXml(body, 'Error').textOf('Message') ?? `HTTP ${status}`);
   };
-  const row = (name = '', more: Partial<ObjectRow>): ObjectRow => ({ name: shownName(name), ...more });
+  const row = (name = '', more: Partial<ObjectRow>): ObjectRow => ({ name: shownName(Buffer.from(name)), ...more });
   if (bucket === undefined) {
     const page = await list('ListAllMyBucketsResult', { 'max-buckets': CONSOLE_LIMITS.keysPerPage });
     const rows = (page.all('Buckets')[0]?.all('Bucket') ?? []).map((each) => {
@@ -58,12 +59,6 @@ export async function listObjects(
       .map((each) => row(each.textOf('Key'), { bytes: Number(each.textOf('Size')), modifiedAt: each.textOf('LastModified') })),
   ];
   return { rows, cursor: page.textOf('NextContinuationToken') ?? null };
-}
-
-/** Single spaces are common in the names of objects, so they are not a reason to quote a name. */
-function shownName(name: string): string {
-  const words = name.split(' ');
-  return words.every((word) => shownText(Buffer.from(word)) === word) ? name : shownText(Buffer.from(name));
 }
 
 /** The gateway sends numbers as strings, and omits empty fields. */
@@ -102,7 +97,7 @@ export async function listEtcdKeys(
   const { kvs, more } = rangeResponse.parse(await post('kv/range', range, token === '' ? {} : { authorization: token }));
   return {
     rows: kvs.map((kv) => ({
-      name: shownText(Buffer.from(kv.key, 'base64')),
+      name: shownName(Buffer.from(kv.key, 'base64')),
       version: kv.version,
       revision: kv.mod_revision,
       // In hex, as in etcdctl.

@@ -1,5 +1,4 @@
 /** Keys and slow commands. They are data, so they need the permission to read the password of the cluster. */
-import { isUtf8 } from 'node:buffer';
 import type { Duplex } from 'node:stream';
 import * as z from 'zod';
 import { CONSOLE_CLIENT_NAME, MEMBERS_MAX } from '../api/storage-cluster.ts';
@@ -13,9 +12,9 @@ import { MissingPermissionError } from '../inspect/rights.ts';
 import { openMemberPort } from '../inspect/tunnel.ts';
 import { RespConnection } from '../redis/client/connection.ts';
 import { bytesText } from '../inspect/view/bytes.ts';
-import { quote } from '../inspect/view/reply-text.ts';
 import { HttpError, httpErrorOf } from './http-error.ts';
 import { CONSOLE_LIMITS } from './limits.ts';
+import { shownName, shownText } from './shown-text.ts';
 import type { KeyRow, SlowRow, Views } from './views.ts';
 import { passwordOf, podFor } from '../inspect/connection-target.ts';
 
@@ -56,7 +55,7 @@ async function describeKey(ask: Ask, name: Buffer): Promise<KeyRow | null> {
   const [type, ttlMs, bytes] = keyReplies.parse(
     await Promise.all([ask('TYPE', name), ask('PTTL', name), ask('MEMORY', 'USAGE', name)]),
   );
-  return bytes === null ? null : { name: shownText(name), type, ttlMs: ttlMs < 0 ? null : ttlMs, bytes };
+  return bytes === null ? null : { name: shownName(name), type, ttlMs: ttlMs < 0 ? null : ttlMs, bytes };
 }
 
 export async function slowCommands(access: Access, stored: StoredStorageCluster): Promise<Views['slow']> {
@@ -138,11 +137,4 @@ function valueOf(reply: ReceivedReply): unknown {
   if (reply.type === 'integer') return Number(reply.value);
   if (reply.type === 'bulk') return reply.bytes;
   return reply.type === 'simple' ? reply.text : null;
-}
-
-/** Plain words stay as they are. Anything with invisible characters is quoted as in `redis-cli`, so it can't pass for another. */
-export function shownText(bytes: Buffer): string {
-  const start = bytes.subarray(0, CONSOLE_LIMITS.shownBytesMax);
-  const text = isUtf8(start) && /^[^\p{C}\p{Z}"\\]+$/u.test(start.toString()) ? start.toString() : quote(start);
-  return start.length < bytes.length ? `${text}… (${bytes.length - start.length} more bytes)` : text;
 }

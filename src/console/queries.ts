@@ -4,11 +4,12 @@ import { backupSpecSchema, backupStatusSchema, scheduledBackupSpecSchema, schedu
 import { parseStatus } from '../api/storage-cluster.ts';
 import type { KubernetesObject, Resource, StoredStorageCluster } from '../kubernetes/api.ts';
 import { BACKUPS, SCHEDULED_BACKUPS } from '../kubernetes/resources.ts';
+import { DATABASES_MAX } from '../base/databases.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { Access } from '../inspect/access.ts';
 import { MissingPermissionError } from '../inspect/rights.ts';
-import { clusterView } from '../inspect/view/cluster-view.ts';
+import { currentViews } from '../inspect/current-view.ts';
 import { summary } from '../inspect/view/explain-text.ts';
 import { HttpError } from './http-error.ts';
 import { listEtcdKeys, listObjects } from './interface-data.ts';
@@ -16,6 +17,7 @@ import { CONSOLE_LIMITS } from './limits.ts';
 import { findKeys, slowCommands } from './member-data.ts';
 import type { Views } from './views.ts';
 import { explain } from '../inspect/explain.ts';
+import { shardOfMember } from '../operator/render/names.ts';
 import { membersOf } from '../inspect/look.ts';
 
 /** Names become parts of paths on the API server, so `..` must not pass. */
@@ -25,7 +27,12 @@ const parametersSchema = z.object({
   namespace: objectName.optional(),
   cluster: objectName.optional(),
   pattern: z.string().max(1024).default('*'),
-  database: z.coerce.number().int().min(0).max(15).default(0),
+  database: z.coerce
+    .number()
+    .int()
+    .min(0)
+    .max(DATABASES_MAX - 1)
+    .default(0),
   cursor: z
     .string()
     .regex(/^\d{1,20}$/)
@@ -41,7 +48,7 @@ const parametersSchema = z.object({
 type ClusterQuery = (access: Access, stored: StoredStorageCluster, parameters: z.output<typeof parametersSchema>) => unknown;
 
 const CLUSTER_QUERIES = new Map<string, ClusterQuery>([
-  ['cluster', (access, stored) => clusterView(stored, access.clock.wallMs())],
+  ['cluster', async (access, stored) => (await currentViews(access, [stored], access.clock.wallMs()))[0]],
   ['members', members],
   ['plan', plan],
   ['slow', slowCommands],
@@ -68,7 +75,7 @@ export async function answerQuery(user: Access, name: string, search: URLSearchP
 async function clusters(access: Access, namespace: string | null): Promise<Views['clusters']> {
   try {
     const found = await access.clusters(namespace);
-    return { namespace, clusters: found.map((stored) => clusterView(stored, access.clock.wallMs())) };
+    return { namespace, clusters: await currentViews(access, found, access.clock.wallMs()) };
   } catch (error) {
     if (namespace === null && error instanceof MissingPermissionError) return clusters(access, access.namespace);
     throw error;
@@ -79,6 +86,13 @@ async function members(access: Access, stored: StoredStorageCluster): Promise<Vi
   return (await membersOf(access, stored, access.clock.wallMs())).map(({ row, status }) => ({
     ...row,
     dataBytesMax: status?.dataBytesMax ?? null,
+    volume:
+      status?.diskTotalBytes && status.diskFreeBytes !== null
+        ? { usedBytes: status.diskTotalBytes - status.diskFreeBytes, bytes: status.diskTotalBytes }
+        : null,
+    objects: status?.objects,
+    etcd: status?.etcd,
+    shard: shardOfMember(row.cluster, row.name) ?? 0,
     memory: status?.memory ?? null,
     history: status?.writeGaps ? { sinceMs: Date.parse(status.startedAt), gaps: status.writeGaps } : null,
   }));

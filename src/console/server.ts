@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import { gunzipSync } from 'node:zlib';
 import { CONSOLE_FILES } from '../base/build.ts';
 import { createHttpServer, createHttpsServer } from '../system/http-server.ts';
 import { OpenConnections } from '../net/open-connections.ts';
@@ -19,7 +20,8 @@ export interface ConsoleServerOptions {
   readonly tls?: SecureContextOptions | undefined;
 }
 
-const FILES = JSON.parse(CONSOLE_FILES) as Readonly<Record<string, { readonly type: string; readonly text: string }>>;
+type Files = Readonly<Record<string, { readonly type: string; readonly text: string }>>;
+
 const LOOPBACK_HOSTS = ['127.0.0.1', 'localhost', '[::1]'];
 
 const HEADERS = {
@@ -36,6 +38,7 @@ const HEADERS = {
 export class ConsoleServer {
   readonly #options: ConsoleServerOptions;
   readonly #server;
+  readonly #files = (CONSOLE_FILES === null ? {} : JSON.parse(String(gunzipSync(Buffer.from(CONSOLE_FILES, 'base64'))))) as Files;
   /** The user of each running query. */
   readonly #running: string[] = [];
 
@@ -72,7 +75,7 @@ export class ConsoleServer {
       void response.writeHead(status, { ...HEADERS, 'content-type': `${type}; charset=utf-8` }).end(text);
     try {
       const url = this.#urlOf(request);
-      const file = FILES[url.pathname];
+      const file = this.#files[url.pathname];
       if (file) send(200, file.type, file.text.replace('{{mode}}', this.#options.signIn.mode));
       else send(200, 'application/json', JSON.stringify(await this.#query(request, url)));
     } catch (error) {

@@ -45,7 +45,9 @@ export interface SlowRow {
   readonly client: string;
 }
 
-export interface LiveMember extends MemberRow {
+export interface LiveMember extends MemberRow, Pick<NodeStatus, 'objects' | 'etcd'> {
+  readonly shard: number;
+  readonly volume: { readonly usedBytes: number; readonly bytes: number } | null;
   readonly dataBytesMax: number | null;
   /** What uses the memory besides the data. Null if the member did not report that. */
   readonly memory: NonNullable<NodeStatus['memory']> | null;

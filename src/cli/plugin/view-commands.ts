@@ -5,7 +5,7 @@ import { CommandError, EXIT_NOT_FOUND, UsageError } from '../../system/command.t
 import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import type { Access } from '../../inspect/access.ts';
-import { clusterView } from '../../inspect/view/cluster-view.ts';
+import { currentViews } from '../../inspect/current-view.ts';
 import { statusTrees } from '../../inspect/view/status-tree.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE, nowMsOf, OUTPUT, painterOf, show, WATCH } from './plugin-options.ts';
 import { explainText } from '../../inspect/view/explain-text.ts';
@@ -120,8 +120,8 @@ function addStatusCommand(program: CommandUnknownOpts, context: CommandContext):
     .addHelpText(
       'after',
       `
-It shows what the operator recorded in the status of the StorageCluster. A status older than
-10 minutes is shown as Unknown.
+It shows what the operator recorded in the status of the StorageCluster. A status is shown as
+Unknown if no operator is running, if the members contradict it, or if it is older than 10 minutes.
 
 Permissions: \`get\` on \`storageclusters.quorate.io\`, and \`list\` without a name.
 
@@ -135,7 +135,7 @@ Examples:
       if (name !== undefined && everywhere) throw new UsageError('--all-namespaces cannot be combined with a name');
       return withAccess(options, context, (access) =>
         show(options, context, async () => {
-          const views = (await clustersOf(access, name, everywhere)).map((stored) => clusterView(stored, nowMsOf(context)));
+          const views = await currentViews(access, await clustersOf(access, name, everywhere), nowMsOf(context));
           // Like `kubectl get -o json`: one object with a name, otherwise a list.
           return { value: name === undefined ? views : views[0], text: statusTrees(views, painterOf(context), nowMsOf(context)) };
         }),

@@ -51,7 +51,10 @@ export function Backups({ place, cluster }: { readonly place: Place; readonly cl
           <Card title="Backups" hint="A backup is completed once it has been restored and compared">
             {backups.ok ? (
               <Table rows={backups.value} columns={BACKUP_COLUMNS}>
-                <Empty title="No Backup resources" text="Create a `Backup` to take one now." />
+                <Empty
+                  title="No named backups"
+                  text="With `spec.backup`, the archiver takes backups by itself. Create a `Backup` for one with a name."
+                />
               </Table>
             ) : (
               <Failed status={403} message={backups.reason} />
@@ -79,6 +82,7 @@ function Archive({ archive, cluster }: Pick<Views['backups'], 'archive'> & { rea
     Archive: <Badge text={isStale ? 'Unknown' : archive.state} />,
     'Recoverable from': archive.earliestRecoverableTime,
     'Recoverable until': archive.latestRecoverableTime,
+    'Last backup': <Time at={archive.lastBackupTime} />,
     'Last verified': <Time at={archive.lastVerifiedTime} />,
     ...(restoreDrill && { 'Restore drill': drillText(restoreDrill) }),
     ...(restoreInPlace && { 'Restore in place': restoreInPlaceText(restoreInPlace) }),

@@ -9,10 +9,18 @@ import { REFRESH_MS, useQuery } from './use-query.ts';
 import type { Place } from './use-query.ts';
 import { WriteGaps } from './write-gaps.tsx';
 
+/** Without a confirmation, it is only known what the operator saw last. */
+function Phase({ phase, unconfirmed }: ClusterView) {
+  return <Badge text={unconfirmed ? `Was ${phase}` : phase} />;
+}
+
+const UNCONFIRMED =
+  'This is what the operator last recorded. To confirm it, you need `get` on its Lease, or `list` on `pods` and `get` on `pods/proxy`.';
+
 const COLUMNS: readonly Column<ClusterView>[] = [
   ['Name', ({ namespace, name }) => <a href={`#/clusters/${namespace}/${name}`}>{name}</a>],
   ['Namespace', ({ namespace }) => namespace],
-  ['Phase', ({ phase }) => <Badge text={phase} />],
+  ['Phase', Phase],
   ['Ready', ({ ready }) => ready],
   ['Leader', ({ leader, sharding }) => (sharding ? `${sharding.shards} shards` : leader)],
   ['Protocol', ({ protocol }) => protocol],
@@ -77,7 +85,7 @@ export function ClusterPage({ place, tab }: { readonly place: Place; readonly ta
     <>
       <h1>
         <a href={list}>{place.namespace} /</a> {place.cluster}
-        {query.last && <Badge text={query.isStale ? 'Stale' : query.last.value.phase} />}
+        {query.last && (query.isStale ? <Badge text="Stale" /> : <Phase {...query.last.value} />)}
       </h1>
       <nav class="tabs" aria-label="Cluster">
         {tabs.map(({ path, title }) => (
@@ -89,8 +97,10 @@ export function ClusterPage({ place, tab }: { readonly place: Place; readonly ta
       <Loaded query={query}>
         {(cluster) => (
           <>
-            <Notes notes={cluster.notes} />
-            <current.Content place={place} cluster={cluster} />
+            <Notes notes={cluster.unconfirmed ? [UNCONFIRMED, ...cluster.notes] : cluster.notes} />
+            <div class={cluster.unconfirmed ? 'unconfirmed' : ''}>
+              <current.Content place={place} cluster={cluster} />
+            </div>
           </>
         )}
       </Loaded>

@@ -1,12 +1,13 @@
-/** The pages of the S3 API and the etcd API. The numbers come from the status, and the lists from a member. */
-import { useState } from 'preact/hooks';
+/** The pages of the S3 API and the etcd API. The lists and their totals come from members, and the other numbers from the status. */
 import { bytesText } from '../../inspect/view/bytes.ts';
 import type { ClusterView } from '../../inspect/view/cluster-view.ts';
 import { countText } from '../../inspect/view/time.ts';
-import type { EtcdKeyRow, ObjectRow } from '../views.ts';
+import type { EtcdKeyRow, LiveMember, ObjectRow } from '../views.ts';
 import { Pages } from './pages.tsx';
 import { Badge, Card, Empty, Facts, Form, Notes, Table, Time } from './parts.tsx';
 import type { Column } from './parts.tsx';
+import { goTo, route } from './route.ts';
+import { REFRESH_MS, useQuery } from './use-query.ts';
 import type { Place } from './use-query.ts';
 
 interface Props {
@@ -16,19 +17,26 @@ interface Props {
 
 const UNOBSERVED = ['The operator has no current numbers for this API. The overview shows why.'];
 
+/** The leader of shard 0, as it reports itself. Null if the user may not ask it. */
+function useLeader(place: Place): { readonly leader: LiveMember; readonly atMs: number } | null {
+  const { last, isStale } = useQuery('members', place, REFRESH_MS.fast);
+  const leader = last?.value.find(({ role, shard }) => role === 'Leader' && shard === 0);
+  return last && leader && !isStale ? { leader, atMs: last.atMs } : null;
+}
+
 export function S3Api({ place, cluster }: Props) {
   const s3 = cluster.interfaces?.s3;
-  const [{ count, ...search }, setSearch] = useState<{ bucket?: string; prefix: string; count: number }>({
-    prefix: '',
-    count: 0,
-  });
-  const open = (next: { bucket?: string; prefix: string }): void => setSearch({ ...next, count: count + 1 });
+  const live = useLeader(place);
+  const [bucket, prefix] = [route().search.get('bucket'), route().search.get('prefix') ?? ''];
+  const search: { readonly bucket?: string; readonly prefix: string } = bucket === null ? { prefix } : { bucket, prefix };
+  const { buckets, objects, chunkBytes } = live?.leader.objects ?? {};
+  const counts = { buckets, objects, contentBytes: cluster.sharding ? undefined : chunkBytes };
   const columns: readonly Column<ObjectRow>[] = [
     [
       search.bucket === undefined ? 'Bucket' : 'Key',
       ({ name, opens }) =>
         opens ? (
-          <button class="link" onClick={() => open(opens)}>
+          <button class="link" onClick={() => goTo(opens)}>
             {name}
           </button>
         ) : (
@@ -41,17 +49,17 @@ export function S3Api({ place, cluster }: Props) {
   ];
   return (
     <>
-      {s3 ? <S3Facts s3={s3} observedAt={cluster.observedAt} /> : <Notes notes={UNOBSERVED} />}
+      {s3 ? <S3Facts s3={s3} counts={counts} observedAt={live?.atMs ?? cluster.observedAt} /> : <Notes notes={UNOBSERVED} />}
       <Card title={search.bucket === undefined ? 'Buckets' : `Objects in ${search.bucket}`} hint={cluster.endpoints?.s3 ?? ''}>
-        <Form key={count} onSubmit={(field) => open({ ...search, prefix: field('prefix') })}>
+        <Form key={JSON.stringify(search)} onSubmit={(field) => goTo({ ...search, prefix: field('prefix') })}>
           <Prefix value={search.prefix} />
           {search.bucket !== undefined && (
-            <button type="button" class="quiet" onClick={() => open({ prefix: '' })}>
+            <button type="button" class="quiet" onClick={() => goTo({})}>
               All buckets
             </button>
           )}
         </Form>
-        <Pages key={`page ${count}`} name="objects" cursorName="after" search={{ ...place, ...search }}>
+        <Pages name="objects" cursorName="after" search={{ ...place, ...search }}>
           {({ rows }) => (
             <Table rows={rows} columns={columns}>
               <Empty title={search.bucket === undefined ? 'No buckets found' : 'No objects found'} />
@@ -67,7 +75,14 @@ const SIZE_COLUMN: Column<ObjectRow> = ['Size', ({ bytes }) => (bytes === undefi
 
 type S3Status = NonNullable<NonNullable<ClusterView['interfaces']>['s3']>;
 
-function S3Facts({ s3, observedAt }: { readonly s3: S3Status; readonly observedAt: string | null }) {
+interface S3FactsProps {
+  readonly s3: S3Status;
+  readonly counts: Readonly<Record<'buckets' | 'objects' | 'contentBytes', number | undefined>>;
+  readonly observedAt: string | number | null;
+}
+
+function S3Facts({ s3, counts, observedAt }: S3FactsProps) {
+  const { buckets = s3.buckets, objects = s3.objects, contentBytes = s3.contentBytes } = counts;
   const { chunksLost, chunksLackingCopies, freeBytes } = s3;
   const copies = () => {
     if (chunksLost > 0) return <Badge text={`${countText(chunksLost)} lost`} tone="bad" />;
@@ -75,9 +90,9 @@ function S3Facts({ s3, observedAt }: { readonly s3: S3Status; readonly observedA
     return <Badge text="Healthy" tone="good" />;
   };
   const facts = {
-    Buckets: countText(s3.buckets),
-    Objects: countText(s3.objects),
-    'On disk': bytesText(s3.contentBytes),
+    Buckets: countText(buckets),
+    Objects: countText(objects),
+    'On disk': bytesText(contentBytes),
     'Room left': freeBytes === undefined ? null : bytesText(freeBytes),
     'In memory': bytesText(s3.memoryBytes),
     Chunks: copies(),
@@ -94,8 +109,9 @@ const ETCD_COLUMNS: readonly Column<EtcdKeyRow>[] = [
 ];
 
 export function EtcdApi({ place, cluster }: Props) {
-  const etcd = cluster.interfaces?.etcd;
-  const [{ count, prefix }, setSearch] = useState({ prefix: '', count: 0 });
+  const [recorded, live] = [cluster.interfaces?.etcd, useLeader(place)];
+  const etcd = recorded && { ...recorded, ...live?.leader.etcd, watches: recorded.watches };
+  const prefix = route().search.get('prefix') ?? '';
   const facts = etcd && {
     Keys: countText(etcd.keys),
     Revision: etcd.revision,
@@ -103,16 +119,16 @@ export function EtcdApi({ place, cluster }: Props) {
     Leases: countText(etcd.leases),
     Watches: countText(etcd.watches),
     'In memory': bytesText(etcd.memoryBytes),
-    Observed: <Time at={cluster.observedAt} />,
+    Observed: <Time at={live?.atMs ?? cluster.observedAt} />,
   };
   return (
     <>
       {facts ? <Facts facts={facts} /> : <Notes notes={UNOBSERVED} />}
       <Card title="Keys" hint={cluster.endpoints?.etcd ?? ''}>
-        <Form onSubmit={(field) => setSearch({ prefix: field('prefix'), count: count + 1 })}>
-          <Prefix value="" />
+        <Form key={prefix} onSubmit={(field) => goTo({ prefix: field('prefix') })}>
+          <Prefix value={prefix} />
         </Form>
-        <Pages key={count} name="etcd" cursorName="after" search={{ ...place, prefix }}>
+        <Pages name="etcd" cursorName="after" search={{ ...place, prefix }}>
           {({ rows }) => (
             <Table rows={rows} columns={ETCD_COLUMNS}>
               <Empty title="No keys found" />

@@ -5,14 +5,16 @@ import type { Views } from '../views.ts';
 import { Advisor } from './advisor.tsx';
 import { ClusterList, ClusterPage } from './clusters.tsx';
 import { Card, Empty, Form, Notes } from './parts.tsx';
+import { route } from './route.ts';
 import { bearer, isLocal, remember, signOut, takeKeyFromLink } from './session.ts';
 import { ask } from './use-query.ts';
 import type { Failure } from './use-query.ts';
 
 let session: Result<Views['session'], Failure> | null = null;
+let hasTried = false;
 
 function App() {
-  const [, page, namespace = '', cluster = '', tab = ''] = location.hash.split('/');
+  const [, page, namespace = '', cluster = '', tab = ''] = route().parts;
   const isAdvisor = page === 'advisor';
   document.title = `${isAdvisor ? 'Advisor' : cluster || 'Clusters'} · Quorate`;
   const content = () => {
@@ -55,7 +57,7 @@ function SignIn({ failure }: { readonly failure: Failure }) {
   return (
     <div class="narrow">
       <Card title="Sign in" hint="You see what your Kubernetes permissions allow.">
-        {(failure.status !== 401 || bearer() !== null) && <Notes notes={[failure.message]} />}
+        {(failure.status !== 401 || hasTried) && <Notes notes={[failure.message]} />}
         {isLocal ? (
           <Empty title="Open the link from your terminal" text="`kubectl quorate console` prints a link that signs you in." />
         ) : (
@@ -79,14 +81,20 @@ function SignIn({ failure }: { readonly failure: Failure }) {
   );
 }
 
-async function signIn(): Promise<void> {
+/** @param key from a link. It is kept only if it works, because the other tabs share what is kept. */
+async function signIn(key: string | null = null): Promise<void> {
   session = null;
+  hasTried = (key ?? bearer()) !== null;
   render(<App />, document.body);
-  session = await ask('session');
+  const first = await ask('session', '', key ?? bearer());
+  session = first.ok || key === null || bearer() === null ? first : await ask('session');
   if (session.ok && session.value.key !== undefined) remember(session.value.key);
   render(<App />, document.body);
 }
 
-addEventListener('hashchange', () => (takeKeyFromLink() ? void signIn() : render(<App />, document.body)));
-takeKeyFromLink();
-void signIn();
+addEventListener('hashchange', () => {
+  const key = takeKeyFromLink();
+  if (key === null) render(<App />, document.body);
+  else void signIn(key);
+});
+void signIn(takeKeyFromLink());

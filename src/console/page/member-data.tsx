@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { DATABASES_MAX } from '../../base/databases.ts';
 import { bytesText } from '../../inspect/view/bytes.ts';
 import { latencyText } from '../../inspect/view/charts.ts';
 import { duration } from '../../inspect/view/time.ts';
@@ -6,6 +6,7 @@ import type { KeyRow, SlowRow } from '../views.ts';
 import { Pages } from './pages.tsx';
 import { Badge, Card, Empty, Form, Loaded, Notes, Table, Time } from './parts.tsx';
 import type { Column } from './parts.tsx';
+import { goTo, route } from './route.ts';
 import { REFRESH_MS, useQuery } from './use-query.ts';
 import type { Place } from './use-query.ts';
 
@@ -46,31 +47,39 @@ export function SlowCommands({ place }: { readonly place: Place }) {
   );
 }
 
-const KEY_COLUMNS: readonly Column<KeyRow>[] = [
+const keyColumns = (readAtMs: number): readonly Column<KeyRow>[] => [
   ['Key', ({ name }) => name, 'wide data'],
   ['Type', ({ type }) => <Badge text={type} />],
   ['Size', ({ bytes }) => bytesText(bytes), 'number'],
-  ['Expires in', ({ ttlMs }) => (ttlMs === null ? 'never' : duration(ttlMs)), 'number'],
+  ['Expires in', ({ ttlMs }) => (ttlMs === null ? 'never' : <Left ms={readAtMs + ttlMs - Date.now()} />), 'number'],
 ];
 
+function Left({ ms }: { readonly ms: number }) {
+  return ms > 0 ? <>{duration(ms)}</> : <Badge text="Expired" />;
+}
+
 export function Keys({ place }: { readonly place: Place }) {
-  const [{ count, ...search }, setSearch] = useState({ pattern: '*', database: '0', count: 0 });
+  const given = route().search;
+  const search = { pattern: given.get('pattern') ?? '*', database: given.get('database') ?? '0' };
   return (
     <Card title="Keys" hint="Search with a pattern such as user:[0-9] or order:*">
-      <Form onSubmit={(field) => setSearch({ pattern: field('pattern') || '*', database: field('database'), count: count + 1 })}>
+      <Form
+        key={JSON.stringify(search)}
+        onSubmit={(field) => goTo({ pattern: field('pattern') || '*', database: field('database') })}
+      >
         <label class="grow">
           Pattern
-          <input name="pattern" defaultValue="*" maxLength={1024} spellcheck={false} />
+          <input name="pattern" defaultValue={search.pattern} maxLength={1024} spellcheck={false} />
         </label>
         <label>
           Database
-          <input name="database" type="number" defaultValue="0" min={0} max={15} required />
+          <input name="database" type="number" defaultValue={search.database} min={0} max={DATABASES_MAX - 1} required />
         </label>
         <button>Search</button>
       </Form>
-      <Pages key={count} name="keys" cursorName="cursor" search={{ ...place, ...search }}>
-        {({ keys, cursor }, isFirst) => (
-          <Table rows={keys} columns={KEY_COLUMNS}>
+      <Pages name="keys" cursorName="cursor" search={{ ...place, ...search }}>
+        {({ keys, cursor }, { isFirst, readAtMs }) => (
+          <Table rows={keys} columns={keyColumns(readAtMs)}>
             {cursor === null ? (
               <Empty title={isFirst ? 'No keys match' : 'No more keys match'} />
             ) : (

@@ -1,3 +1,4 @@
+import type { VNode } from 'preact';
 import { bytesText } from '../../inspect/view/bytes.ts';
 import type { ClusterView, ConditionView, MemberView } from '../../inspect/view/cluster-view.ts';
 import { countText } from '../../inspect/view/time.ts';
@@ -6,7 +7,7 @@ import { Badge, Card, Empty, Facts, Loaded, Message, Notes, Table, Time } from '
 import type { Column } from './parts.tsx';
 import { Sites } from './sites.tsx';
 import { REFRESH_MS, useQuery } from './use-query.ts';
-import type { Place } from './use-query.ts';
+import type { Place, Query } from './use-query.ts';
 import { MEMORY_PARTS } from '../../base/memory/budget.ts';
 
 interface Props {
@@ -16,6 +17,7 @@ interface Props {
 
 export function Overview({ place, cluster }: Props) {
   const plan = useQuery('plan', place, REFRESH_MS.slow);
+  const members = useQuery('members', place, REFRESH_MS.fast);
   const { ready, quorum, leader, term, protocol, observedAt, sharding, tls, storage } = cluster;
   return (
     <>
@@ -32,14 +34,14 @@ export function Overview({ place, cluster }: Props) {
       {storage && (
         <Facts
           facts={{
-            'Fullest volume': `${storage.volumeUsedPercent}%`,
+            'Fullest volume': fullestOf(members.last?.value ?? []) ?? `${storage.volumeUsedPercent}%`,
             'Data limit used': `${storage.dataUsedPercent}%`,
             'Cache hits': `${storage.cacheHitPercent}%`,
             'Waiting for pages': `${storage.pageWaitPercent}% of the time`,
           }}
         />
       )}
-      <Members place={place} cluster={cluster} />
+      <Members query={members} cluster={cluster} />
       {cluster.sites && <Sites sites={cluster.sites} />}
       <Card title="Plan" hint="What the operator will do next, and why">
         <Loaded query={plan}>
@@ -51,6 +53,19 @@ export function Overview({ place, cluster }: Props) {
       </Card>
     </>
   );
+}
+
+function fullestOf(members: readonly LiveMember[]): VNode | null {
+  const volumes = members.flatMap(({ name, volume }) =>
+    volume ? { name, ...volume, share: volume.usedBytes / volume.bytes } : [],
+  );
+  const [fullest] = volumes.toSorted((left, right) => right.share - left.share);
+  return fullest ? (
+    <>
+      {Math.round(100 * fullest.share)}% of {bytesText(fullest.bytes)}
+      <small>{fullest.name}</small>
+    </>
+  ) : null;
 }
 
 const count = (value: number | null): string | null => (value === null ? null : countText(value));
@@ -78,10 +93,16 @@ const LIVE_COLUMNS: readonly Column<LiveMember>[] = [
   ['Clients', ({ clients }) => count(clients), 'number'],
   [
     'Data',
-    ({ dataBytes: used, dataBytesMax: max }) =>
+    ({ dataBytes: used, dataBytesMax: max, volume }) =>
       used === null || max === null ? null : (
         <>
           {bytesText(used)} of {bytesText(max)} <progress aria-label="Data" value={used} max={max} />
+          {volume && (
+            <small class="line">
+              volume {bytesText(volume.usedBytes)} of {bytesText(volume.bytes)}{' '}
+              <progress aria-label="Volume" value={volume.usedBytes} max={volume.bytes} />
+            </small>
+          )}
         </>
       ),
     'number',
@@ -103,8 +124,7 @@ const LIVE_COLUMNS: readonly Column<LiveMember>[] = [
   ],
 ];
 
-function Members({ place, cluster }: Props) {
-  const query = useQuery('members', place, REFRESH_MS.fast);
+function Members({ query, cluster }: Pick<Props, 'cluster'> & { readonly query: Query<Views['members']> }) {
   const none = <Empty title="No members" text="The plan shows what the operator is waiting for." />;
   if (query.last === null && query.failure !== null) {
     return (

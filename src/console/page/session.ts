@@ -18,11 +18,10 @@ export function signOut(): void {
   location.reload();
 }
 
-/** Removes the key from the address bar, so that the address is safe to share. True if there was one. */
-export function takeKeyFromLink(): boolean {
+/** Removes the key from the address bar, so that the address is safe to share. */
+export function takeKeyFromLink(): string | null {
   const [, key, route = '/'] = /^#key=([\w-]+)(\/.*)?$/.exec(location.hash) ?? [];
-  if (key === undefined) return false;
-  if (isLocal) remember(key);
+  if (key === undefined) return null;
   history.replaceState(null, '', `#${route}`);
-  return true;
+  return isLocal ? key : null;
 }

@@ -26,8 +26,11 @@ export interface Query<Value> extends State<Value> {
   readonly isStale: boolean;
 }
 
-export async function ask<Name extends keyof Views>(name: Name, search = ''): Promise<Result<Views[Name], Failure>> {
-  const secret = bearer();
+export async function ask<Name extends keyof Views>(
+  name: Name,
+  search = '',
+  secret = bearer(),
+): Promise<Result<Views[Name], Failure>> {
   const headers = { 'x-quorate-console': '1', ...(secret === null ? {} : { authorization: `Bearer ${secret}` }) };
   try {
     const response = await fetch(`api/${name}?${search}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) });
@@ -67,7 +70,7 @@ export function useQuery<Name extends keyof Views>(
       setNowMs(Date.now());
       if (!document.hidden && Date.now() >= dueAtMs) void refresh();
     };
-    const timer = refreshMs === null ? undefined : setInterval(tick, 500);
+    const timer = setInterval(tick, 500);
     void refresh();
     return () => {
       isCurrent = false;

@@ -48,6 +48,8 @@ function knownSinceMs({ history }: LiveMember): number {
   return history.gaps.at(-WRITE_GAPS.keptMax)?.startedAtMs ?? history.sinceMs;
 }
 
+const LEGEND = { 'no gap': 'good', 'writes delayed': 'gap warning', 'writes failed': 'gap bad', unknown: 'plain' } as const;
+
 function Timeline({ members, nowMs }: Props) {
   const fromMs = Math.min(nowMs - 10_000, ...members.map(knownSinceMs));
   const percent = (ms: number): string => `${Math.min(100, (100 * ms) / (nowMs - fromMs))}%`;
@@ -70,11 +72,14 @@ function Timeline({ members, nowMs }: Props) {
       ))}
       <div class="axis">
         <Time at={fromMs} />
-        <span>
-          <i class="good" /> no gap <i class="gap warning" /> writes delayed <i class="gap bad" /> writes failed{' '}
-          <i class="plain" /> unknown
-        </span>
         <Time at={nowMs} />
+      </div>
+      <div class="legend">
+        {Object.entries(LEGEND).map(([text, kind]) => (
+          <span>
+            <i class={kind} /> {text}
+          </span>
+        ))}
       </div>
     </div>
   );

@@ -10,7 +10,7 @@ import { BUILD_VERSION } from '../../base/build.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { portNumber, wholeNumber } from '../../cli/option-values.ts';
-import { exampleOf } from './example.ts';
+import { exampleOf, IMAGE_REPOSITORY } from './example.ts';
 import type { DevSessionOptions } from './dev-session.ts';
 import { PROGRAM_FILES } from './programs.ts';
 
@@ -41,8 +41,6 @@ export function withClusterOptions(command: Command) {
     .optionsGroup('Options:');
 }
 
-/** The default image repository of the chart. */
-const IMAGE_REPOSITORY = 'quorate';
 const NODES_MIN = 3;
 const NODES_MAX = 20;
 export const WRITES_DEFAULT = 100;

@@ -19,6 +19,7 @@ import { openMemberPort } from '../../inspect/tunnel.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { userKubeConfig } from '../../inspect/user-config.ts';
 import type { Scene, Suggestion } from '../live-view/scene.ts';
+import { IMAGE_REPOSITORY } from './example.ts';
 import type { Example } from './example.ts';
 import { ClusterWatch, EMPTY_SNAPSHOT } from './cluster-watch.ts';
 import type { ClusterSnapshot } from './look.ts';
@@ -26,7 +27,8 @@ import { OPERATOR_NAME, OPERATOR_NAMESPACE, operatorManifests } from './manifest
 import { NodePower } from './faults.ts';
 import { homeFolder, removeRecord, runningDevcluster, writeRecord } from './record.ts';
 import { Steps } from './steps.ts';
-import { DEPLOYMENTS } from '../../kubernetes/resources.ts';
+import { stringAt } from '../../base/json.ts';
+import { DEPLOYMENTS, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
 import { readyPod } from '../../inspect/connection-target.ts';
 
 export interface DevSessionOptions {
@@ -102,6 +104,10 @@ export class DevSession {
 
   get passwordFile(): string {
     return join(this.#home, 'password');
+  }
+
+  get dataFolder(): string | null {
+    return this.#options.dataFolder;
   }
 
   get clientPort(): number {
@@ -264,8 +270,16 @@ export class DevSession {
     this.#steps.run(OPERATOR_STEP, `${manifests.length} objects created; waiting for the pod`, this.#nowMs);
     const known = await this.#typesWith(example);
     if (known === null) return;
-    for (const object of example.objects) await applied({ server, types: known, namespace }, object);
+    const objects = (await this.#keepsStoredCluster()) ? [] : example.objects;
+    for (const object of objects) await applied({ server, types: known, namespace }, object);
     this.#steps.run(example.name, `created; waiting for ${example.members} members`, this.#nowMs);
+  }
+
+  /** The built-in example must not undo the user's changes to a cluster in the data folder, unless that one can't run any more. */
+  async #keepsStoredCluster(): Promise<boolean> {
+    const { name, namespace, isDefault } = this.#options.example;
+    const stored = isDefault ? await this.access.api.find(STORAGE_CLUSTERS, { namespace, name }) : null;
+    return stored !== null && this.#options.image(`${IMAGE_REPOSITORY}:${stringAt(stored, 'spec', 'version') ?? ''}`) !== null;
   }
 
   /** Waits until the API server serves the kinds in the example. Returns null if the start was cancelled. */

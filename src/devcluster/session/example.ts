@@ -8,6 +8,9 @@ import { objectsIn, objectsOf } from '../kubectl/files.ts';
 import type { ReadObject } from '../kubectl/files.ts';
 import { numberAt, objectAt } from '../../base/json.ts';
 
+/** The default image repository of the chart. */
+export const IMAGE_REPOSITORY = 'quorate';
+
 export const EXAMPLE = {
   apiVersion: API_VERSION,
   kind: KIND,
@@ -26,6 +29,8 @@ export interface Example {
   readonly name: string;
   readonly namespace: string;
   readonly members: number;
+  /** No option has asked for it. */
+  readonly isDefault: boolean;
 }
 
 /** @param members the number of members; null to use the number in the file @throws UsageError, KubectlError */
@@ -42,6 +47,7 @@ export async function exampleOf(
   const { metadata } = first.object;
   return {
     objects,
+    isDefault: file === undefined && members === null,
     name: metadata.name,
     namespace: metadata.namespace ?? 'default',
     members: members ?? numberAt(first.object, 'spec', 'replicas') ?? REPLICAS_DEFAULT,

@@ -170,7 +170,9 @@ function printSummary(session: DevSession, mode: DisplayMode, { stdout }: Comman
       ...(writes.unknown === 0 ? [] : [`${countText(writes.unknown)} unanswered`]),
       `longest gap ${shortTime(writes.longestGapMs)}`,
     ];
-    stdout.write(`${facts.join(', ')}; stopped; all processes and files were removed\n`);
+    stdout.write(
+      `${facts.join(', ')}; stopped; ${session.dataFolder === null ? 'all processes and files were removed' : `the data stays in ${session.dataFolder}`}\n`,
+    );
   }
   return isLost ? 'lost' : 'well';
 }

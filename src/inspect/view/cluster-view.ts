@@ -69,8 +69,10 @@ export interface ClusterView {
   readonly featureLevel: number | null;
   readonly clusterId: string | null;
   readonly observedAt: string | null;
-  /** The operator has not refreshed the status for ten minutes, or never wrote one. */
+  /** The status is known to be outdated, or the operator never wrote one. */
   readonly stale: boolean;
+  /** Neither the operator nor a member could be asked whether the status still holds. */
+  readonly unconfirmed?: boolean;
   /** The operator has not processed the latest change of the spec yet. */
   readonly changePending: boolean;
   readonly notes: readonly string[];
@@ -79,12 +81,13 @@ export interface ClusterView {
   readonly blockedBy: readonly BlockView[];
 }
 
-export function clusterView(stored: StoredStorageCluster, nowMs: number): ClusterView {
+/** @param doubt why even a recent status is outdated */
+export function clusterView(stored: StoredStorageCluster, nowMs: number, doubt?: string): ClusterView {
   const parsed = parseStatus(stored.status);
   const status = parsed.ok ? parsed.value : {};
   const notes = parsed.ok ? [] : [`the status is invalid: ${parsed.reason}`];
   const observedMs = Date.parse(status.observedAt ?? '');
-  const isStale = Number.isNaN(observedMs) || nowMs - observedMs > STALE_AFTER_MS;
+  const isStale = doubt !== undefined || Number.isNaN(observedMs) || nowMs - observedMs > STALE_AFTER_MS;
   const { namespace = 'default', name, generation = 0 } = stored.metadata;
   const changePending = !isStale && (status.observedGeneration ?? 0) < generation;
   const known = {
@@ -114,7 +117,7 @@ export function clusterView(stored: StoredStorageCluster, nowMs: number): Cluste
     ...(isStale ? unknownParts(status, nowMs) : seenParts(status)),
     changePending,
     stale: isStale,
-    notes: [...notes, ...notesOn(status, isStale, changePending, stored, nowMs)],
+    notes: [...notes, ...notesOn(status, isStale, changePending, stored, nowMs, doubt)],
   };
 }
 
@@ -202,6 +205,7 @@ function notesOn(
   changePending: boolean,
   { metadata }: StoredStorageCluster,
   nowMs: number,
+  doubt: string | undefined,
 ): readonly string[] {
   const notes: string[] = [];
   if (metadata.deletionTimestamp !== undefined) notes.push('the cluster is being deleted');
@@ -212,7 +216,9 @@ function notesOn(
   else if (isStale) {
     const ago = since(status.observedAt, nowMs);
     notes.push(
-      `the operator has not updated the status for ${ago}, so the state is unknown; the cluster stays available without the operator`,
+      doubt === undefined
+        ? `the operator has not updated the status for ${ago}, so the state is unknown; the cluster stays available without the operator`
+        : `${doubt}, and the status is ${ago} old, so the state is unknown; \`kubectl quorate members\` asks the members`,
     );
   }
   if (changePending) notes.push('the operator has not processed the latest change of the spec yet');

@@ -200,12 +200,14 @@ test('after SIGKILL, no process survives, and the next start removes the remaini
 
 test('with --data, the next start resumes with the same members and data', async () => {
   const data = mkdtempSync(join(tmpdir(), 'quorate-dev-data-'));
-  const words = ['--data', data, '--port', '0', '-o', 'json', '--members', '1', '--no-writer'];
-  const begin = async (): Promise<{
+  const words = ['--data', data, '--port', '0', '-o', 'json', '--no-writer'];
+  const begin = async (
+    ...more: string[]
+  ): Promise<{
     readonly dev: Running;
     readonly cli: (...words: readonly string[]) => Promise<ProgramRun>;
   }> => {
-    const dev = start(words);
+    const dev = start([...words, ...more]);
     await eventually(
       'it is ready',
       () => {
@@ -224,13 +226,13 @@ test('with --data, the next start resumes with the same members and data', async
   };
   const identity = async (): Promise<readonly (string | undefined)[]> => {
     const { out } = await runDev('kubectl', 'get', 'stc', 'orders', '-o', 'json');
-    const { metadata, status } = JSON.parse(out) as StorageCluster & { readonly metadata: { readonly uid: string } };
-    return [metadata.uid, ...(status?.members ?? []).map(({ memberId }) => memberId)];
+    const { metadata, spec, status } = JSON.parse(out) as StorageCluster & { readonly metadata: { readonly uid: string } };
+    return [metadata.uid, ...(status?.members ?? []).map(({ memberId }) => memberId), String(spec.replicas)];
   };
   try {
-    const first = await begin();
+    const first = await begin('--members', '1');
     expect(await first.cli('SET', 'greeting', 'hello')).toEqual({ code: 0, out: 'OK\n', err: '' });
-    await eventually('its status names the member', async () => (await identity())[1] !== undefined, START_MS);
+    await eventually('its status names the member', async () => (await identity()).length === 3, START_MS);
     const before = await identity();
     first.dev.child.kill('SIGTERM');
     expect({ code: await first.dev.ended, errors: first.dev.errors() }).toEqual({ code: 0, errors: '' });

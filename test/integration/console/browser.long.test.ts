@@ -13,8 +13,17 @@ import { Redis } from 'ioredis';
 import { chromium } from 'playwright-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Identity } from '../../../src/devcluster/identity.ts';
+import { OPERATOR_NAME, OPERATOR_NAMESPACE } from '../../../src/devcluster/session/manifests.ts';
 import type { KubernetesObject, Resource } from '../../../src/kubernetes/api.ts';
-import { BACKUPS, CLAIMS, PODS, SCHEDULED_BACKUPS, SECRETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
+import {
+  BACKUPS,
+  CLAIMS,
+  DEPLOYMENTS,
+  PODS,
+  SCHEDULED_BACKUPS,
+  SECRETS,
+  STORAGE_CLUSTERS,
+} from '../../../src/kubernetes/resources.ts';
 import { present } from '../../../src/base/assert.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';
@@ -52,7 +61,7 @@ async function start(...words: string[]): Promise<{ child: ChildProcess; line: s
 
 async function open(link: string): Promise<void> {
   for (const context of browser.contexts()) await context.close();
-  page = await browser.newPage({ viewport: { width: 1080, height: 578 }, ignoreHTTPSErrors: true });
+  page = await (await browser.newContext({ viewport: { width: 1080, height: 578 }, ignoreHTTPSErrors: true })).newPage();
   page.setDefaultTimeout(120_000);
   page.on('pageerror', (error) => pageErrors.push(error.message));
   page.on('console', (message) => message.text().includes('Content Security Policy') && pageErrors.push(message.text()));
@@ -88,6 +97,11 @@ async function grant(name: string, group: string, resources: string[], resourceN
   });
 }
 
+function tokenOfAda(): string {
+  const identity = new Identity(join(dirname(world.devcluster.kubeconfigFile), 'keys'), Date.now());
+  return identity.tokenOf({ metadata: { namespace: 'shop' }, spec: { serviceAccountName: 'ada' } } as never);
+}
+
 beforeAll(async () => {
   world = await operatedDevcluster();
   cleanups.push(world.stop);
@@ -112,6 +126,12 @@ test('the plugin opens a browser with a link that works once, and leaves no key 
   await see('No clusters');
   expect(page.url()).not.toContain('key');
   await screenshot('empty');
+  const first = page;
+  await first.evaluate(`void window.open('${link}')`);
+  await eventually('a second tab has opened', () => first.context().pages().length === 2);
+  await see('No clusters', first.context().pages()[1]);
+  await first.reload();
+  await see('No clusters');
   await open(link);
   await see('no longer valid');
 });
@@ -139,6 +159,7 @@ test('a new cluster, its members and its plan appear without a reload', async ()
   await card('Members').getByText('1,200').nth(2).waitFor();
   await see('Leader', card('Members'));
   await see('Up to date', card('Plan'));
+  await see(/Fullest volume\d+% of [\d.]+[GT]iorders-shard-0-\d/);
   await screenshot('overview');
 });
 
@@ -157,6 +178,37 @@ test('the pages of a search contain every matching key once', async () => {
   }
   expect(names.sort()).toEqual((await redis.keys('order:*[0-3]')).sort());
   await screenshot('keys');
+});
+
+test('a reload and the back button return to the same search and page', async () => {
+  await search('order:1*');
+  await press('Next');
+  await see('Page 2,');
+  const names = () => page.locator('td.data').allTextContents();
+  const before = await names();
+  await page.reload();
+  await see('Page 2,');
+  expect([await page.getByLabel('Pattern').inputValue(), await names()]).toEqual(['order:1*', before]);
+  await page.getByLabel('Database').fill('3');
+  await press('Search');
+  await see('No keys match');
+  await page.goBack();
+  await see('Page 2,');
+  expect([await page.getByLabel('Database').inputValue(), await names()]).toEqual(['0', before]);
+});
+
+test('on a phone, names with spaces are readable, and their expiry counts down in view', async () => {
+  await page.setViewportSize({ width: 390, height: 700 });
+  await redis.set('東京 タワー', 'value', 'EX', 8);
+  await search('* *');
+  await see(/^東京 タワー$/);
+  await see('Expired');
+  for (const shown of [page.getByText('Expired'), page.locator('.tabs a').last()]) {
+    const box = await shown.boundingBox();
+    expect(box!.x + box!.width).toBeLessThanOrEqual(390);
+  }
+  await screenshot('phone');
+  await page.setViewportSize({ width: 1080, height: 578 });
 });
 
 test('markup in keys and slow commands is shown as text, and passwords are not shown', async () => {
@@ -201,6 +253,7 @@ test('the backups and schedules of this cluster are listed, and no others', asyn
   await follow('Backups');
   await see(/before-upgrade.*Completed.*1,20\d/, card('Backups'));
   await see(/Recoverable until\d{4}-/);
+  await see(/Last backup\d.* ago/);
   await see('0 3 * * *', card('Schedules'));
   expect(await page.content()).not.toContain('of-another');
   await screenshot('backups');
@@ -228,8 +281,6 @@ test('a cluster with the S3 API and the etcd API has pages that list its objects
   await Promise.all(photos.map((name) => s3.ask(`PUT /photos/${encodeURIComponent(name)}`, 'x')));
   const nodes = photos.map((_, number) => `/nodes/${100 + number}`);
   await Promise.all([...nodes, '/nodes0', MARKUP].map((key) => etcd.put(key, 'secret value')));
-  // Any change of the status refreshes its numbers.
-  await world.api.mergePatch(STORAGE_CLUSTERS, files, { spec: { paused: true } });
   const listed = async (): Promise<string[]> => {
     await see('Page 1,');
     const names = await page.locator('td.data').allTextContents();
@@ -240,12 +291,14 @@ test('a cluster with the S3 API and the etcd API has pages that list its objects
   };
 
   await follow('S3 API');
-  await see('Objects102');
+  await page.getByText('Objects102').waitFor({ timeout: 20_000 });
   await press('photos');
   await see('293Ki', card('Objects in photos'));
   expect(await listed()).toEqual(['2026 + ä/', '<b>&.txt']);
   await screenshot('s3');
   await press('2026');
+  await see('100.jpg');
+  await page.reload();
   await see('100.jpg');
   expect(await listed()).toEqual(photos);
 
@@ -279,6 +332,19 @@ test('the runbook link of every alert resolves, without signing in', async () =>
     expect(await page.locator('h2:target').count()).toBe(1);
   }
   await screenshot('runbooks');
+});
+
+test('the runbooks fit on a phone, and their links lead to the manual', async () => {
+  await page.setViewportSize({ width: 390, height: 700 });
+  const links = new Set(await page.evaluate<string[]>('[...document.querySelectorAll("main a")].map(({ href }) => href)'));
+  expect(await page.locator('main').textContent()).not.toMatch(/\(docs\/\S+\.md/);
+  const own = [...links].filter((link) => link.startsWith(new URL(plugin.line).origin));
+  expect(own.length).toBeGreaterThan(20);
+  for (const link of [page.url(), ...own]) {
+    await page.goto(link);
+    const found = await page.locator(link.includes('#') ? ':target' : 'h1').count();
+    expect([link, found, await page.evaluate('document.documentElement.scrollWidth')]).toEqual([link, 1, 390]);
+  }
 });
 
 test('the plan shows what the removal of a shard will delete', async () => {
@@ -317,8 +383,7 @@ test("the shared console shows what the user's roles allow, although it runs as 
   writeTlsFiles(folder, newTlsFiles({}, ['first']));
   sharedPort = (JSON.parse((await start('console-server', '--port', '0', '--tls-folder', folder)).line) as { port: number }).port;
   writeTlsFiles(folder, newTlsFiles({}, ['second']));
-  const identity = new Identity(join(dirname(world.devcluster.kubeconfigFile), 'keys'), Date.now());
-  const token = identity.tokenOf({ metadata: { namespace: 'shop' }, spec: { serviceAccountName: 'ada' } } as never);
+  const token = tokenOfAda();
   const statusOf = async (query: string, cluster = 'orders', namespace = 'shop'): Promise<number> => {
     const options = { headers: { authorization: `Bearer ${token}`, 'x-quorate-console': '1' }, params: { namespace, cluster } };
     return (await page.request.get(`https://localhost:${sharedPort}/api/${query}`, options)).status();
@@ -337,6 +402,7 @@ test("the shared console shows what the user's roles allow, although it runs as 
 
   await grant('clusters', 'quorate.io', ['storageclusters']);
   await see('No live numbers', card('Members'));
+  await see(/Was \w+/, page.locator('h1'));
   await see('orders-shard-0-0', card('Members'));
   expect(await statusOf('clusters', 'orders', 'default')).toBe(403);
   await follow('Backups');
@@ -362,6 +428,42 @@ test("the shared console shows what the user's roles allow, although it runs as 
   await press('Sign out');
   await see('Kubernetes token');
   expect(await page.evaluate('sessionStorage.length')).toBe(0);
+});
+
+test('the shared console asks for a new token once the API server rejects the old one', async () => {
+  await page.getByLabel('Kubernetes token').fill(tokenOfAda());
+  await press('Sign in');
+  await see('system:serviceaccount:shop:ada');
+  await page.evaluate(`sessionStorage.setItem('quorate-console', 'expired')`);
+  await see('Your session has ended');
+  await press('Sign in again');
+  await see('Kubernetes token');
+});
+
+test('without an operator, a cluster that has lost its quorum is not shown as ready', async () => {
+  await world.api.mergePatch(STORAGE_CLUSTERS, ORDERS, { spec: { paused: false, replicas: 3 } });
+  await open(`https://localhost:${sharedPort}/#/clusters/shop/orders`);
+  await page.getByLabel('Kubernetes token').fill(tokenOfAda());
+  await press('Sign in');
+  await see(/^Ready$/, page.locator('h1'));
+  const operator = { namespace: OPERATOR_NAMESPACE, name: OPERATOR_NAME };
+  await world.api.mergePatch(DEPLOYMENTS, operator, { spec: { replicas: 0 } });
+  await eventually('the operator has stopped', () => !world.devcluster.processes().some(({ pod }) => pod.includes('quorate-')));
+  const lost = world.devcluster.processes().filter(({ pod }) => /orders-shard-0-[12]$/.test(pod));
+  for (const { pid } of lost) process.kill(pid, 'SIGSTOP');
+  try {
+    // This user may not read the Lease of the operator.
+    await see('Unknown', page.locator('h1'));
+    await open((await start('console', '--port', '0', '--no-open')).line);
+    await see(/ordersshopUnknown/);
+    await follow('orders');
+    await see('no operator is running, and the status is');
+    expect(await card('Conditions').locator('.good').count()).toBe(0);
+    await follow('Backups');
+    await see('ArchiveUnknown');
+  } finally {
+    for (const { pid } of lost) process.kill(pid, 'SIGCONT');
+  }
 });
 
 test('the shared console loads a renewed certificate', async () => {

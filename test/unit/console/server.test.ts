@@ -8,7 +8,8 @@ import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { afterAll, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { CONSOLE_LIMITS } from '../../../src/console/limits.ts';
-import { shownText, withinLimits } from '../../../src/console/member-data.ts';
+import { withinLimits } from '../../../src/console/member-data.ts';
+import { shownName, shownText } from '../../../src/console/shown-text.ts';
 import { ConsoleServer } from '../../../src/console/server.ts';
 import { TokenSignIn } from '../../../src/console/sign-in.ts';
 import { KubeConfig } from '../../../src/kubernetes/kube-config.ts';
@@ -72,7 +73,7 @@ test.each([
   expect([(await get('/api/clusters', headers, method)).status, tokens]).toEqual([status, []]);
 });
 
-test.each(['namespace=..&cluster=a', 'namespace=a&cluster=a/b', 'namespace=a', 'namespace=a&cluster=a&database=16'])(
+test.each(['namespace=..&cluster=a', 'namespace=a&cluster=a/b', 'namespace=a', 'namespace=a&cluster=a&database=254'])(
   'the parameters %s are rejected',
   async (search) => {
     expect((await get(`/api/keys?${search}`)).status).toBe(400);
@@ -118,6 +119,17 @@ test('names that are binary, invisible or long are shown unambiguously', () => {
     `${'k'.repeat(256)}… (44 more bytes)`,
     '"\\xff"',
   ]);
+});
+
+test.each([
+  ['café crème', 'café crème', '"café crème"'],
+  ['東京 タワー', '東京 タワー', '"東京 タワー"'],
+  ['é  é ', '"é  é "', '"é  é "'],
+  ['é\n"', '"é\\n\\""', '"é\\n\\""'],
+  ['\uFEFFé', '"\\xef\\xbb\\xbfé"', '"\\xef\\xbb\\xbfé"'],
+  ['東'.repeat(100), `${'東'.repeat(85)}… (45 more bytes)`, `${'東'.repeat(85)}… (45 more bytes)`],
+])('the letters of %j stay readable', (text, name, word) => {
+  expect([shownName(Buffer.from(text)), shownText(Buffer.from(text))]).toEqual([name, word]);
 });
 
 test('S19: with TLS, a client that pipelines requests is disconnected after the first', async () => {
