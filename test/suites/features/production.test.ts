@@ -1,16 +1,12 @@
-/** examples/production.yaml under load: mistakes, little room and a drain. Each worker is a zone, and a second cluster is the bucket. */
-import { readFileSync } from 'node:fs';
+/** examples/production.yaml under load: mistakes, little room and a drain. */
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
-import { loadAll } from 'js-yaml';
-import { conditionOf, LABELS, PORTS } from '../../../src/api/storage-cluster.ts';
+import { conditionOf, LABELS } from '../../../src/api/storage-cluster.ts';
 import { present } from '../../../src/base/assert.ts';
-import { objectAt, withFieldAt } from '../../../src/base/json.ts';
 import type { Pod } from '../../../src/kubernetes/objects.ts';
-import { passwordHash } from '../../../src/users/users-file.ts';
-import { apply, createNamespace, installOperator, KIND, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
+import { apply, KIND, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../../scenarios/load.ts';
-import { S3_KEYS, S3Client } from '../../support/s3-client.ts';
 import { VERSION } from '../../support/versions.ts';
+import { clearSite, prepareSite, SMALL, WORKERS } from './production-site.ts';
 
 const CHANGE_MS = 900_000;
 jest.setTimeout(2 * CHANGE_MS);
@@ -18,9 +14,6 @@ jest.setTimeout(2 * CHANGE_MS);
 const NAMESPACE = 'e2e-production';
 const OTHERS = 'e2e-production-others';
 const CLASS = 'e2e-production';
-const ZONE = 'topology.kubernetes.io/zone';
-const WORKERS = '--selector=!node-role.kubernetes.io/control-plane';
-const SMALL = { cpu: '50m', memory: '256Mi' };
 
 const orders = new TestCluster(NAMESPACE, 'orders');
 const bucket = new TestCluster(OTHERS, 'bucket');
@@ -61,44 +54,12 @@ async function expectMovedTo(className: string): Promise<void> {
   expect(new Set(await Promise.all([0, 1, 2].map(nodeOf))).size).toBe(3);
 }
 
-/** Returns its credentials. */
-async function createBucket(): Promise<object> {
-  await kubectl('create', 'namespace', OTHERS);
-  const spec = { resources: { requests: SMALL } };
-  await bucket.create({ version: VERSION, interfaces: { s3: { enabled: true } }, podTemplate: { spec } });
-  await bucket.ready(3);
-  const keys = { ...S3_KEYS, secretAccessKey: passwordHash(await bucket.password()) };
-  const [address] = await bucket.exposePort('outside', { [LABELS.cluster]: bucket.name }, { name: 's3', port: PORTS.s3 });
-  const { host, port } = present(address, 'a node has an address');
-  await waitFor(
-    'the bucket',
-    async () => (await new S3Client({ s3Port: port }, keys, host).ask('PUT /backups')).status === 200 || null,
-  );
-  return { AWS_ACCESS_KEY_ID: keys.accessKeyId, AWS_SECRET_ACCESS_KEY: keys.secretAccessKey };
-}
-
 beforeAll(async () => {
-  await kubectl('delete', 'namespace', NAMESPACE, OTHERS, '--ignore-not-found', '--wait=true');
-  await installOperator();
-  await createNamespace(NAMESPACE);
-  for (const node of (await kubectl('get', 'nodes', WORKERS, '--output=jsonpath={.items[*].metadata.name}')).split(' '))
-    await kubectl('label', 'node', node, '--overwrite', `${ZONE}=${node}`);
+  const spec = await prepareSite(orders, bucket);
   nodeCores = Number(await kubectl('get', 'nodes', WORKERS, '--output=jsonpath={.items[0].status.capacity.cpu}'));
   const local = { provisioner: KIND.provisioner, volumeBindingMode: 'WaitForFirstConsumer' };
   await apply({ apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name: CLASS }, ...local });
-  const secrets = { 's3-credentials': await createBucket(), 'archive-key': { key: 'a key that has at least 32 characters' } };
-  for (const [name, stringData] of Object.entries(secrets))
-    await apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: NAMESPACE }, stringData });
-  const [example, schedule] = loadAll(readFileSync('examples/production.yaml', 'utf8'));
-  const forKind = {
-    'podTemplate.spec.resources.requests': SMALL,
-    'backup.storage.s3.endpoint': `http://bucket.${OTHERS}.svc:${PORTS.s3}`,
-    update: { canary: { deadlineSeconds: 60 } },
-  };
-  await orders.create(
-    Object.entries(forKind).reduce((spec, [path, value]) => withFieldAt(spec, path.split('.'), value), objectAt(example, 'spec')),
-  );
-  await apply(withFieldAt(objectAt(schedule), ['metadata', 'namespace'], NAMESPACE));
+  await orders.create(spec);
   await orders.ready(3, VERSION, CHANGE_MS);
   loaded = await LoadedCluster.connect(orders, 200);
 });
@@ -108,9 +69,8 @@ afterEach(async () => {
 });
 
 afterAll(async () => {
-  await kubectl('delete', 'namespace', NAMESPACE, OTHERS, '--ignore-not-found', '--wait=false');
+  await clearSite(orders, bucket);
   await kubectl('delete', 'storageclass', CLASS, '--ignore-not-found');
-  await kubectl('label', 'nodes', WORKERS, `${ZONE}-`);
 });
 
 test('a new class with a mistyped sidecar takes one pod, keeps the zones, and restarts no archiver', async () => {
