@@ -168,8 +168,16 @@ export const recoverRequest = z.object({
 });
 export type RecoverRequest = DeepReadonly<z.output<typeof recoverRequest>>;
 
+const logReader = z.enum(['archiver', 'link']);
+export type LogReader = z.output<typeof logReader>;
+const logIndex = z.int().min(0).nullable();
+
 /** Sent to any member: returns the committed entries after this index; with null, none. */
-export const logRequest = z.object({ after: z.int().min(0).nullable() });
+export const logRequest = z.object({
+  after: logIndex,
+  /** The member keeps the entries after this index on its disk, while it has room. Null ends that. Releases up to 0.6.0 ignore it. */
+  hold: z.object({ reader: logReader, after: logIndex }).optional(),
+});
 export type LogRequest = DeepReadonly<z.output<typeof logRequest>>;
 
 export const logPage = z.object({

@@ -31,7 +31,7 @@ const limits = z.strictObject({
   segmentBytes: wholeNumber(BYTES_MIN).describe('bytes of one segment of the log'),
   snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a snapshot is taken'),
   logMemoryBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the log that stay in memory'),
-  keptLogBytesMax: wholeNumber(0).describe('bytes of the log that stay on disk for members that are behind'),
+  keptLogBytesMax: wholeNumber(0).describe('bytes of the log that stay on disk for members, archivers and links that are behind'),
   writeBytesPerSecondMin: wholeNumber(1).describe(
     'bytes of writes per second that a leader with enough disk space accepts while a member catches up',
   ),

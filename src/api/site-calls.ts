@@ -208,6 +208,8 @@ export const ordersRequest = z.object({
   shards: shardAddresses.optional(),
   /** Those of shard 0. They replace the addresses of `--address`, except in releases up to 0.5.0. */
   members: z.array(z.string()).min(1).optional(),
+  /** The size of the link's scratch space, if that is known. Releases up to 0.6.0 ignore it. */
+  scratchBytes: count.optional(),
 });
 
 export const SITE_ROLES = ['Primary', 'Standby', 'Fenced'] as const;

@@ -1,5 +1,5 @@
 /** The types that src/disk and src/member share: what the log on disk accepts and returns. */
-import type { Configuration, DurableState, Entry, LogBase, LogPosition, Persist } from '../consensus/core.ts';
+import type { Configuration, DurableState, LogBase, LogPosition, Persist } from '../consensus/core.ts';
 import type { ProtocolName } from '../base/protocol-name.ts';
 import type { Durations } from '../base/durations.ts';
 import type { ClusterId, Generation, MemberId } from '../base/ids.ts';

@@ -240,7 +240,9 @@ export class RunningMember implements PeerHandler {
     const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
     const checkpointer = new Checkpointer(replica);
     const writers = { saved, checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#sender.indexes };
-    this.#taker = new SnapshotTaker({ replica, ...writers, log: opened.log, limits, memory, report: parts.log });
+    this.tail = new LogTail({ replica, kept: opened.log.kept, bytesMax: limits.trailingBytesMax, clock, log: parts.log });
+    const beforeSave = (index: number): Promise<void> => this.tail.saveThrough(index);
+    this.#taker = new SnapshotTaker({ replica, ...writers, beforeSave, log: opened.log, limits, memory, report: parts.log });
     this.volume = new VolumeAccount({
       disk: parts.ports.disk,
       replica,
@@ -402,7 +404,6 @@ export class RunningMember implements PeerHandler {
       replace: () => this.#taker.takeNew(),
       damage,
     });
-    this.tail = new LogTail(this.replica, limits.trailingBytesMax, clock);
     this.replica.register(checkpointer, this.#taker, this.tail, this.memory);
     this.protocolSwitch = new ProtocolSwitch({
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },

@@ -41,6 +41,7 @@ import { removalRefusal } from '../s3/content/copies-report.ts';
 import { ObjectsError, ObjectSpace } from '../s3/content/object-space.ts';
 import type { SiteFiles } from '../s3/content/site-files.ts';
 import type { ShardPart } from '../member/shards/shard-part.ts';
+import { loggedEntry } from '../member/snapshots/log-tail.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import type { HttpTls } from './open-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
@@ -284,19 +285,21 @@ export class NodeHttpBackend implements HttpBackend {
     return { ok: false, status: 409, code: copy.reason, message: REFUSAL_EXPLANATIONS[copy.reason] ?? copy.reason, leader };
   }
 
-  async log({ after }: LogRequest): Promise<AdminOutcome> {
+  async log({ after, hold }: LogRequest): Promise<AdminOutcome> {
     const { node } = this.#parts;
     const { serving } = node;
     if (!serving) return notServing(node);
     const { replica, tail, admin } = serving;
+    if (hold) tail.hold(hold.reader, hold.after);
     // More writes may follow in this millisecond. PrimaryReplica acknowledges a write once it is applied.
     const { state, appliedIndex } = replica;
     const timeMs = state.isStandby ? completeThroughMs(state, this.#completeness) : replica.timeMs() - 1;
     const index = await this.#within(CONFIRM_TIMEOUT_MS, admin.confirmIndex(), null);
+    const page = after === null || replica.isStopped ? { entries: [] } : await tail.read(after, 'archiver');
     if (replica.isStopped) return notServing(node);
     const { clusterId, generation } = serving.identity();
     const confirmed = index === null ? null : { index: Math.max(index, appliedIndex), timeMs };
-    const entries = after === null ? [] : tail.entriesAfter(after);
+    const entries = page?.entries.map(loggedEntry) ?? null;
     const objects = replica.state.spaces.view('objects').bytes > 0 && { hasObjects: true };
     return {
       ok: true,

@@ -21,6 +21,8 @@ export const BUFFER_PER_DATA_BYTE = 0.5;
 const COUNTED_BYTES_MIN = 2 ** 30;
 /** The same for entries that the standby still lacks. They may be all that the members have kept while this link was away. */
 const COUNTED_NEEDED_BYTES_MIN = 16 * 2 ** 30;
+/** A pod that exceeds its limit for ephemeral storage is evicted, and the next one would read the same entries. */
+const NEEDED_SHARE_OF_SCRATCH = 0.8;
 
 export type SiteMember = Pick<MemberClient, 'post' | 'snapshot' | 'chunk'> & Partial<Pick<MemberClient, 'follow'>>;
 
@@ -103,7 +105,7 @@ export class OwnShard {
   }
 
   /** Reads the state, and the new entries if the other site may need them. */
-  async update(keepsEntries: boolean, shards = 1): Promise<void> {
+  async update(keepsEntries: boolean, shards = 1, scratchBytes = Infinity): Promise<void> {
     for (let after = this.#buffer?.end.index ?? null; ; after = this.#buffer?.end.index ?? 0) {
       const atMs = this.#clock.monotonicMs();
       const answer = await this.read(after);
@@ -114,7 +116,7 @@ export class OwnShard {
       }
       if (isSource && after !== null && !answer.log) throw new Error('the leader has sent no entries');
       this.#latest = { answer, atMs };
-      if (isSource && !this.#keep(answer, shards)) continue;
+      if (isSource && !this.#keep(answer, shards, scratchBytes)) continue;
       [this.#seen, this.#completeAtMs] = [answer, atMs];
       return;
     }
@@ -152,14 +154,15 @@ export class OwnShard {
   }
 
   /** True if the buffer now has all entries of the answer's state. */
-  #keep({ log, dataBytesMax, state }: SiteAnswer, shards: number): boolean {
+  #keep({ log, dataBytesMax, state }: SiteAnswer, shards: number, scratchBytes: number): boolean {
     if (!log) return false;
     const { index, stateHash } = this.#buffer?.end ?? {};
     if (!this.#buffer || log.after !== index || log.stateHash !== stateHash)
       this.#buffer = new LogBuffer({ index: log.after, stateHash: log.stateHash }, 0);
     const limitOf = (countedBytesMin: number): number =>
       (BUFFER_PER_DATA_BYTE * Math.min(dataBytesMax, Math.max(countedBytesMin, 2 * state.dataBytes))) / shards;
-    [this.#buffer.bytesMax, this.#buffer.neededBytesMax] = [limitOf(COUNTED_BYTES_MIN), limitOf(COUNTED_NEEDED_BYTES_MIN)];
+    this.#buffer.bytesMax = limitOf(COUNTED_BYTES_MIN);
+    this.#buffer.neededBytesMax = Math.min(limitOf(COUNTED_NEEDED_BYTES_MIN), (NEEDED_SHARE_OF_SCRATCH * scratchBytes) / shards);
     const knownAtMs = this.#clock.monotonicMs();
     this.#buffer.add(
       log.entries.map(({ payload, dependencies, ...entry }) => ({

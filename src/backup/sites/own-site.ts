@@ -16,6 +16,8 @@ import type { ShardStates } from './shard-states.ts';
 const ANSWER_BYTES = 2 * PAGE_BYTES;
 
 export class OwnSite {
+  /** As the operator has named it. */
+  scratchBytes = Infinity;
   readonly #shards = new Map<number, OwnShard>();
   readonly #clock: Clock;
   readonly #memberAt: ((address: string) => SiteMember) | undefined;
@@ -82,7 +84,7 @@ export class OwnSite {
       if (this.#updating.has(shard)) continue;
       this.#updating.add(shard);
       void shard
-        .update(keepsEntries, this.#shards.size)
+        .update(keepsEntries, this.#shards.size, this.scratchBytes)
         .then(
           () => this.#failures.delete(shard),
           (error: unknown) => this.#failures.set(shard, errorMessage(error)),

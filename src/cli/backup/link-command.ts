@@ -52,7 +52,8 @@ export function addLinkCommand(program: CommandUnknownOpts, context: CommandCont
         path: LINK_PATHS.report,
         isReady: () => true,
         answer: (body: unknown) => {
-          const { orders, shards, members } = ordersRequest.parse(body);
+          const { orders, shards, members, scratchBytes = Infinity } = ordersRequest.parse(body);
+          own.scratchBytes = scratchBytes;
           return link.report(orders, shards, members);
         },
       };

@@ -116,6 +116,9 @@ test('a recovered cluster starts a new timeline, and times before the recovery s
 test('entries that the members have dropped are a gap, which a new backup ends', async () => {
   const cluster = await started({ limits: { trailingBytesMax: 4096 } });
   const before = await archiverOf(cluster).round();
+  // As on a full volume.
+  for (const member of cluster.members)
+    await cluster.admin(member, ADMIN_PATHS.log, { after: null, hold: { reader: 'archiver', after: null } });
   await set(cluster, 'missed', 'x'.repeat(5000));
   const restarted = archiverOf(cluster);
   const inGap = await restarted.ship();

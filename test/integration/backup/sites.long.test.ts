@@ -1,6 +1,7 @@
 /** Two sites of real processes, directly and through their archives. test/simulation/sites has the faults. */
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { restore } from '../../../src/backup/archive/restore.ts';
 import { folderOf } from '../../../src/backup/archive/timeline.ts';
 import { buildRelease } from '../../releases/releases.ts';
@@ -171,6 +172,8 @@ test("a standby's archive offers no time whose writes it lacks, and its backups 
   await expect(restore(archive, { timeMs: orderMs })).rejects.toThrow('outside the archive');
 
   // The primary forgets the entry, so the standby gets it with a copy.
+  for (const member of east.cluster.members)
+    await east.cluster.admin(member, ADMIN_PATHS.log, { after: null, hold: { reader: 'link', after: null } });
   for (let round = 0; round < 3; round += 1) await east.redis.set('long', Buffer.alloc(900_000, round));
   await east.startLink(west.linkPort);
   await west.until('Standby', 'Connected');

@@ -284,6 +284,31 @@ test('two primaries both report it, and neither loses its data until a person di
   });
 });
 
+test.each(['the link of the primary', 'that of the standby'])(
+  'a standby needs no copy after %s was away, although the members have restarted',
+  async (away) => {
+    const world = new TwoSites('Raft', 1);
+    const { east, west } = world;
+    world.limits = { ...world.limits, keptLogBytesMax: 2 ** 30, trailingBytesMax: 4096 };
+    await world.run(async () => {
+      await Promise.all(world.sites.map((site) => site.create()));
+      await connected(world, east);
+      await world.scheduler.sleep(6000);
+      (away === 'that of the standby' ? west : east).stopLink();
+      for (let count = 0; count < 20; count += 1)
+        expect(textOf(await ask(world, east, ['SET', 'k', `${count}`.padEnd(30_000)]))).toBe('OK');
+      await world.scheduler.sleep(2000);
+      east.lose();
+      east.revive();
+      await write(world, east, 'last');
+      for (const site of world.sites) site.restartLink();
+      await connected(world, east);
+      await world.until('the standby has all', () => west.state?.stateHash === east.state?.stateHash);
+      expect(world.counts['site-copied']).toBe(1);
+    });
+  },
+);
+
 test('a restore to a time before a discard stops at its first entry', async () => {
   const world = new TwoSites('Raft', 1);
   const { east, west } = world;
@@ -297,7 +322,7 @@ test('a restore to a time before a discard stops at its first entry', async () =
     const [index, beforeMs] = [tail.lastIndex, west.clock.wallMs()];
     west.orders = { primary: 'east', discard: west.report.confirmation };
     await connected(world, east);
-    expect(tail.entriesAfter(index)?.[0]?.timeMs).toBeGreaterThan(beforeMs);
+    expect((await tail.read(index, 'link'))?.entries[0]?.timeMs).toBeGreaterThan(beforeMs);
   });
 });
 

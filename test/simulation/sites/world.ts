@@ -1,5 +1,5 @@
 /** Two clusters of simulated machines with their links, 50 ms apart. */
-import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
+import { ADMIN_PATHS, logRequest } from '../../../src/api/admin-calls.ts';
 import {
   LINK_PATHS,
   linkAnswer,
@@ -78,6 +78,7 @@ function post(backend: NodeHttpBackend, path: string, body: object): Promise<Adm
   const { pathname, searchParams } = new URL(path, 'http://member');
   if (pathname === ADMIN_PATHS.siteChunk)
     return backend.siteChunk(siteChunkRequest.parse(Object.fromEntries(searchParams)), body as Buffer);
+  if (pathname === ADMIN_PATHS.log) return backend.log(logRequest.parse(viaJson(body)));
   if (pathname === ADMIN_PATHS.siteChunks) return backend.siteChunks(siteChunksRequest.parse(viaJson(body)));
   return backend.site(siteRequest.parse(viaJson(body)));
 }
@@ -294,7 +295,8 @@ async function* iterate(pieces: readonly Buffer[]): AsyncGenerator<Buffer> {
 }
 
 export class TwoSites implements MachineWorld {
-  readonly limits = LIMITS;
+  /** For the members that start from now on. */
+  limits = LIMITS;
   readonly losesNothing = true;
   readonly protocol: ProtocolName;
   readonly scheduler = new Scheduler();

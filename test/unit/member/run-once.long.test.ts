@@ -7,8 +7,6 @@ import type { GroupMember, SentFrame } from '../../support/node-group.ts';
 import { MemberClient as Client } from '../../support/member-client.ts';
 import { ORPHAN_WAIT_MS } from '../../../src/member/limits.ts';
 
-const MIB = 1024 * 1024;
-
 function leaderOf(group: NodeGroup): GroupMember {
   return present(group.leader(), 'there is a leader');
 }
@@ -333,34 +331,6 @@ describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s with an e
     await heal(group);
     expect(await group.run(follower, 'STRLEN', 'long')).toBe('600007');
   });
-});
-
-test('an archiver gets all parts of an entry that is longer than the log kept for it, and then the member frees them', async () => {
-  const group = await NodeGroup.create(1, { trailingBytesMax: MIB });
-  const { tail, replica } = group.servingOf(leaderOf(group));
-  const start = replica.appliedIndex;
-  expect(tail.entriesAfter(start)).toEqual([]);
-  expect(await group.run(leaderOf(group), 'SET', 'k', 'x'.repeat(5 * MIB))).toBe('OK');
-  let bytes = 0;
-  for (let after = start; after < replica.appliedIndex;) {
-    const page = present(tail.entriesAfter(after), 'there is no gap');
-    for (const { payload } of page) bytes += Buffer.byteLength(payload, 'base64');
-    after += page.length;
-  }
-  expect(bytes).toBeGreaterThan(5 * MIB);
-  expect(tail.entriesAfter(start)).toBeNull();
-});
-
-test('the link of a site and the archiver each get such an entry, whichever is first', async () => {
-  const group = await NodeGroup.create(1, { trailingBytesMax: MIB });
-  const { tail, replica } = group.servingOf(leaderOf(group));
-  const [start, readers] = [replica.appliedIndex, ['archiver', 'link'] as const];
-  for (const reader of readers) tail.entriesAfter(start, reader);
-  expect(await group.run(leaderOf(group), 'SET', 'k', 'x'.repeat(5 * MIB))).toBe('OK');
-  for (const reader of readers)
-    for (let after = start; after < replica.appliedIndex;)
-      after += present(tail.entriesAfter(after, reader), `there is no gap for the ${reader}`).length;
-  expect(tail.entriesAfter(start)).toBeNull();
 });
 
 test('a follower waits for the reply of a leader that says that it is busy', async () => {

@@ -78,11 +78,8 @@ test('a primary never offers the archiver a write that a failover can still disc
   await group.time.advance(500);
   group.isolate(primary);
   expect(await group.run(primary, 'SET', 'a', 'discarded')).toBe('OK');
-  const offered = group
-    .servingOf(primary)
-    .tail.entriesAfter(0)
-    ?.map(({ payload }) => atob(payload))
-    .join();
+  const page = await group.servingOf(primary).tail.read(0, 'archiver');
+  const offered = page?.entries.map(({ payload }) => Buffer.from(payload).toString('latin1')).join();
   expect(offered).toContain('replicated');
   expect(offered).not.toContain('discarded');
 });

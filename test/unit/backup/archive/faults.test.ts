@@ -38,6 +38,12 @@ const timeline = () => archive.timeline(folderOf(shipper.leader!));
 const latestMs = () => Date.parse(verifier.recoverable?.latestRecoverableTime ?? '');
 const set = (name: string, value = '') => group.run(group.leader()!, 'SET', name, value);
 
+/** The member drops this write before the archiver has it, as on a full volume. */
+async function setUnseen(): Promise<void> {
+  group.servingOf(group.leader()!).tail.hold('archiver', null);
+  await set('missed', 'x'.repeat(TAIL_BYTES));
+}
+
 async function answered<Value>(call: Promise<Value>): Promise<Value> {
   let isDone = false;
   const answer = call.finally(() => (isDone = true));
@@ -147,7 +153,7 @@ test('if a snapshot is damaged, a restore starts from an earlier one, unless the
   damage();
   expect([(await keysAt({ timeMs })).join(), (await keysAt()).join()]).toEqual(['a,b', 'a,b,c']);
   await expect(keysAt({ backup: 'second' })).rejects.toMatchObject({ code: 'ARCHIVE_DAMAGED' });
-  await set('missed', 'x'.repeat(TAIL_BYTES));
+  await setUnseen();
   await round();
   damage();
   await expect(keysAt()).rejects.toMatchObject({ code: 'ARCHIVE_DAMAGED' });
@@ -174,7 +180,7 @@ test('a backup can be restored without the keys of earlier backups, but is never
 test('S20: the reported gaps include every time that cannot be restored, however many there are', async () => {
   const missed = [];
   for (let count = 0; count < GAPS_MAX + 2; count += 1) {
-    await set('missed', 'x'.repeat(TAIL_BYTES));
+    await setUnseen();
     missed.push(group.time.wallMs());
     await round();
   }

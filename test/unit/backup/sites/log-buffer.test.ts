@@ -68,3 +68,13 @@ test('with a full disk, fewer entries are kept', () => {
   const buffer = filled(file, 90);
   expect([buffer.find({ stateHash: 'h10' }), buffer.find({ stateHash: 'h40' })]).toEqual([null, 40]);
 });
+
+test('entries that the standby lacks get more room, until that is used up too', () => {
+  const buffer = new LogBuffer({ index: 0, stateHash: 'hash-0' }, 2.5 * MIB, new MemoryPageFile());
+  [buffer.neededBytesMax, buffer.neededAfter] = [6.5 * MIB, 1];
+  const oldestAfterEach = [1, 2, 3, 4, 5, 6, 7, 8].map((last) => {
+    buffer.add([entry(`hash-${last}`, last, MIB)]);
+    return [0, 1, 2, 3, 4, 5, 6].find((index) => buffer.find({ stateHash: `hash-${index}` }) !== null);
+  });
+  expect(oldestAfterEach).toEqual([0, 0, 1, 1, 1, 1, 1, 6]);
+});
