@@ -10,10 +10,12 @@
  *     complete/<time>-<after>-<last>      empty; the archive has all chunks that these entries refer to
  *     unused/<time>-<random>              the chunks that neither this backup nor the log after it needs
  *     used/<time>-<random>                the blobs of this backup, in case it is kept without the log after it
- *     checked/<time>-<random>             the result of the last check of this kept backup (kept-scrubber.ts)
+ *     checked/<time>-<random>.<n>         the results of the checks of this kept backup (kept-scrubber.ts)
+ *     revised/<time>-<random>.<n>         its manifest after it was kept or released, if the bucket refuses overwrites
  *     ….damaged                           marks an object that failed verification
  *
- * Beside the clusters' folders, `origins/` records where each cluster came from (origins.ts).
+ * Of files with a number, the highest counts. Beside the clusters' folders, `origins/` records where each cluster came from (origins.ts),
+ * and `successors/` which ones it has replaced (replaced-clusters.ts).
  *
  * With several shards, that is shard 0. The others are in its cluster's folder:
  *
@@ -32,7 +34,7 @@ import type { NamedHold } from './holds.ts';
 import { LongWork } from './long-work.ts';
 import { Origins } from './origins.ts';
 import type { Summary } from './shard-summary.ts';
-import { ArchiveDamagedError, KeyMissingError, PAGE_NAMES, substore, unlessRefused } from './store.ts';
+import { ArchiveDamagedError, KeyMissingError, PAGE_NAMES, putUnlessTaken, substore, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
 import type { Check, Manifest, Span, Timeline } from './timeline.ts';
@@ -49,8 +51,10 @@ const SUCCESSOR_CHECK_MS = 3_600_000;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
-  /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|log|complete|unused|used|checked)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|log|complete|unused|used|checked|revised)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
 const SKIPPED_FOLDER = /^[^/]+\/(?:revisions|(?:shards\/[^/]+\/)?\d+-[0-9a-f]{16}\/chunks)\//;
+/** Up to release 0.6.0, a check has no number. */
+const NUMBERED_NAME = /^(.+\/(?:checked|revised)\/[^./]+)(?:\.(\d+))?$/;
 const OWN_CHUNKS = /^([^/]+\/[^/]+)\/chunks\/$/;
 const PART_PREFIX = /^([^/]+\/[^/]+)\/snapshots\/((\d+)-[0-9a-f]+)\.$/;
 
@@ -78,6 +82,7 @@ const completeName = (folder: string, { throughMs, after, last }: Span): string 
 const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused/${backup.id}`;
 const usedName = (backup: SnapshotName): string => `${folderOf(backup)}/used/${backup.id}`;
 const checkName = (backup: SnapshotName): string => `${folderOf(backup)}/checked/${backup.id}`;
+const revisionName = (backup: SnapshotName): string => `${folderOf(backup)}/revised/${backup.id}`;
 export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
 const partPrefix = (backup: SnapshotName): string => `${folderOf(backup)}/snapshots/${backup.id}.`;
 export const partName = (backup: SnapshotName, part: number): string => `${partPrefix(backup)}${part}`;
@@ -89,6 +94,17 @@ function heldNames(holds: readonly NamedHold[]): ReadonlySet<string> {
     ...source.segments.map((span) => segmentName(folder, span)),
   ];
   return new Set(holds.flatMap(({ pieces }) => pieces.flatMap(namesOf)));
+}
+
+/** For each file that has numbers: the highest one. */
+function highestNumbers(names: Iterable<string>): ReadonlyMap<string, { readonly name: string; readonly number: number }> {
+  const highest = new Map<string, { readonly name: string; readonly number: number }>();
+  for (const name of names) {
+    const [, stem, number = 0] = NUMBERED_NAME.exec(name) ?? [];
+    if (stem !== undefined && Number(number) >= (highest.get(stem)?.number ?? 0))
+      highest.set(stem, { name, number: Number(number) });
+  }
+  return highest;
 }
 
 const isEmpty = ([first]: Iterable<string>): boolean => first === undefined;
@@ -105,6 +121,8 @@ export class Archive {
   readonly chunks: ArchivedChunks;
   readonly holds: Holds;
   readonly origins: Origins;
+  /** For empty objects outside the clusters' folders. */
+  readonly marks: Pick<ObjectStore, 'list' | 'put'>;
   /** Shared by all views of the same archive. */
   readonly work: LongWork;
   /** For further shards: the cluster ID of shard 0. */
@@ -126,7 +144,7 @@ export class Archive {
   #timelines: readonly Timeline[] | null = null;
 
   constructor(store: ObjectStore, work = new LongWork(), parent?: { readonly holds: Holds; readonly clusterId: string }) {
-    this.#store = store;
+    this.#store = this.marks = store;
     this.work = work;
     this.#snapshots = new ArchivedSnapshots(store, work);
     this.holds = parent?.holds ?? new Holds(store);
@@ -137,6 +155,11 @@ export class Archive {
 
   get location(): string {
     return this.#store.location;
+  }
+
+  /** Changes with the keys that can decrypt it. */
+  get keyIds(): string {
+    return this.#store.keyIds?.().join() ?? '';
   }
 
   /** As of the last `refresh`, with our own changes since. */
@@ -163,15 +186,16 @@ export class Archive {
     await this.chunks.refresh(prefix, new Set(all.flatMap((name) => OWN_CHUNKS.exec(name)?.[1] ?? [])), chunkPagesMax);
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
     const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
+    const numbered = highestNumbers(listed);
     await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
-      await this.#readManifest(name).catch((error: unknown) => {
+      await this.#readManifest(name, numbered.get(name.replace('/backups/', '/revised/'))?.name).catch((error: unknown) => {
         if (!skip || !(error instanceof KeyMissingError)) throw error;
         const [, folder = '', , time] = OBJECT_NAME.exec(name) ?? [];
         skip({ folder, startedAtMs: Number(time), error });
       });
     });
-    const checks = [...listed].filter((name) => name.includes('/checked/') && !this.#checks.has(name));
-    await mapConcurrently(checks, CALLS_RUNNING_MAX, (name) => this.#readCheck(name));
+    const checks = [...numbered].filter(([stem]) => stem.includes('/checked/') && !this.#checks.has(stem));
+    await mapConcurrently(checks, CALLS_RUNNING_MAX, ([stem, { name }]) => this.#readCheck(stem, name));
     for (const name of known) if (!listed.has(name)) this.#names.delete(name);
     for (const name of listed) this.#names.add(name);
     for (const backup of this.#manifests.values()) await this.#snapshots.checkMore(partPrefix(backup), backup.parts);
@@ -369,14 +393,29 @@ export class Archive {
     if (!this.#names.has(manifestName(backup))) return;
     // First, so that a write that fails doesn't make the check due again at once.
     this.#checks.set(checkName(backup), check);
-    await this.#put(checkName(backup), Buffer.from(JSON.stringify(check)));
+    await this.#putNext(checkName(backup), check);
+  }
+
+  #numberedNames(stem: string): readonly string[] {
+    return [...this.#names].filter((name) => name === stem || name.startsWith(`${stem}.`));
+  }
+
+  /** Replaces a file without an overwrite. If two archivers choose the same number, one is refused until its next listing. */
+  async #putNext(stem: string, content: object): Promise<string> {
+    const earlier = this.#numberedNames(stem);
+    const name = `${stem}.${(highestNumbers(earlier).get(stem)?.number ?? 0) + 1}`;
+    await this.#put(name, Buffer.from(JSON.stringify(content)));
+    // Somebody may be about to read the previous one.
+    const previous = highestNumbers(earlier).get(stem)?.name;
+    for (const old of earlier) if (old !== previous) await unlessRefused(this.#remove(old));
+    return name;
   }
 
   /** Without a readable result, the backup is just checked again. */
-  async #readCheck(name: string): Promise<void> {
+  async #readCheck(stem: string, name: string): Promise<void> {
     try {
       const check = checkSchema.safeParse(jsonOrText((await this.read(name)).toString())).data;
-      if (check) this.#checks.set(name, check);
+      if (check) this.#checks.set(stem, check);
     } catch (error) {
       if (!(error instanceof ArchiveDamagedError || error instanceof KeyMissingError)) throw error;
     }
@@ -392,16 +431,25 @@ export class Archive {
     for (const backup of this.timelines.flatMap(({ backups }) => backups)) {
       if (keep && backup.whole && !this.holds.has(backup)) continue;
       if (!backup.requests.some((request) => request.uid === uid && (request.keep === true) !== keep)) continue;
-      await this.writeManifest({
-        ...backup,
-        requests: backup.requests.map((request) => (request.uid === uid ? { ...request, keep } : request)),
-      });
+      const requests = backup.requests.map((request) => (request.uid === uid ? { ...request, keep } : request));
+      await this.#revise({ ...backup, requests });
     }
+  }
+
+  /** The manifest itself changes where the bucket allows that, because releases up to 0.6.0 read nothing else. */
+  async #revise(manifest: Manifest): Promise<void> {
+    const name = manifestName(manifest);
+    const isReplaced = await unlessRefused(this.writeManifest(manifest));
+    if (isReplaced && this.#numberedNames(revisionName(manifest)).length === 0) return;
+    const revision = await this.#putNext(revisionName(manifest), manifest);
+    if (!(await this.#readManifest(name, revision))) throw new ArchiveDamagedError(name, 'it cannot be read back');
   }
 
   /** From now on, the segment or manifest counts as missing. It is kept as evidence until it expires. */
   async markDamaged(name: string, reason: string): Promise<void> {
-    await this.#put(name + DAMAGED, Buffer.from(reason));
+    await putUnlessTaken(this.#store, name + DAMAGED, Buffer.from(reason));
+    this.#names.add(name + DAMAGED);
+    this.#timelines = null;
   }
 
   /**
@@ -432,7 +480,7 @@ export class Archive {
     for (const { timeline, expired, removed } of plans) {
       const { folder, complete = [] } = timeline;
       const namesOf = (backups: readonly Manifest[], segments: readonly Span[]): readonly string[] => [
-        ...[unusedName, usedName, checkName].flatMap((nameOf) => backups.map(nameOf)).filter((name) => this.#names.has(name)),
+        ...[unusedName, usedName].flatMap((nameOf) => backups.map(nameOf)).filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(folder, span)),
       ];
       for (const name of [...timeline.backups.map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
@@ -448,6 +496,7 @@ export class Archive {
       await this.#removeUnusedChunks(folder, backups, expired.backups.filter(stays), holds);
     }
     await this.#removeAbandoned(held, nowMs);
+    await this.#removeNumbered();
     if (!isBackedUp) return;
     const inUse = new Set([
       ...this.timelines.filter((each) => each.backups.length + each.segments.length > 0).map(({ folder }) => folder),
@@ -455,8 +504,17 @@ export class Archive {
     ]);
     for (const folder of this.chunks.folders) if (!inUse.has(folder)) await this.#removeChunks(this.chunks.names(`${folder}/`));
     const isOrphan = (name: string): boolean =>
-      !needed.has(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
+      !needed.has(name) && !NUMBERED_NAME.test(name) && Number(OBJECT_NAME.exec(name)?.[3]) < startMs - ORPHAN_AGE_MS;
     for (const name of [...this.#names].filter(isOrphan).sort()) await this.#remove(name);
+  }
+
+  /** Removes the checks and revisions of manifests that are gone. They may be too young for the bucket's retention policy. */
+  async #removeNumbered(): Promise<void> {
+    for (const stem of highestNumbers(this.#names).keys()) {
+      if (this.#names.has(stem.replace(/\/(checked|revised)\//, '/backups/'))) continue;
+      this.#checks.delete(stem);
+      for (const name of this.#numberedNames(stem)) await unlessRefused(this.#remove(name));
+    }
   }
 
   /** `refresh` may take a day to notice a missing part, and an older backup must not expire in favour of an incomplete one. */
@@ -500,7 +558,7 @@ export class Archive {
       const isWanted = manifest
         ? isKept(manifest) || manifest.requests.some(({ uid }) => toKeep.includes(uid))
         : name !== undefined;
-      if (!isWanted) await this.holds.remove(backup);
+      if (!isWanted) await unlessRefused(this.holds.remove(backup));
     }
   }
 
@@ -567,9 +625,15 @@ export class Archive {
   }
 
   /** Returns false if it is damaged. Then only this backup is lost. */
-  async #readManifest(name: string): Promise<boolean> {
+  async #readManifest(name: string, revision?: string): Promise<boolean> {
+    const parse = async (file: string): Promise<Manifest> => manifestSchema.parse(JSON.parse((await this.read(file)).toString()));
     try {
-      this.#manifests.set(name, manifestSchema.parse(JSON.parse((await this.read(name)).toString())));
+      const first = await parse(name);
+      const keptIfDamaged = (error: unknown): Manifest => {
+        if (!(error instanceof ArchiveDamagedError)) throw error;
+        return { ...first, requests: first.requests.map((request) => ({ ...request, keep: true })) };
+      };
+      this.#manifests.set(name, revision === undefined ? first : await parse(revision).catch(keptIfDamaged));
     } catch (error) {
       if (!(error instanceof ArchiveDamagedError)) throw error;
       this.#manifests.delete(name);
@@ -588,7 +652,6 @@ export class Archive {
     await this.#store.remove(name);
     this.#names.delete(name);
     this.#manifests.delete(name);
-    this.#checks.delete(name);
     this.#timelines = null;
   }
 

@@ -1,16 +1,17 @@
 /**
  * The content of objects in an archive: `<timeline>/chunks/<key ID>/<blob>.<index>`. A chunk never changes, so all backups of a timeline
- * share it. Its name shows which key encrypts it, so that a new key can replace the old one.
+ * share it. Its name shows which key encrypts it, so that a new key can replace the old one. If a bucket refuses to overwrite a damaged
+ * chunk, the repaired one is in `<key ID>r<n>`. Releases up to 0.6.0 take that for another key, and so read it, too.
  */
 import { deflateRawSync } from 'node:zlib';
 import { ChunkError, nameOf } from '../../s3/chunks/blocks.ts';
 import type { Chunk } from '../../s3/chunks/blocks.ts';
 import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
 import { ChunkNames } from './chunk-names.ts';
-import { ArchiveDamagedError, KeyMissingError, pagesOf } from './store.ts';
+import { ArchiveDamagedError, KeyMissingError, pagesOf, putUnlessTaken, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
 
-const CHUNK_NAME = /^([^/]+\/\d+-[0-9a-f]{16})\/chunks\/([0-9a-z]+)\/([0-9a-f]{32})\.\d+$/;
+const CHUNK_NAME = /^([^/]+\/\d+-[0-9a-f]{16})\/chunks\/(([0-9a-z]+?)(?:r\d+)?)\/([0-9a-f]{32})\.\d+$/;
 
 /** A listing of the chunks of one timeline. When it ends, the names that were last added before `stamp` are gone. */
 interface Listing {
@@ -18,6 +19,7 @@ interface Listing {
   readonly stamp: number;
 }
 
+const REPAIRS_MAX = 16;
 const SAMPLE_BYTES = 16 * 1024;
 
 /** Many objects are already compressed, and trying again would take most of the archiver's CPU time. */
@@ -26,11 +28,11 @@ function isCompressible(bytes: Buffer): boolean {
   return deflateRawSync(sample, { level: 1 }).length < 0.9 * sample.length;
 }
 
-const chunkName = (folder: string, keyId: string, chunk: Chunk): string => `${folder}/chunks/${keyId}/${nameOf(chunk)}`;
+const chunkName = (folder: string, subfolder: string, chunk: Chunk): string => `${folder}/chunks/${subfolder}/${nameOf(chunk)}`;
 
-export function parseChunkName(name: string): { readonly folder: string; readonly keyId: string; readonly blob: string } | null {
-  const [, folder, keyId = '', blob = ''] = CHUNK_NAME.exec(name) ?? [];
-  return folder === undefined ? null : { folder, keyId, blob };
+export function parseChunkName(name: string): Readonly<Record<'folder' | 'subfolder' | 'keyId' | 'blob', string>> | null {
+  const [, folder, subfolder = '', keyId = '', blob = ''] = CHUNK_NAME.exec(name) ?? [];
+  return folder === undefined ? null : { folder, subfolder, keyId, blob };
 }
 
 /** Unlike a filter on an array, this only holds the matching names in memory. */
@@ -46,7 +48,8 @@ export class ArchivedChunks {
   #stamp = 0;
   /** For each timeline that has been listed completely: the later listing that is under way, if any. */
   readonly #listings = new Map<string, Listing | null>();
-  readonly #keyIds = new Set<string>();
+  /** By subfolder. */
+  readonly #keyIds = new Map<string, string>();
 
   constructor(store: ObjectStore) {
     this.#store = store;
@@ -132,15 +135,18 @@ export class ArchivedChunks {
 
   /** The chunk counts as archived only after it was read back. */
   async write(folder: string, chunk: Chunk, keyId: string, bytes: Buffer): Promise<void> {
-    const name = chunkName(folder, keyId, chunk);
+    let name = chunkName(folder, keyId, chunk);
     // The ID comes from a member's state, and must not be able to name another file.
     if (parseChunkName(name) === null) throw new Error(`invalid ID of a blob: ${JSON.stringify(chunk.blob)}`);
-    await this.#store.put(name, bytes, isCompressible(bytes));
+    for (let repair = 1; !(await putUnlessTaken(this.#store, name, bytes, isCompressible(bytes))); repair += 1) {
+      if (repair > REPAIRS_MAX) throw new Error(`${name} is damaged again, after ${REPAIRS_MAX} repairs`);
+      name = chunkName(folder, `${keyId}r${repair}`, chunk);
+    }
     try {
       await this.#read(name, chunk);
     } catch (cause) {
       if (!(cause instanceof ArchiveDamagedError)) throw cause;
-      await this.remove(name);
+      await unlessRefused(this.remove(name));
       // The members still have the chunk, so a retry can help.
       throw new Error(`${name} cannot be read back from the archive`, { cause });
     }
@@ -165,11 +171,11 @@ export class ArchivedChunks {
     const parsed = parseChunkName(name);
     if (parsed === null) return;
     names.add(name, this.#stamp);
-    this.#keyIds.add(parsed.keyId);
+    this.#keyIds.set(parsed.subfolder, parsed.keyId);
   }
 
   #namesOf(folder: string, chunk: Chunk, keyId: string | undefined): readonly string[] {
-    const keyIds = keyId === undefined ? [...this.#keyIds] : [keyId];
-    return keyIds.map((each) => chunkName(folder, each, chunk)).filter((name) => this.#names.has(name));
+    const subfolders = [...this.#keyIds].filter(([, id]) => id === (keyId ?? id));
+    return subfolders.map(([each]) => chunkName(folder, each, chunk)).filter((name) => this.#names.has(name));
   }
 }

@@ -9,7 +9,7 @@
 import * as z from 'zod';
 import type { DeepReadonly } from '../../api/schema.ts';
 import { jsonOrText } from '../../base/json.ts';
-import { ArchiveDamagedError } from './store.ts';
+import { ArchiveDamagedError, putUnlessTaken } from './store.ts';
 import type { ObjectStore } from './store.ts';
 import { manifestSchema } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
@@ -42,6 +42,9 @@ export type Hold = DeepReadonly<z.output<typeof holdSchema>>;
 export type BackupName = Pick<Manifest, 'id'> & { readonly clusterId: string };
 
 export interface NamedHold extends Hold, BackupName {}
+
+/** In `content`, for a number that an interrupted attempt has used, in a bucket that refuses overwrites. */
+const SKIPPED_LIST = { shard: -1, folder: '' } as const;
 
 const holdName = ({ clusterId, id }: BackupName): string => `${clusterId}/holds/${id}`;
 
@@ -115,8 +118,14 @@ export class Holds {
   /** @param blobsIn the blobs to hold in a folder of `hold.content` */
   async write(backup: BackupName, hold: Hold, blobsIn: (folder: string) => Promise<readonly string[]>): Promise<void> {
     const name = holdName(backup);
-    for (const [at, { folder }] of hold.content.entries()) await this.#put(`${name}.${at}`, (await blobsIn(folder)).join('\n'));
-    await this.#put(name, JSON.stringify(hold));
+    const content: Hold['content'][number][] = [];
+    for (const each of hold.content) {
+      const list = (await blobsIn(each.folder)).join('\n');
+      while (!(await this.#put(`${name}.${content.length}`, list))) content.push(SKIPPED_LIST);
+      content.push(each);
+    }
+    // If another archiver was faster, its hold does the same.
+    await this.#put(name, JSON.stringify({ ...hold, content }));
     await this.read(backup);
   }
 
@@ -134,9 +143,10 @@ export class Holds {
     this.#read.delete(name);
   }
 
-  async #put(name: string, text: string): Promise<void> {
-    await this.#store.put(name, Buffer.from(text));
+  async #put(name: string, text: string): Promise<boolean> {
+    const isWritten = await putUnlessTaken(this.#store, name, Buffer.from(text));
     this.#names.add(name);
+    return isWritten;
   }
 
   async #text(name: string, backup: BackupName): Promise<string> {

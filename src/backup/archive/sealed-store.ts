@@ -32,6 +32,7 @@ export function sealedStore(store: ObjectStore, keys: () => readonly Buffer[]): 
   const sealing: ObjectStore = {
     location: store.location,
     keyId: () => keys().map(idOf)[0]?.toString('hex'),
+    keyIds: () => keys().map((key) => idOf(key).toString('hex')),
     list: (folder, after) => store.list(folder, after),
     pages: (prefix, after) => pagesOf(store, prefix, after),
     remove: (name) => store.remove(name),

@@ -18,6 +18,8 @@ export interface ObjectStore {
   readonly location: string;
   /** Identifies the key that encrypts new objects; undefined without encryption. */
   keyId?(): string | undefined;
+  /** The same for all keys that decrypt. */
+  keyIds?(): readonly string[];
   /** The store keeps no view of the bytes. @param isCompressible if false, the bytes are not compressed */
   put(name: string, bytes: Buffer, isCompressible?: boolean): Promise<void>;
   /** Null if the object doesn't exist. The caller may free the result. */
@@ -59,6 +61,22 @@ export async function unlessRefused(removal: Promise<unknown>): Promise<boolean>
     return true;
   } catch (error) {
     if (error instanceof StorageRefusedError) return false;
+    throw error;
+  }
+}
+
+/** Returns false if the name is taken by other content, and the bucket refuses to overwrite that. */
+export async function putUnlessTaken(
+  store: ObjectStore,
+  name: string,
+  bytes: Buffer,
+  isCompressible?: boolean,
+): Promise<boolean> {
+  try {
+    await store.put(name, bytes, isCompressible);
+    return true;
+  } catch (error) {
+    if (error instanceof StorageRefusedError && (await namesIn(pagesOf(store, name))).includes(name)) return false;
     throw error;
   }
 }
@@ -125,6 +143,7 @@ export function substore(store: ObjectStore, folder: string): ObjectStore {
   return {
     location: `${store.location}/${folder.slice(0, -1)}`,
     keyId: () => store.keyId?.(),
+    keyIds: () => store.keyIds?.() ?? [],
     put: (name, bytes, isCompressible) => store.put(folder + name, bytes, isCompressible),
     get: (name) => store.get(folder + name),
     list: async (below = '', after) =>

@@ -93,7 +93,7 @@ test('a storage that fails is no damage, and the backup is checked once it works
 test('the result of a check expires with its backup', async () => {
   const { cluster } = await withKeptBackup(1);
   const id = (await reportAfter(cluster, SCRUB_PERIOD_MS))?.id ?? '';
-  const filesOfBackup = (): readonly string[] => [...cluster.files.keys()].filter((name) => name.endsWith(id));
+  const filesOfBackup = (): readonly string[] => [...cluster.files.keys()].filter((name) => name.includes(id));
   expect(filesOfBackup()).toContainEqual(expect.stringMatching(`^${CLUSTER_ID}/.*/checked/`));
   await reportAfter(cluster, 0, false);
   expect(filesOfBackup()).toEqual([]);
