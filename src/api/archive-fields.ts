@@ -145,7 +145,7 @@ export const recoverableSchema = z.object({
       .array(
         z.object({
           from: timeField('Last recoverable time before the gap.'),
-          to: timeField('First recoverable time after the gap.'),
+          to: timeField('First recoverable time after the gap; absent until a new backup has ended it.'),
         }),
       )
       .max(GAPS_MAX)
@@ -164,6 +164,8 @@ export const archiveStatusSchema = z.object({
   since: timeField('When the state last changed.'),
   silentSince: timeField('When the archiver stopped answering in the middle of its start.'),
   message: field(z.string().max(1024).optional(), 'Why the state is not Archiving.'),
+  warning: field(z.string().max(1024).optional(), 'Why archiving will fail unless you act.'),
+  archive: field(z.string().max(64).optional(), 'Identifies the archive that has these times.'),
   ...recoverableSchema.shape,
 });
 export type ArchiveStatus = DeepReadonly<z.output<typeof archiveStatusSchema>>;
@@ -190,6 +192,7 @@ export const restoreStatusSchema = z.object({
   message: field(z.string().max(1024).optional(), 'What the restore is waiting for, or why it fails.'),
   memberId: field(memberId().optional(), 'ID of the empty member that receives the data.'),
   time: timeField('Time that the data was restored to.'),
+  clusterId: field(clusterId().optional(), 'ID of the cluster whose data was restored.'),
   origin: field(z.string().max(64).optional(), 'Identifies the requested data, also after spec.restoreFrom is removed.'),
   surveyed: field(z.string().max(64).optional(), 'Identifies the request that was checked against the archive of spec.backup.'),
 });

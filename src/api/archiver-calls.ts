@@ -27,6 +27,9 @@ export const EMPTY_ARCHIVE_CODE = 'empty-archive';
 /** The `problemCode` of shard 0 if only the archive of another shard is behind. */
 export const SHARD_BEHIND_CODE = 'shard-behind';
 
+/** The `problemCode` if the archive has backups that none of the keys decrypts. */
+export const KEY_MISSING_CODE = 'key-missing';
+
 export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
 
@@ -84,7 +87,7 @@ const standingRequests = z.object({
   finalBackup: backupRequest.optional(),
   /** The members are waiting for the archive before they stop. Archivers up to 0.4.0 ignore it. */
   isUrgent: z.boolean().optional(),
-  /** The IDs that the cluster had before restores in place. Their folders expire like its own. */
+  /** The IDs that the cluster had before a rebuild, or before restores in place. Their folders expire like its own. */
   replacedClusters: z.array(clusterId()).max(REPLACED_CLUSTERS_MAX).optional(),
 });
 export type StandingRequests = DeepReadonly<z.output<typeof standingRequests>>;
@@ -114,6 +117,10 @@ export const archiverReport = z.object({
   problemCode: z.string().max(64).optional(),
   /** It has lately made progress with uploading or restoring all data. This and the next field are absent up to 0.5.0. */
   isCopying: z.boolean().optional(),
+  /** The start of a gap that no backup has ended yet. This and the next field are absent up to 0.6.0. */
+  gapSince: z.iso.datetime().optional(),
+  /** Archiving works, but will fail unless somebody acts. */
+  warning: printableText.optional(),
   /** Other shards have yet to take a wanted backup. */
   awaitsShards: z.boolean().optional(),
   /** Absent until this process has restored and verified a backup. */
@@ -128,6 +135,8 @@ export const archiverReport = z.object({
   /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
   directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),
+  /** The cluster whose data it restores. Absent up to 0.6.0. */
+  restoredClusterId: clusterId().optional(),
   /** The result of a survey; absent until it has one. */
   repetition: repetition.nullable().optional(),
   /** Null until the requested check has finished. Absent from archivers of 0.2.0. */

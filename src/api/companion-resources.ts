@@ -6,6 +6,8 @@ import { field, objectName } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
 export const COMPANION_REQUESTS = { cpu: '50m', memory: '256Mi' } as const;
+/** A file system and the first pages of a copy take this much. */
+const SCRATCH_SIZE_MIN = '64Mi';
 
 const requests = z.object({
   cpu: field(cpu().optional(), `Reserved CPU; by default ${COMPANION_REQUESTS.cpu}, or that of a member if it is less.`),
@@ -39,7 +41,14 @@ export const companionResources = z.object({
 export type CompanionResources = Readonly<z.output<typeof companionResources>>;
 
 const scratch = z.object({
-  size: field(bytes(), 'Size of the volume: at least twice the data of a shard, and preferably four times for an archiver.'),
+  size: field(bytes(), 'Size of the volume: at least twice the data of a shard, and preferably four times for an archiver.', {
+    rules: [
+      {
+        rule: `!isQuantity(self) || quantity(self).compareTo(quantity('${SCRATCH_SIZE_MIN}')) >= 0`,
+        message: `scratch.size must be at least ${SCRATCH_SIZE_MIN}`,
+      },
+    ],
+  }),
   storageClassName: field(objectName().optional(), "Its StorageClass; by default, the cluster's default class."),
 });
 
@@ -65,4 +74,9 @@ export interface CompanionPod {
   readonly resources?: CompanionResources | undefined;
   readonly scratch?: DeepReadonly<z.output<typeof scratch>> | undefined;
   readonly placement?: DeepReadonly<z.output<typeof placement>> | undefined;
+}
+
+/** Of the node's disk, only what is reserved counts. */
+export function chosenScratchSize({ scratch, resources }: CompanionPod): string | undefined {
+  return scratch?.size ?? resources?.requests?.['ephemeral-storage'] ?? resources?.limits?.['ephemeral-storage'];
 }

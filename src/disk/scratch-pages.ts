@@ -5,14 +5,15 @@
 import { randomUUID } from 'node:crypto';
 import { constants, openSync, readdirSync, statSync, unlink, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Bitmap } from '../pages/bitmap.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { PageFile } from '../pages/page-file.ts';
 import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
+import { DiskError } from './disk.ts';
 import type { OpenPageFile } from './disk.ts';
-import { diskErrorOf, errnoOf } from './errno.ts';
+import { diskErrorOf, errnoOf, isNoSpace } from './errno.ts';
 import { NodePageFile } from './node-page-file.ts';
 import { MemoryPageFile } from './memory-page-file.ts';
 
@@ -94,7 +95,11 @@ export class ScratchFile implements OpenPageFile {
   }
 
   write(first: number, pages: readonly Buffer[]): void {
-    this.#open().write(first, pages);
+    try {
+      this.#open().write(first, pages);
+    } catch (error) {
+      throw this.#explained(error);
+    }
   }
 
   async readLater(first: number, count: number, use: (pages: Buffer) => void): Promise<void> {
@@ -102,7 +107,18 @@ export class ScratchFile implements OpenPageFile {
   }
 
   async writeLater(first: number, pages: readonly Buffer[]): Promise<void> {
-    await this.#open().writeLater(first, pages);
+    try {
+      await this.#open().writeLater(first, pages);
+    } catch (error) {
+      throw this.#explained(error);
+    }
+  }
+
+  /** Only the processes of an archiver and a link show their files. */
+  #explained(cause: unknown): unknown {
+    if (shown === null || !isNoSpace(cause)) return cause;
+    const advice = 'raise scratch.size in spec.backup or spec.sites, or set it to use a volume';
+    return new DiskError('ENOSPC', `the scratch space in ${dirname(this.#path)} is full (ENOSPC); ${advice}`, { cause });
   }
 
   async sync(): Promise<void> {}

@@ -1472,6 +1472,8 @@ spec:
                               messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                             - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                               message: a size this large is not supported; the limit is 4Pi
+                            - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''64Mi'')) >= 0'
+                              message: scratch.size must be at least 64Mi
                         storageClassName:
                           description: Its StorageClass; by default, the cluster's default class.
                           type: string
@@ -2436,6 +2438,8 @@ spec:
                               messageExpression: self + " is not a valid quantity; use a size above zero such as 512Mi, 10G or 10Gi"
                             - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''4Pi'')) <= 0'
                               message: a size this large is not supported; the limit is 4Pi
+                            - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''64Mi'')) >= 0'
+                              message: scratch.size must be at least 64Mi
                         storageClassName:
                           description: Its StorageClass; by default, the cluster's default class.
                           type: string
@@ -4085,6 +4089,14 @@ spec:
                       description: Why the state is not Archiving.
                       type: string
                       maxLength: 1024
+                    warning:
+                      description: Why archiving will fail unless you act.
+                      type: string
+                      maxLength: 1024
+                    archive:
+                      description: Identifies the archive that has these times.
+                      type: string
+                      maxLength: 64
                     earliestRecoverableTime:
                       description: Earliest time that you can restore to.
                       type: string
@@ -4115,7 +4127,7 @@ spec:
                             type: string
                             format: date-time
                           to:
-                            description: First recoverable time after the gap.
+                            description: First recoverable time after the gap; absent until a new backup has ended it.
                             type: string
                             format: date-time
                       x-kubernetes-list-type: atomic
@@ -4212,6 +4224,11 @@ spec:
                       description: Time that the data was restored to.
                       type: string
                       format: date-time
+                    clusterId:
+                      description: ID of the cluster whose data was restored.
+                      type: string
+                      minLength: 1
+                      maxLength: 63
                     origin:
                       description: Identifies the requested data, also after spec.restoreFrom is removed.
                       type: string

@@ -1,5 +1,5 @@
 /** Archives one cluster with separate loops, so that a long backup or a large object never interrupts the copying of the log. */
-import { SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
+import { KEY_MISSING_CODE, REPLACED_CLUSTERS_MAX, SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
@@ -15,7 +15,8 @@ import type { MemberClient } from './member-client.ts';
 import { covers } from './periods.ts';
 import { RestoreChecker } from './restore-check.ts';
 import { ReplacedClusters } from './replaced-clusters.ts';
-import { folderOf, timeText } from './timeline.ts';
+import { KeyMissingError } from './store.ts';
+import { folderOf, openGapMs, timeText } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 import { Verifier } from './verifier.ts';
 import type { VerifierParts } from './verifier.ts';
@@ -38,6 +39,7 @@ interface Failure {
   readonly sinceMs: number;
   readonly lastMs: number;
   readonly reason: string;
+  readonly lacksKey: boolean;
   /** How many of the attempts had begun to copy the data. */
   readonly copies: number;
 }
@@ -81,6 +83,8 @@ export class Archiver {
   #origin: string | undefined;
   #addresses = '';
   #prunedAtMs = -Infinity;
+  /** What the last pruning has depended on. */
+  #prunedWith = '';
 
   constructor(parts: ArchiverParts) {
     this.#parts = parts;
@@ -111,7 +115,9 @@ export class Archiver {
     if (request) this.#accept(request);
     if (request && !this.#parts.shard) this.#origin = request.origin;
     if (request?.members) this.#setMembers(request.members);
-    const { recoverable, ledger, audit } = this.#verifier;
+    const { ledger, audit } = this.#verifier;
+    // What this process has verified says nothing once its key is gone.
+    const recoverable = this.#keyFailure ? undefined : this.#verifier.recoverable;
     const { periods } = audit;
     const { archive } = this.#parts;
     const own = backupsIn(archive).filter(
@@ -124,14 +130,19 @@ export class Archiver {
       ),
     ];
     const isListed = this.#shipper.leader !== null && (!ledger.isLeading || (ledger.cuts !== null && !audit.isPending));
+    const { leader } = this.#shipper;
+    const gapMs = leader ? openGapMs(archive.timeline(folderOf(leader))) : undefined;
+    const gapSince = gapMs === undefined ? undefined : timeText(gapMs);
     return {
       task: 'archive',
-      ...this.#problem(recoverable?.latestRecoverableTime),
+      ...this.#problem(recoverable?.latestRecoverableTime, gapSince),
+      gapSince,
+      warning: this.#verifier.scratchWarning,
       isCopying: this.#isCopying,
       awaitsShards: ledger.awaitsShards,
       recoverable,
       backups: isListed ? backups : undefined,
-      replacedClusters: [...this.#replaced.archives.keys()],
+      replacedClusters: [...this.#replaced.archives.keys()].slice(0, REPLACED_CLUSTERS_MAX),
       directory: ledger.directory,
       check: this.#checker.result,
     };
@@ -144,8 +155,7 @@ export class Archiver {
     this.#shipper.isAwaited = isUrgent === true;
     this.#checker.ask(check);
     // The archiver of shard 0 looks after all shards.
-    if (this.#parts.shard || replacedClusters.join() === this.#replacedIds.join()) return;
-    [this.#replacedIds, this.#prunedAtMs] = [replacedClusters, -Infinity];
+    if (!this.#parts.shard) this.#replacedIds = replacedClusters;
   }
 
   #setMembers(addresses: readonly string[]): void {
@@ -160,10 +170,19 @@ export class Archiver {
     return clock.monotonicMs() - archive.work.advancedAtMs < OUTAGE_MS_MAX;
   }
 
-  #problem(verifiedTime: string | undefined): Pick<ArchiverReport, 'problem' | 'problemCode'> {
+  get #keyFailure(): Failure | undefined {
+    return [...this.#failures.values()].find(({ lacksKey }) => lacksKey);
+  }
+
+  #problem(verifiedTime: string | undefined, gapSince: string | undefined): Pick<ArchiverReport, 'problem' | 'problemCode'> {
     const [{ archive, clock }, { leader }] = [this.#parts, this.#shipper];
+    if (this.#keyFailure) return { problem: this.#keyFailure.reason, problemCode: KEY_MISSING_CODE };
     const [, failure] = [...this.#failures].find(([task, each]) => this.#isLasting(task, each)) ?? [];
     const problem = failure?.reason ?? this.#verifier.audit.problem;
+    if (gapSince !== undefined) {
+      const gap = `the archive has a gap: nothing after ${gapSince} can be restored until a new backup is verified`;
+      return { problem: problem === null ? gap : `${gap}; ${problem}` };
+    }
     if (problem !== null || !leader || verifiedTime === undefined) return { problem };
     // A call that hangs, as on an unreachable NFS volume, never fails.
     const dueMs = leader.confirmed.timeMs + (clock.monotonicMs() - leader.seenAtMs) - LAG_MS_MAX;
@@ -246,9 +265,13 @@ export class Archiver {
       for (const { uid, keep } of retention) if (!keep) await this.#setKept(uid, false);
     });
     // First, because a full volume has no space for a backup.
-    if (clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS)) {
+    const isDue =
+      clock.monotonicMs() - this.#prunedAtMs >= (this.#failures.has('prune') ? FAILING_AFTER_MS / 2 : PRUNE_INTERVAL_MS);
+    const mayPruneReplaced = this.#replacedIds.length > 0 && this.#verifier.recoverable !== undefined;
+    const inputs = [this.#parts.archive.keyIds, mayPruneReplaced, ...this.#replacedIds].join();
+    if (isDue || inputs !== this.#prunedWith) {
       await this.#attempt('prune', () => this.#following(() => this.#prune(leader, toKeep)));
-      this.#prunedAtMs = clock.monotonicMs();
+      [this.#prunedAtMs, this.#prunedWith] = [clock.monotonicMs(), inputs];
     }
     await this.#verifier.run(folderOf(leader), this.#allWanted);
   }
@@ -261,7 +284,7 @@ export class Archiver {
   async #prune(leader: Leader, toKeep: readonly string[]): Promise<void> {
     const [{ archive, clock, recoveryWindowMs }, { ledger }] = [this.#parts, this.#verifier];
     await archive.refresh(leader.clusterId, undefined, CHUNK_PAGES_MAX);
-    await this.#replaced.refresh(this.#replacedIds.filter((id) => id !== leader.clusterId));
+    if (!this.#parts.shard) await this.#replaced.refresh(leader.clusterId, this.#replacedIds);
     if (this.#checker.needsFiles) return;
     // One wrong clock must not delete backups.
     const nowMs = Math.min(clock.wallMs(), leader.confirmed.timeMs);
@@ -290,7 +313,13 @@ export class Archiver {
       const [before, reason] = [this.#failures.get(task), errorMessage(error)];
       if (before?.reason !== reason) log.warn({ event: 'archiving-failed', task, reason }, 'archiving failed; retrying');
       const [lastMs, copies] = [clock.monotonicMs(), (before?.copies ?? 0) + Number(archive.work.advancedAtMs > advancedAtMs)];
-      this.#failures.set(task, { sinceMs: before?.sinceMs ?? lastMs, lastMs, reason, copies });
+      this.#failures.set(task, {
+        sinceMs: before?.sinceMs ?? lastMs,
+        lastMs,
+        reason,
+        copies,
+        lacksKey: error instanceof KeyMissingError,
+      });
       return false;
     }
   }

@@ -58,7 +58,10 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
   const later = last && laterClusterWithoutBackup(archive, chosen);
   if (later) throw fail(`cluster ${later} wrote last, but has no intact backup; to restore an earlier one, set its cluster ID`);
   if (target.backup === undefined && target.timeMs === undefined && hasUnreachableLog(archive, chosen)) {
-    throw fail('the newest writes follow a gap in the log and cannot be restored, so set a time');
+    const time = timeText(periodsOf(archive.timeline(folderOf(chosen))).at(-1)?.toMs ?? chosen.timeMs);
+    throw fail(
+      `the writes after ${time} follow a gap in the log and cannot be restored; to restore without them, set a time in restoreFrom.time (--time)`,
+    );
   }
   return chosen;
 }

@@ -60,6 +60,7 @@ export class Restorer {
   /** Null if the member cannot replay the archive. */
   #relay: Relay | null;
   #restoredTime: string | undefined;
+  #restoredClusterId: ArchiverReport['restoredClusterId'];
   readonly #sent = new Set<string>();
   readonly #progress: RestoreProgress = { unfinished: null };
   /** Kept while chunks are sent, so that a failure of the storage doesn't cost what was read before. */
@@ -76,7 +77,8 @@ export class Restorer {
     // A retry can take hours, so stop reporting the failure once it makes progress.
     if (this.#failure && this.#sentSoFar > this.#failure.sent) this.#failure = null;
     const failure = this.#failure && this.#parts.clock.monotonicMs() - this.#failure.sinceMs >= graceMs ? this.#failure : null;
-    return { task: 'restore', problem: failure?.reason ?? null, problemCode: failure?.code, restoredTime: this.#restoredTime };
+    const restored = { restoredTime: this.#restoredTime, restoredClusterId: this.#restoredClusterId };
+    return { task: 'restore', problem: failure?.reason ?? null, problemCode: failure?.code, ...restored };
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -98,7 +100,10 @@ export class Restorer {
     const { archive, target, lost, shard = ONLY_SHARD } = this.#parts;
     this.#relay?.startOver();
     const load = this.#relay?.load ?? replayHere;
-    return lost ? lostShardData(archive, lost, load) : shardDataOf(await findCut(archive, target), shard, load, this.#progress);
+    if (lost) return lostShardData(archive, lost, load);
+    const cut = await findCut(archive, target);
+    this.#restoredClusterId = cut.backup.clusterId;
+    return shardDataOf(cut, shard, load, this.#progress);
   }
 
   /** Sends the content and the first part, and lets go of its memory. */

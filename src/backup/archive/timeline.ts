@@ -103,6 +103,11 @@ export function endsWithGap(timeline: Timeline): boolean {
   return (runsOf(timeline).at(-1)?.after ?? 0) > (timeline.backups.at(-1)?.index ?? 0);
 }
 
+/** The last time that can be restored, if the log continues after a gap that no backup has ended yet. */
+export function openGapMs(timeline: Timeline): number | undefined {
+  return endsWithGap(timeline) ? periodsOf(timeline).at(-1)?.toMs : undefined;
+}
+
 /** The periods that can be restored, oldest first. */
 export function periodsOf(timeline: Timeline): readonly Period[] {
   const runs = runsOf(restorablePart(timeline));

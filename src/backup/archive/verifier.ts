@@ -33,6 +33,9 @@ const LOG_BYTES_PER_DATA_BYTE = 4;
 export const UNREACHABLE_CHUNK_MS_MAX = 15 * 60_000;
 /** The rest is for the file system, and for the log during an outage. */
 const STATES_SHARE_OF_SCRATCH = 0.8;
+/** Without figures, which would keep changing the status (rule S20). */
+const SCRATCH_WARNING =
+  'the data takes more than half of the scratch space, and archiving fails once that is full; raise spec.backup.scratch.size (--scratch-size)';
 /** The calls before and after an outage take their time, too. */
 const SNAPSHOT_PAUSE_MS = 2 * OUTAGE_MS_MAX;
 /** The verifier is catching up if its lag shrinks by this much. */
@@ -107,6 +110,12 @@ export class Verifier {
     if (neededBytes < STATES_SHARE_OF_SCRATCH * (this.#parts.scratchBytes ?? 0)) return;
     this.#replay = null;
     await this.#parts.collectGarbage?.();
+  }
+
+  /** Comes while the copy of the data can still double. */
+  get scratchWarning(): string | undefined {
+    const [{ scratchBytes = Infinity }, usedBytes] = [this.#parts, this.#replay?.state.pages.store.usedBytes ?? 0];
+    return 2 * usedBytes > scratchBytes ? SCRATCH_WARNING : undefined;
   }
 
   /** The part of `run` that continues during other work. It neither restores a state nor takes a backup. */

@@ -96,11 +96,11 @@ function usersBranch(users: NonNullable<ClusterView['users']>, paint: Paint): Br
 function backupBranch(backup: NonNullable<ClusterView['backup']>, paint: Paint, nowMs: number): Branch {
   const { state, message, earliestRecoverableTime: earliest, latestRecoverableTime: latest = '?', gaps = [] } = backup;
   const lines = [
-    ...(message === undefined ? [] : [paint('warning', message)]),
+    ...[message, backup.warning].flatMap((text) => (text === undefined ? [] : paint('warning', text))),
     ...(earliest === undefined
       ? []
       : [`recoverable from ${earliest} to ${latest}, verified ${since(backup.lastVerifiedTime, nowMs)} ago`]),
-    ...gaps.map(({ from = '?', to = '?' }) => paint('warning', `except between ${from} and ${to}`)),
+    ...gaps.map(({ from = '?', to = 'the next backup' }) => paint('warning', `except between ${from} and ${to}`)),
   ];
   const meaning = ({ Archiving: 'good', Failing: 'bad', Starting: 'warning', Stopped: 'faint' } as const)[state];
   return { text: `Backups  ${paint(meaning, state)}`, branches: lines.map((text) => ({ text })) };

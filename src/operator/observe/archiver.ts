@@ -9,6 +9,8 @@ import {
   signatureOf,
 } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, ArchiverRequest, BackupRequest } from '../../api/archiver-calls.ts';
+import { chosenScratchSize } from '../../api/companion-resources.ts';
+import { quantityToInteger } from '../../api/quantity.ts';
 import { LINK_PATHS, linkReport } from '../../api/site-calls.ts';
 import type { LinkOrders, LinkReport } from '../../api/site-calls.ts';
 import { ANNOTATIONS, PORTS } from '../../api/storage-cluster.ts';
@@ -86,12 +88,13 @@ export class ArchiverClient {
     const [promote, discard] = [annotations[ANNOTATIONS.promoteSite], annotations[ANNOTATIONS.discardSiteData]];
     const orders: LinkOrders | null =
       sites && !paused ? { primary: sites.primary, promote, discard, restoredEpoch: restoredEpochOf(cluster) } : null;
+    const scratchBytes = quantityToInteger(chosenScratchSize(sites ?? {}) ?? '') ?? undefined;
     return this.#ask(cluster, pods, token, {
       noun: 'link',
       deployment: linkName(name),
       settings: [LINK_ANNOTATION, linkSettingsHash(cluster)],
       path: LINK_PATHS.report,
-      body: { orders, shards: furtherAddresses(shards), members: memberAddresses(cluster) },
+      body: { orders, shards: furtherAddresses(shards), members: memberAddresses(cluster), scratchBytes },
       parse: (answer) => linkReport.parse(answer),
     });
   }
@@ -123,6 +126,8 @@ export class ArchiverClient {
         call.parse(await this.call(host, call.path, token, JSON.stringify({ atMs: this.#clock.wallMs(), ...call.body }))),
       );
     } catch (error) {
+      const isStarting = error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED';
+      if (isStarting) return refuse(`the ${call.noun} in pod ${name} is starting, or has just stopped`);
       return refuse(`no report from ${name}: ${errorMessage(error)}`);
     }
   }

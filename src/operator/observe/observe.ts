@@ -1,6 +1,7 @@
 /** Observes a shard: its objects, its members' status, and the confirmed leader, as one immutable value. */
 import type { PersistentVolumeClaim, Pod } from '../../kubernetes/objects.ts';
 import { missingPodsReason } from './missing-pods.ts';
+import { namingMissingSecret } from './archive-secrets.ts';
 import { observeChildren, observeStatefulSet } from './children.ts';
 import { queryNodes } from './nodes.ts';
 import type { NodeAnswers } from './nodes.ts';
@@ -46,7 +47,11 @@ export async function observeShard(
   const companions = (): readonly Pod[] => world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
   // Before the members: a final backup only counts if their terms are unchanged after its report (S29).
   const [archiver, children, unlabelled] = await Promise.all([
-    hasArchiver(shard) ? world.archivers?.report(cluster, companions(), token, null, undefined, shard) : undefined,
+    hasArchiver(shard)
+      ? world.archivers
+          ?.report(cluster, companions(), token, null, undefined, shard)
+          .then((report) => namingMissingSecret(world.api, cluster, report, signal))
+      : undefined,
     observeChildren(world, shard, signal),
     unlabelledClaims(world.api, listed, shard, signal),
   ]);

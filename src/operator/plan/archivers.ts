@@ -11,8 +11,18 @@ export function cannotArchiveShards(report: Report): boolean {
   return report?.ok === true && report.value.task === 'archive' && report.value.directory === undefined;
 }
 
-/** The report of shard 0, with the first problem of another shard. @param shards starting with shard 0 */
-export function combinedReport([first, ...others]: readonly Observation[]): Report {
+/** The report of shard 0, with the earliest open gap, and the first problem and warning of another shard. @param shards starting with shard 0 */
+export function combinedReport(shards: readonly Observation[]): Report {
+  const reports = shards.flatMap(({ archiver }) =>
+    archiver?.ok === true && archiver.value.task === 'archive' ? archiver.value : [],
+  );
+  const combined = withFirstProblem(shards);
+  if (combined?.ok !== true || combined.value.task !== 'archive') return combined;
+  const [gapSince] = reports.flatMap((report) => report.gapSince ?? []).sort();
+  return succeed({ ...combined.value, gapSince, warning: reports.find(({ warning }) => warning !== undefined)?.warning });
+}
+
+function withFirstProblem([first, ...others]: readonly Observation[]): Report {
   const report = first?.archiver;
   if (report?.ok !== true || report.value.task !== 'archive') return report;
   // A shard may verify no log while it restores a backup. If one is behind for another reason, its own archiver says so.
@@ -25,6 +35,8 @@ export function combinedReport([first, ...others]: readonly Observation[]): Repo
     const named = (text: string): string => `shard ${shard.number}: ${text}`;
     if (!archiver.ok) return refuse(named(archiver.reason));
     const { task, problem, recoverable } = archiver.value;
+    // It may still be loading the backup before its gap.
+    if (archiver.value.gapSince !== undefined) return succeed({ ...report.value, problem: named(problem ?? '') });
     const isLoading = task === 'archive' && recoverable === undefined && problem === null && archiver.value.isCopying === true;
     if (isLoading) combined = { ...combined, recoverable: undefined, isCopying };
     // A new archiver may have started before its shard had a leader.

@@ -16,6 +16,7 @@ import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
+import { chosenScratchSize } from '../../api/companion-resources.ts';
 import type { CompanionPod } from '../../api/companion-resources.ts';
 import { resourcesOf, SIZED_FOR_ANNOTATION, sizedFor } from './companion-resources.ts';
 import type { MemberResources } from './companion-resources.ts';
@@ -89,14 +90,10 @@ export function initialAddresses(
   return Array.from({ length: MEMBERS_MAX }, (_, ordinal) => memberAddress(cluster, memberName(named, ordinal)));
 }
 
-/** For `--scratch-size`. Of the node's disk, only what is reserved counts. */
-export function scratchSizeOf(
-  cluster: StorageCluster,
-  members: PodTemplateSpec,
-  { scratch, resources }: CompanionPod,
-): string | undefined {
+/** For `--scratch-size`. */
+export function scratchSizeOf(cluster: StorageCluster, members: PodTemplateSpec, chosen: CompanionPod): string | undefined {
   if (runsRelease(WITH_FIXED_MEMBERS, cluster, members)) return undefined;
-  return scratch?.size ?? resources?.requests?.['ephemeral-storage'] ?? resources?.limits?.['ephemeral-storage'];
+  return chosenScratchSize(chosen);
 }
 
 function containerOf(members: PodTemplateSpec): Container {

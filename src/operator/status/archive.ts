@@ -1,6 +1,7 @@
 /** `status.backup` and `status.restore`, from the archiver's report. Without a report, archiving never counts as working (S20). */
-import { recoverableSchema } from '../../api/archive-fields.ts';
-import type { ArchiveStatus, RestoreStatus } from '../../api/archive-fields.ts';
+import { bucketOf, GAPS_MAX, recoverableSchema } from '../../api/archive-fields.ts';
+import type { ArchiveStatus, ArchiveStorage, Recoverable, RestoreStatus } from '../../api/archive-fields.ts';
+import { KEY_MISSING_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, Repetition } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { mayHibernate } from '../plan/claim-deletion.ts';
@@ -12,6 +13,7 @@ import { truncate } from './text.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 import { copyAllowanceMs } from '../plan/copy-time.ts';
 import { withNeededSize } from '../plan/restore-size.ts';
+import { hashOf } from '../render/applied.ts';
 import { dueSurveyOf, requestOf, restoresFromOwnArchive } from '../render/restore-source.ts';
 
 /** How long the archiver may be without an answer, as during a restart. */
@@ -36,7 +38,7 @@ export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): Archiv
   const restoreDrill = drillStatus(facts.cluster, reportOf(facts, 'archive').report, nowMs);
   const { hibernation, restoreInPlace } = facts.shard.status;
   return {
-    ...(facts.cluster.spec.backup && { backup: backupStatus(facts, nowMs) }),
+    ...(facts.cluster.spec.backup && { backup: backupStatus(facts, facts.cluster.spec.backup.storage, nowMs) }),
     ...(hibernation && { hibernation }),
     ...(restore && { restore }),
     ...(restoreInPlace && { restoreInPlace }),
@@ -81,13 +83,40 @@ export function stateOf<State extends string>(
   return { state, since, ...(message === null ? {} : { message: truncate(message, MESSAGE_CHARACTERS_MAX) }) };
 }
 
-function backupStatus(facts: Facts, nowMs: number): ArchiveStatus {
+/** The same for all credentials and keys. */
+function archiveIdOf(storage: ArchiveStorage): string {
+  const { address, endpoint } = bucketOf(storage) ?? {};
+  return hashOf([address, endpoint, storage.volume?.claimName, storage.prefix]);
+}
+
+/** A new spec takes no time out of the archive. But it has yet to show that it can verify a backup. */
+function knownTimes(previous: ArchiveStatus | undefined, stored: ArchiveStatus | undefined, archive: string): Recoverable {
+  if (previous !== undefined || stored?.archive !== archive) return recoverableSchema.parse(previous ?? {});
+  return recoverableSchema.omit({ lastBackupTime: true, lastVerifiedTime: true }).parse(stored);
+}
+
+function timesOf(report: ArchiverReport | undefined, known: Recoverable): Recoverable {
+  if (report?.problemCode === KEY_MISSING_CODE) return {};
+  const times = report?.recoverable ?? known;
+  if (report?.gapSince === undefined) return times;
+  const gaps = [...(times.gaps ?? []).filter(({ to }) => to !== undefined), { from: report.gapSince }];
+  // Omitting the oldest gap would report its times as recoverable.
+  return { ...times, gaps: gaps.slice(-GAPS_MAX).map((gap, at) => (at === 0 ? { ...gap, from: gaps[0]?.from } : gap)) };
+}
+
+function backupStatus(facts: Facts, storage: ArchiveStorage, nowMs: number): ArchiveStatus {
   const isStopped = (mayHibernate(facts) && !awaitsLastWrites(facts.observation)) || facts.configuration === null;
   const previous = isStopped || mayHibernate(facts) ? facts.shard.status.backup : statusOfThisSpec(facts).backup;
   const { report, silence } = reportOf(facts, 'archive');
+  const stored = facts.shard.status.backup;
+  // While the cluster is stopped, the times stay those of the archive that was written last.
+  const archive = (previous && !report?.recoverable ? previous.archive : undefined) ?? archiveIdOf(storage);
+  const warning = report?.recoverable ? report.warning : previous?.warning;
   const is = (state: ArchiveStatus['state'], message: string | null): ArchiveStatus => ({
     ...stateOf(previous, state, message, nowMs),
-    ...(report?.recoverable ?? recoverableSchema.parse(previous ?? {})),
+    ...(warning !== undefined && { warning: truncate(warning, MESSAGE_CHARACTERS_MAX) }),
+    archive,
+    ...timesOf(report, knownTimes(previous, stored, archive)),
   });
   if (isStopped) return is('Stopped', stoppedText(facts.shard.status));
   if (report && report.problem !== null) return is('Failing', report.problem);
@@ -120,8 +149,9 @@ function restoreStatus(facts: Facts, { activity, steps }: Plan, nowMs: number): 
   const { report, silence } = reportOf(facts, 'restore');
   const previous = statusOfThisSpec(facts).restore;
   const time = report?.restoredTime ?? previous?.time;
-  if (facts.identity !== null) return { ...stateOf(previous, 'Completed', null, nowMs), time, origin: before?.origin };
-  const known = { memberId, time, origin: requestOf(facts.cluster), surveyed: before?.surveyed };
+  const clusterId = report?.restoredClusterId ?? previous?.clusterId;
+  if (facts.identity !== null) return { ...stateOf(previous, 'Completed', null, nowMs), time, clusterId, origin: before?.origin };
+  const known = { memberId, time, clusterId, origin: requestOf(facts.cluster), surveyed: before?.surveyed };
   const [survey, due] = [reportOf(facts, 'survey').report, dueSurveyOf(facts.cluster)];
   if (survey !== undefined && due !== null) return { ...known, ...surveyStatus(facts, survey, due, nowMs) };
   // Without a message, the previous call was answered, so the silence begins now.

@@ -1,4 +1,5 @@
 /** `status.restoreDrill`, and what the archiver is asked to do for drills and for a restore in place. */
+import { REPLACED_CLUSTERS_MAX } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, CheckRequest, StandingRequests } from '../../api/archiver-calls.ts';
 import type { RestoreDrillStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -14,7 +15,11 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 
 /** They follow from the resource alone, so every call to the archiver repeats them, and either side can restart. */
 export function standingRequests(cluster: StorageCluster, nowMs: number): StandingRequests {
-  const replacedClusters = replacedClusterIds(cluster);
+  // The archiver only finds the predecessor if that has written to the same folder.
+  const predecessor = cluster.status?.restore?.state === 'Completed' ? cluster.status.restore.clusterId : undefined;
+  const replacedClusters = [...new Set([...replacedClusterIds(cluster), ...(predecessor ? [predecessor] : [])])].slice(
+    -REPLACED_CLUSTERS_MAX,
+  );
   const isUrgent = cluster.status?.hibernation?.state === 'Archiving';
   return {
     ...checkRequests(cluster, nowMs),

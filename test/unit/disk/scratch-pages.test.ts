@@ -1,7 +1,9 @@
 import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, expect, jest, test } from '@jest/globals';
+import { DiskError } from '../../../src/disk/disk.ts';
+import { NodePageFile } from '../../../src/disk/node-page-file.ts';
 import { ScratchFile, showScratchFiles } from '../../../src/disk/scratch-pages.ts';
 import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 
@@ -27,4 +29,19 @@ test('a file has no name, unless files are shown: then until it is closed or ano
   left.read(0, read);
   expect(read.equals(page)).toBe(true);
   await Promise.all([hidden.close(), left.close()]);
+});
+
+test('a full scratch space names the field that enlarges it', async () => {
+  showScratchFiles(folder);
+  const [file, pages, full] = [new ScratchFile(folder), [Buffer.alloc(PAGE_BYTES)], new DiskError('ENOSPC', 'write')];
+  jest.spyOn(NodePageFile.prototype, 'writeLater').mockRejectedValueOnce(full);
+  jest.spyOn(NodePageFile.prototype, 'write').mockImplementationOnce(() => {
+    throw full;
+  });
+  await expect(file.writeLater(0, pages)).rejects.toMatchObject({
+    code: 'ENOSPC',
+    message: expect.stringContaining('scratch.size'),
+  });
+  expect(() => file.write(0, pages)).toThrow('scratch.size');
+  await file.close();
 });

@@ -5,11 +5,15 @@ import { load } from 'js-yaml';
 import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
 import type { LinkReport } from '../../../src/api/site-calls.ts';
+import type { ClusterId } from '../../../src/base/ids.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
 import type { Result } from '../../../src/base/result.ts';
+import { IDLE_REQUEUE_MS } from '../../../src/operator/requeue.ts';
+import { standingRequests } from '../../../src/operator/status/restore-drill.ts';
 import { acceptAll, rejectedKindsIn, REJECTION, rejectNew } from '../../support/admission-policy.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
+import { clusterOf } from '../../support/operator-observation.ts';
 
 const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';
 const storage = { s3: { bucket: 'backups', credentialsSecret: 's3' } };
@@ -17,6 +21,7 @@ const backup = { storage };
 const EMPTY = succeed({ task: 'restore' as const, problem: 'in any words', problemCode: EMPTY_ARCHIVE_CODE });
 
 let model: GitOpsModel;
+let archiving: Result<ArchiverReport, string>;
 let restoring: Result<ArchiverReport, string>;
 const container = (path: string): unknown => field(model.get(ARCHIVER), `spec.template.spec.containers.0.${path}`);
 
@@ -26,7 +31,7 @@ function newModel(links?: { linkReport: () => Promise<Result<LinkReport, string>
     const definition = load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8'));
     created.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
   }
-  const archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
+  archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
   created.run('operator', undefined, {
     archivers: { report: async ({ status }) => (status?.clusterId ? archiving : restoring) },
     links,
@@ -214,4 +219,35 @@ describe('an object that Kubernetes rejects', () => {
     await model.until('the first has a Backup', () => statusOf('first', 'lastBackup') !== undefined, 30_000);
     expect(statusOf('first', 'conditions')).toContainEqual(expect.objectContaining({ type: 'Ready', status: 'True' }));
   });
+});
+
+test('the archiver of a rebuilt cluster learns which one it has replaced', async () => {
+  restoring = succeed({ task: 'restore', problem: null, restoredClusterId: 'lost' as ClusterId });
+  model.sync({ replicas: 1, backup });
+  await model.until('the status has the ID', () => model.status.restore?.clusterId === 'lost');
+  const cluster = clusterOf({ backup }, { restore: { ...model.status.restore, state: 'Completed' } });
+  expect(standingRequests(cluster, 0).replacedClusters).toEqual(['lost']);
+});
+
+test('a mistyped Secret is named, and the times stay', async () => {
+  const time = '2026-01-01T00:00:00Z';
+  archiving = succeed({ task: 'archive', problem: null, recoverable: { lastBackupTime: time, latestRecoverableTime: time } });
+  await model.deploy({ replicas: 1, backup });
+  archiving = refuse('the archiver is not running');
+  model.sync({ replicas: 1, backup: { storage: { ...storage, encryptionSecret: 'typo' } } });
+  await model.until('the status names it', () => model.status.backup?.message?.includes('Secret typo') === true);
+  expect(model.status.backup).toMatchObject({
+    message: expect.stringContaining('encryptionSecret'),
+    latestRecoverableTime: time,
+  });
+});
+
+test('S20: an archiver that stops answering is not shown as archiving, although no object has changed', async () => {
+  await model.deploy({ replicas: 1, backup });
+  archiving = refuse('timeout');
+  await model.until('the state changes', () => model.status.backup?.state !== 'Archiving', IDLE_REQUEUE_MS + 2000);
+});
+
+test('a scratch volume that holds nothing is rejected', () => {
+  expect(() => model.sync({ backup: { storage, scratch: { size: '1Mi' } } })).toThrow('scratch.size must be at least');
 });

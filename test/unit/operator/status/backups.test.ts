@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { SHARD_BEHIND_CODE } from '../../../../src/api/archiver-calls.ts';
+import { KEY_MISSING_CODE, SHARD_BEHIND_CODE } from '../../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../../src/api/archiver-calls.ts';
 import { scheduledBackupSpecSchema } from '../../../../src/api/backup.ts';
 import type { BackupStatus } from '../../../../src/api/backup.ts';
@@ -94,6 +94,48 @@ describe('status.backup', () => {
     expect(
       after(base.shard.cluster.status, withSecondShard(first, reporting({ recoverable: {}, isCopying }))).backup?.state,
     ).toBe(state);
+  });
+
+  const open = { problem: 'a gap', gapSince: NOW };
+  const closed = { from: '2020-01-01T00:00:00Z', to: '2020-01-02T00:00:00Z' };
+
+  test.each([
+    ['the archiver', reporting({ ...open, recoverable: { gaps: [closed] } })],
+    ['a new archiver', reporting({ ...open, isCopying: true })],
+    ['another shard', withSecondShard(reporting({ recoverable: { gaps: [closed] }, directory: null }), reporting(open))],
+  ])('an open gap of %s shows at once in the conditions and the gaps', (_, report) => {
+    const before = after(base.shard.cluster.status, reporting({ recoverable: { lastBackupTime: NOW, gaps: [closed] } }));
+    const status = after(after(before, report), report);
+    expect([status.phase, conditionOf(status.conditions ?? [], 'Degraded')?.reason]).toEqual(['Degraded', 'ArchivingFailed']);
+    expect(status.backup?.gaps).toEqual([closed, { from: NOW }]);
+  });
+
+  test('no time is offered while the key of the archive is missing', () => {
+    const { backup } = after(
+      after(base.shard.cluster.status, working),
+      reporting({ problem: 'no key', problemCode: KEY_MISSING_CODE }),
+    );
+    expect([backup?.state, backup?.latestRecoverableTime]).toEqual(['Failing', undefined]);
+  });
+
+  test.each([
+    [{ ...storage, encryptionSecret: 'typo' }, NOW],
+    [{ ...storage, prefix: 'other' }, undefined],
+  ])('after a change of the storage to %j, the latest time is %s, and the cluster is not ready', (changed, time) => {
+    const { cluster } = healthy(3, { backup: { storage: changed } }).shard;
+    let status = after(base.shard.cluster.status, working);
+    for (let round = 0; round < 2; round += 1) {
+      const shard = firstShard({ ...cluster, metadata: { ...cluster.metadata, generation: 99 }, status });
+      const observation = { ...base, archiver: refuse('no pod'), shard };
+      status = deriveStatus(observation, planOf(observation), NOTHING_DONE, NOW_MS);
+      expect([status.backup?.state, status.backup?.latestRecoverableTime, status.phase]).toEqual(['Starting', time, 'Updating']);
+    }
+  });
+
+  test('the warning of any shard is shown, and the cluster stays ready', () => {
+    const first = reporting({ recoverable: { lastBackupTime: NOW }, directory: null });
+    const status = after(base.shard.cluster.status, withSecondShard(first, reporting({ recoverable: {}, warning: 'tight' })));
+    expect([status.backup?.warning, status.phase, after(status, working).backup?.warning]).toEqual(['tight', 'Ready', undefined]);
   });
 
   test('an archiver that dies during each start is failing in the end, and stays so', () => {
