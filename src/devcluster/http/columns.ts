@@ -7,7 +7,8 @@ import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from '../model/objects.ts';
 import { DEFINITIONS } from '../model/registry.ts';
 import type { ResourceType } from '../model/resource-type.ts';
-import { labelSelectorOf, selectorText } from '../model/selectors.ts';
+import { labelSelectorOf } from '../../api/label-selector.ts';
+import { selectorText } from '../model/selectors.ts';
 import type { Store } from '../model/store.ts';
 
 export interface Column {

@@ -7,7 +7,7 @@ import { listAt, numberAt, objectAt, stringAt, withFieldAt } from '../../base/js
 import type { JsonObject } from '../../base/json.ts';
 import { isTerminating } from './objects.ts';
 import type { ObjectKey, StoredObject } from './objects.ts';
-import { labelSelectorOf, selects } from './selectors.ts';
+import { labelSelectorOf, selects } from '../../api/label-selector.ts';
 import type { Store } from './store.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
 

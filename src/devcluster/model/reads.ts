@@ -6,8 +6,10 @@ import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import { collectionOf } from './resource-type.ts';
 import type { ResourceType } from './resource-type.ts';
-import { parseFieldSelector, parseLabelSelector, selects, selectsFields } from './selectors.ts';
-import type { FieldSelector, Selector } from './selectors.ts';
+import { selects } from '../../api/label-selector.ts';
+import { parseFieldSelector, parseLabelSelector, selectsFields } from './selectors.ts';
+import type { Selector } from '../../api/label-selector.ts';
+import type { FieldSelector } from './selectors.ts';
 import type { Store } from './store.ts';
 import { asServed } from './writes.ts';
 

@@ -4,7 +4,8 @@ import { isJsonObject, numberAt, stringAt, valueAt, withFieldAt } from '../../ba
 import type { JsonObject } from '../../base/json.ts';
 import type { StoredObject } from './objects.ts';
 import type { ScalePaths } from './resource-type.ts';
-import { labelSelectorOf, selectorText } from './selectors.ts';
+import { labelSelectorOf } from '../../api/label-selector.ts';
+import { selectorText } from './selectors.ts';
 
 export function scaleOf(object: StoredObject, paths: ScalePaths): JsonObject {
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;

@@ -1,39 +1,10 @@
-/** Parses label selectors from queries and specs, and field selectors. */
+/** Parses label selectors from queries, and field selectors. */
 import { badRequest } from './failure.ts';
-import { isJsonObject, listAt, objectAt, stringAt, valueAt } from '../../base/json.ts';
+import type { Requirement, Selector } from '../../api/label-selector.ts';
+import { isJsonObject, valueAt } from '../../base/json.ts';
 import type { ResourceType } from './resource-type.ts';
 
-export type Labels = Readonly<Record<string, string>> | undefined;
-export type Requirement = {
-  readonly key: string;
-  readonly operator: 'in' | 'notin' | 'exists' | 'absent' | 'greater' | 'less';
-  readonly values: readonly string[];
-};
-export type Selector = readonly Requirement[];
-
 export const EVERYTHING: Selector = [];
-
-export function selects(selector: Selector, labels: Labels): boolean {
-  return selector.every((requirement) => holds(requirement, labels ?? {}));
-}
-
-function holds({ key, operator, values }: Requirement, labels: Readonly<Record<string, string>>): boolean {
-  const value = Object.hasOwn(labels, key) ? labels[key] : undefined;
-  switch (operator) {
-    case 'in':
-      return value !== undefined && values.includes(value);
-    case 'notin':
-      return value === undefined || !values.includes(value);
-    case 'exists':
-      return value !== undefined;
-    case 'absent':
-      return value === undefined;
-    case 'greater':
-      return value !== undefined && Number(value) > Number(values[0]);
-    case 'less':
-      return value !== undefined && Number(value) < Number(values[0]);
-  }
-}
 
 /** Parses a selector such as `a=b,c!=d,e in (f,g),h notin (i),j,!k`. @throws ApiFailure 400 */
 export function parseLabelSelector(text: string | undefined): Selector {
@@ -60,38 +31,6 @@ function requirementOf(part: string, text: string): Requirement {
   const existence = /^(!?)\s*([^\s=!<>()]+)$/.exec(part);
   if (existence === null) throw badRequest(`unable to parse requirement: found '${part}' in "${text}"`);
   return { key: existence[2] ?? '', operator: existence[1] === '!' ? 'absent' : 'exists', values: [] };
-}
-
-const operators: Readonly<Record<string, Requirement['operator']>> = {
-  In: 'in',
-  NotIn: 'notin',
-  Exists: 'exists',
-  DoesNotExist: 'absent',
-  Gt: 'greater',
-  Lt: 'less',
-};
-
-/**
- * Parses the LabelSelector of a spec. Returns null if there is none, which selects nothing. An empty selector selects
- * everything.
- */
-export function labelSelectorOf(value: unknown): Selector | null {
-  if (!isJsonObject(value)) return null;
-  const equal = Object.entries(objectAt(value, 'matchLabels')).map(([key, label]): Requirement => ({
-    key,
-    operator: 'in',
-    values: [String(label)],
-  }));
-  return [...equal, ...requirementsOf(listAt(value, 'matchExpressions'))];
-}
-
-/** Parses the `matchExpressions` of label selectors and node selectors. */
-export function requirementsOf(expressions: readonly unknown[]): Selector {
-  return expressions.map((expression) => ({
-    key: stringAt(expression, 'key') ?? '',
-    operator: operators[stringAt(expression, 'operator') ?? ''] ?? 'in',
-    values: listAt(expression, 'values').map(String),
-  }));
 }
 
 /** Creates a selector from a plain map of labels, as in a Service. */

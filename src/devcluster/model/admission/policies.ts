@@ -6,7 +6,7 @@ import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import { celValue, compiled } from '../schema/cel.ts';
 import type { CelOutcome } from '../schema/cel.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
 import type { AdmissionAttributes, AdmissionPlugin, AdmissionWorld } from './admission.ts';
 import { errorMessage } from '../../../base/error-message.ts';
 

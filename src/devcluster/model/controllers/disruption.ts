@@ -3,7 +3,7 @@ import { sameJson } from '../../../base/json.ts';
 import type { Condition, DisruptionBudget, Pod } from '../kinds.ts';
 import { isPodReady, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOfText, keyText } from '../objects.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';

@@ -6,7 +6,7 @@ import { parseQuantity } from '../../../api/quantity.ts';
 import { listAt, objectAt, stringAt } from '../../../base/json.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { Node, Pod, Taint, Toleration } from '../kinds.ts';
-import { labelSelectorOf, requirementsOf, selects } from '../selectors.ts';
+import { labelSelectorOf, requirementsOf, selects } from '../../../api/label-selector.ts';
 
 /** Terms are alternatives: one is enough, but all of its requirements must match. */
 export function matchesNodeSelector(selector: JsonObject, node: Node): boolean {

@@ -5,7 +5,7 @@ import type { Pod, PodTemplate } from '../kinds.ts';
 import { conditionOf, isPodReady } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf } from '../objects.ts';
 import type { OwnerReference, StoredObject } from '../objects.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
 import type { ModelClient } from './client.ts';
 import { PODS } from './kind-places.ts';
 import { canonicalJson } from '../../../base/json.ts';

@@ -4,7 +4,7 @@ import { ApiFailure } from '../failure.ts';
 import type { Condition, Pod, ReplicaSet } from '../kinds.ts';
 import { isPodReady, withCondition } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';

@@ -8,7 +8,7 @@ import { ApiFailure } from '../failure.ts';
 import { sameJson, isJsonObject } from '../../../base/json.ts';
 import type { ControllerRevision, Pod, StatefulSet, Claim, ClaimTemplate, PodTemplate, Volume } from '../kinds.ts';
 import { controllerOf, isTerminating, keyOf, keyOfText, keyText } from '../objects.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
 import type { StoreChange } from '../store.ts';
 import type { ModelClient } from './client.ts';
 import type { Controller } from './controller.ts';

@@ -5,8 +5,8 @@ import { isJsonObject, numberAt, objectAt, sameJson, stringAt, valueAt, withFiel
 import type { JsonObject } from '../../../base/json.ts';
 import type { StoredObject } from '../objects.ts';
 import type { KindRules } from '../resource-type.ts';
-import { labelSelectorOf, selects } from '../selectors.ts';
-import type { Labels } from '../selectors.ts';
+import { labelSelectorOf, selects } from '../../../api/label-selector.ts';
+import type { Labels } from '../../../api/label-selector.ts';
 import { mapField, mapItems, withDefaultsAt } from './defaulting.ts';
 import { podSpecErrors, podSpecWithDefaults } from './pod-spec.ts';
 

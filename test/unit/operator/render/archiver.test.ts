@@ -4,7 +4,7 @@ import { loadAll } from 'js-yaml';
 import type { ArchiveStorage } from '../../../../src/api/archive-fields.ts';
 import { LABEL_VALUES, LABELS } from '../../../../src/api/storage-cluster.ts';
 import { valueAt } from '../../../../src/base/json.ts';
-import { labelSelectorOf, selects } from '../../../../src/devcluster/model/selectors.ts';
+import { labelSelectorOf, selects } from '../../../../src/api/label-selector.ts';
 import type { Deployment, PodTemplateSpec } from '../../../../src/kubernetes/objects.ts';
 import { archiverDeployment } from '../../../../src/operator/render/archiver.ts';
 import { archiverLabels } from '../../../../src/operator/render/names.ts';
