@@ -290,7 +290,8 @@ spec:
                         whenDeleted:
                           description: >-
                             What happens to the volumes when this StorageCluster is deleted. Retain: the volumes are kept, and a
-                            new StorageCluster can reuse them with spec.adoptClusterId. Delete: the volumes are deleted too.
+                            new StorageCluster can reuse them with spec.adoptClusterId. If the namespace is deleted, they are kept
+                            for seven days by default. Delete: the volumes are deleted too.
                           type: string
                           default: Retain
                           enum:

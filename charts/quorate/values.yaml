@@ -29,6 +29,9 @@ podDisruptionBudget:
 # -- Namespaces to watch. Defaults to all. If set, the operator's permissions are limited to these namespaces.
 watchNamespaces: []
 
+# -- Days for which the volumes of a deleted cluster outlive their claims, such as after the deletion of the namespace.
+releasedVolumeDays: 7
+
 # -- Let OpenShift assign the user and group IDs of members: true, false, or auto to detect OpenShift.
 openshift: auto
 

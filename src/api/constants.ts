@@ -21,6 +21,8 @@ export const LABELS = {
   role: 'quorate.io/role',
   /** On claims: the id of the cluster that wrote to the volume (S5). */
   clusterId: 'quorate.io/cluster-id',
+  /** On volumes that the operator keeps: the id of their cluster, as `spec.adoptClusterId` takes it (S9). */
+  keptFor: 'quorate.io/kept-for',
   /** On claims: the generation of the cluster that wrote to the volume, if it is not the first (S5). */
   generation: 'quorate.io/generation',
   /** On claims and pods: the id of the member (S2). */
@@ -74,6 +76,14 @@ export const ANNOTATIONS = {
   resizeRefused: 'quorate.io/resize-refused',
   /** Set by the operator on a volume that it keeps: the reclaim policy that the volume had before, and gets back later. */
   reclaimPolicy: 'quorate.io/reclaim-policy',
+  /** Set by the operator on a volume that it keeps: its own name, as in `status.operator`. */
+  keptBy: 'quorate.io/kept-by',
+  /** Set by the operator on a kept volume of a deleted cluster: since when it has had no claim. */
+  released: 'quorate.io/released',
+  /** Set by the operator on a claim: the VolumeAttributesClass that it has asked for. */
+  attributesClass: 'quorate.io/attributes-class',
+  /** Set by the operator on a NetworkPolicy: it opens no port that another policy has closed (S19). */
+  respectsPolicies: 'quorate.io/respects-other-policies',
   /**
    * On a StorageCluster: the epoch (status.bootstrap.epoch) of an attempt to create the cluster that should be abandoned; the
    * operator then makes the next one (S6).

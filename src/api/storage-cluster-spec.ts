@@ -85,7 +85,7 @@ const storageSchema = z.object({
         ),
         whenDeleted: field(
           z.enum(RETENTION_POLICIES).default('Retain'),
-          'What happens to the volumes when this StorageCluster is deleted. Retain: the volumes are kept, and a new StorageCluster can reuse them with spec.adoptClusterId. Delete: the volumes are deleted too.',
+          'What happens to the volumes when this StorageCluster is deleted. Retain: the volumes are kept, and a new StorageCluster can reuse them with spec.adoptClusterId. If the namespace is deleted, they are kept for seven days by default. Delete: the volumes are deleted too.',
         ),
       })
       .prefault({}),

@@ -7,7 +7,6 @@ import { collectDefaultMetrics } from 'prom-client';
 import type { Registry } from 'prom-client';
 import { GROUP, LABELS } from '../api/constants.ts';
 import { parseStorageCluster, parseSpec } from '../api/storage-cluster.ts';
-import type { StorageCluster } from '../api/storage-cluster.ts';
 import { sameAddress } from '../base/address-book.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
 import { BUILD_VERSION } from '../base/build.ts';
@@ -24,7 +23,7 @@ import { ApiEventRecorder } from '../kubernetes/events.ts';
 import { HttpTransport } from '../kubernetes/http-transport.ts';
 import { joinedCache } from '../kubernetes/object-store.ts';
 import { Reflector } from '../kubernetes/reflector.ts';
-import type { PersistentVolumeClaim, StorageShard, StoredStorageCluster } from '../kubernetes/objects.ts';
+import type { PersistentVolumeClaim, Pod, StorageShard, StoredStorageCluster } from '../kubernetes/objects.ts';
 import {
   BACKUPS,
   CLAIMS,
@@ -60,6 +59,9 @@ import { listShards } from './observe/shard-list.ts';
 import { operatorServer } from './server.ts';
 import { InheritanceReconciler, InheritingClient } from './inherited-metadata.ts';
 import { WritesInFlight } from './writes-in-flight.ts';
+import type { DeletedCluster } from './execute/volumes.ts';
+import { giveBackWithClaim, sweepReleasedVolumes } from './released-volumes.ts';
+import { hasScratchClaim, makeScratchDisposable } from './scratch-volumes.ts';
 import { listen } from '../system/listen.ts';
 
 export interface OperatorParts {
@@ -135,6 +137,12 @@ export class Operator {
   readonly #queue: WorkQueue;
   /** Clusters with claims that were just deleted. */
   readonly #claimDeletions: WorkQueue;
+  /** Claims that were just deleted after their cluster, as `<volume>/<UID of the claim>`. */
+  readonly #freedClaims: WorkQueue;
+  /** Its only key stands for all volumes. */
+  readonly #releasedVolumes: WorkQueue;
+  /** Pods that have a scratch claim. */
+  readonly #scratch: WorkQueue;
   /** Clusters are managed even if these never complete, for example because the CRDs of backups are missing. */
   readonly #optionalReflectors: RunningReflector[] = [];
   readonly #backups: WorkQueue | null;
@@ -187,8 +195,11 @@ export class Operator {
         (change) => this.#followDeletion(change),
       ),
       statefulSets: this.#cacheOf(STATEFUL_SETS, clusterNameOf),
-      pods: this.#cacheOf(PODS, clusterNameOf, (change) => this.#gonePods.onChange(change)),
-      claims: this.#cacheOf(CLAIMS, clusterNameOf, (change) => this.#retainVolumeOf(change)),
+      pods: this.#cacheOf(PODS, clusterNameOf, (change) => {
+        this.#gonePods.onChange(change);
+        if (change.type !== 'deleted' && this.isLeader) this.#checkScratchOf(change.object);
+      }),
+      claims: this.#cacheOf(CLAIMS, clusterNameOf, (change) => this.#followClaimDeletion(change)),
     };
     const { namespace, leaseName: name, identity } = settings;
     const lease = { namespace, name, identity, mayRelease: () => this.#writes.areOver };
@@ -235,6 +246,17 @@ export class Operator {
       operatorName: `${namespace}/${name}`,
     });
     this.#inheritance = this.#makeQueue((key, signal) => inheritance.reconcile(clusterKeyOf(key), signal));
+    const volumes = { api: this.#api, clock, log, settings, operatorName: `${namespace}/${name}` };
+    this.#releasedVolumes = this.#makeQueue((_key, signal) => sweepReleasedVolumes(volumes, signal));
+    this.#freedClaims = this.#makeQueue(async (key, signal) => {
+      const [volume = '', claimUid = ''] = key.split('/');
+      await giveBackWithClaim(volumes, volume, claimUid, signal);
+      return { requeueAfterMs: null };
+    });
+    this.#scratch = this.#makeQueue((key, signal) => {
+      const pod = clusterKeyOf(key);
+      return makeScratchDisposable(this.#api, this.#caches.pods.get(pod.namespace, pod.name), signal);
+    });
     registerPartMetrics(registry, {
       clock,
       elector: this.#elector,
@@ -295,13 +317,20 @@ export class Operator {
       else leaseHeld.addEventListener('abort', () => resolve('aborted'), { once: true });
     });
     const synced = Promise.all(this.#reflectors.map((reflector) => reflector.untilSynced()));
-    if ((await Promise.race([synced, aborted])) === 'aborted') return;
-    for (const { metadata } of this.#caches.clusters.all()) this.#wake(metadata.namespace ?? '', metadata.name);
-    const queues = [this.#claimDeletions, this.#queue, this.#backups, this.#inheritance].filter((queue) => queue !== null);
-    for (const queue of queues) queue.start();
+    // The caches never complete if a watched namespace was deleted.
+    this.#releasedVolumes.add('all');
+    this.#releasedVolumes.start();
+    const queues = [this.#claimDeletions, this.#freedClaims, this.#queue, this.#backups, this.#inheritance, this.#scratch].filter(
+      (queue) => queue !== null,
+    );
+    if ((await Promise.race([synced, aborted])) !== 'aborted') {
+      for (const { metadata } of this.#caches.clusters.all()) this.#wake(metadata.namespace ?? '', metadata.name);
+      for (const pod of this.#caches.pods.all()) this.#checkScratchOf(pod);
+      for (const queue of queues) queue.start();
+    }
     await aborted;
     const reason = new LeaseLostError('the lease was lost, or the operator is stopping');
-    await Promise.all([...queues.map((queue) => queue.stop(reason)), this.#lastWrites]);
+    await Promise.all([...[...queues, this.#releasedVolumes].map((queue) => queue.stop(reason)), this.#lastWrites]);
   }
 
   #makeQueue(work: WorkQueueOptions['work'], metrics?: OperatorMetrics): WorkQueue {
@@ -327,7 +356,7 @@ export class Operator {
     return this.#makeQueue((key, signal) => reconcileBackups(world, clusterKeyOf(key), signal));
   }
 
-  /** Best effort: without an operator, the volumes of a deleted cluster keep the policy Retain, and the newest claims stay. */
+  /** Best effort: without an operator, the kept volumes of a deleted cluster stay for some days, and the newest claims stay. */
   #followDeletion({ type, object }: ObjectChange<StoredStorageCluster>): void {
     const parsed = type === 'deleted' && this.isLeader ? parseStorageCluster(object) : null;
     if (parsed?.ok !== true) return;
@@ -335,14 +364,12 @@ export class Operator {
     if (warning !== null) this.#events.event(eventSubject(parsed.value), warning);
     const { namespace, name } = parsed.value.metadata;
     const { shards } = listShards(parsed.value, this.#shards?.ofCluster(namespace, name) ?? [], []);
-    const retainedVolumes = shards.flatMap(({ status }) => status.retainedVolumes ?? []);
-    const cluster = { ...parsed.value, status: { ...parsed.value.status, retainedVolumes } };
-    void this.#giveVolumesBack(cluster);
+    void this.#giveVolumesBack({ cluster: parsed.value, shards });
   }
 
   /** No reconcile repeats this, because the resource is gone. Never throws. */
-  async #giveVolumesBack(deleted: StorageCluster): Promise<void> {
-    const { namespace, name } = deleted.metadata;
+  async #giveVolumesBack(deleted: DeletedCluster): Promise<void> {
+    const { namespace, name } = deleted.cluster.metadata;
     const { signal } = this.#stopped;
     for (let attempt = 0; attempt < GIVE_BACK_ATTEMPTS_MAX; attempt += 1) {
       try {
@@ -360,12 +387,19 @@ export class Operator {
     }
   }
 
-  #retainVolumeOf(change: ObjectChange<PersistentVolumeClaim>): void {
+  #followClaimDeletion(change: ObjectChange<PersistentVolumeClaim>): void {
     const isDeleted = ({ metadata }: PersistentVolumeClaim): boolean => metadata.deletionTimestamp !== undefined;
     const isNew = change.type === 'updated' && isDeleted(change.object) && !isDeleted(change.previous);
     const { namespace = '' } = change.object.metadata;
     const name = clusterNameOf(change.object);
-    if (isNew && name !== null && this.isLeader) this.#claimDeletions.add(`${namespace}/${name}`);
+    if (!isNew || name === null || !this.isLeader) return;
+    const { metadata, spec } = change.object;
+    if (this.#caches.clusters.get(namespace, name) !== null) this.#claimDeletions.add(`${namespace}/${name}`);
+    else if (spec?.volumeName !== undefined) this.#freedClaims.add(`${spec.volumeName}/${metadata.uid}`);
+  }
+
+  #checkScratchOf(pod: Pod): void {
+    if (hasScratchClaim(pod)) this.#scratch.add(`${pod.metadata.namespace ?? ''}/${pod.metadata.name}`);
   }
 
   async #work(key: string, signal: AbortSignal): Promise<WorkOutcome> {

@@ -14,6 +14,7 @@ import { isUnderWay } from '../api/restore-fields.ts';
 import { someOf } from './concurrently.ts';
 import { executeCluster, executePlan, targetOf } from './execute/plan.ts';
 import { giveVolumesBack } from './execute/volumes.ts';
+import type { DeletedCluster } from './execute/volumes.ts';
 import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';
 import { LeaderSpreadPauses } from './leader-spread-pauses.ts';
 import { ApiOutage } from './observe/api-outage.ts';
@@ -52,8 +53,8 @@ export interface Reconciler {
    * (plan/protection.ts).
    */
   retainVolumes(key: ClusterKey, signal: AbortSignal): Promise<WorkOutcome>;
-  /** Restores the reclaim policy of the volumes of a deleted cluster. */
-  giveVolumesBack(deleted: StorageCluster, signal: AbortSignal): Promise<void>;
+  /** Settles the kept volumes of a deleted cluster. */
+  giveVolumesBack(deleted: DeletedCluster, signal: AbortSignal): Promise<void>;
 }
 
 /** A volume could not be kept, for example because a reconcile wrote the status at the same time. */

@@ -1,13 +1,14 @@
 /** The settings of the operator, which it reads from environment variables. */
 import * as z from 'zod';
 import { PORTS } from '../api/constants.ts';
-import { issuesText, logLevel, descriptionsOf, port, settingsIn, variableOf } from '../api/settings.ts';
+import { issuesText, logLevel, descriptionsOf, port, settingsIn, variableOf, wholeNumber } from '../api/settings.ts';
 import type { Environment } from '../api/settings.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 
 /** Each namespace needs watches of its own. */
 export const WATCH_NAMESPACES_MAX = 64;
+export const RELEASED_VOLUME_DAYS = 7;
 
 const text = () => z.string().min(1);
 const namespacePattern = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
@@ -23,6 +24,11 @@ export const operatorSettings = z.object({
     .describe(`at most ${WATCH_NAMESPACES_MAX} namespaces to watch, separated by commas; all by default`),
   imageRepository: text().describe('image repository of the members, for `spec.version`'),
   openshift: z.stringbool().optional().describe('true if OpenShift assigns the user and group IDs of pods; false by default'),
+  releasedVolumeDays: wholeNumber(0, 36_500)
+    .optional()
+    .describe(
+      `days for which the volumes of a deleted cluster outlive their claims, 0 to 36500; ${RELEASED_VOLUME_DAYS} by default`,
+    ),
   leaseName: text().default('quorate-operator').describe('Lease that decides which operator is active'),
   podName: text().describe('name of the pod'),
   podUid: text().optional().describe('UID of the pod'),

@@ -80,4 +80,5 @@ type OperatorLogEvent =
   | 'step-done'
   | 'step-failed'
   | 'stopped'
+  | 'volume-expired'
   | 'volumes-not-released';

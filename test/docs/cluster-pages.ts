@@ -146,10 +146,29 @@ export async function readOperations(reader: ClusterReader): Promise<void> {
   expect(await run(maintenance, 'kubectl delete stc orders')).toContain(String(clusterId));
   await eventually('it is gone', async () => (await reader.stc()) === null, readyWithinMs);
   const volumes = (await shell.ask(`kubectl get pvc -o jsonpath='{.items[*].spec.volumeName}'`)).trim();
-  const policies = (): Promise<string> => shell.ask(`kubectl get pv ${volumes} -o jsonpath='{..persistentVolumeReclaimPolicy}'`);
-  await eventually('the volumes have their own policy again', async () => !(await policies()).includes('Retain'), readyWithinMs);
   await run(maintenance, 'kubectl delete pvc');
+  const left = (): Promise<string> => shell.ask(`kubectl get pv ${volumes} --ignore-not-found -o name`);
+  await eventually('the volumes are gone', async () => (await left()) === '', readyWithinMs);
   expect([scaling, upgrading, maintenance, failures].flatMap(({ unread }) => unread)).toEqual([]);
+}
+
+/** Requires `orders` to be Ready in the namespace `shop`. */
+export async function readDeletedNamespace(reader: ClusterReader): Promise<void> {
+  const { shell } = reader;
+  const reading = new Reading('a deleted namespace');
+  const clusterId = String(field(await reader.stc(), 'status.clusterId'));
+  await shell.ask('kubectl quorate connect orders SET order paid');
+  const states = (): Promise<string> => shell.ask(`kubectl get pv -l quorate.io/kept-for=${clusterId} -o jsonpath='{..phase}'`);
+  await eventually('the volumes are kept', async () => (await states()) === 'Bound Bound Bound', readyWithinMs);
+  await shell.ask('kubectl delete namespace shop');
+  await eventually('they are released', async () => (await states()) === 'Released Released Released', readyWithinMs);
+  expect(await shell.run(reading.next('kubectl get pv'))).toContain(clusterId);
+  shell.call('CLUSTER_ID', clusterId);
+  await shell.run(reading.next('kubectl create namespace'));
+  await shell.run(reading.next('adoptClusterId'));
+  await reader.ready(3);
+  expect(await shell.ask('kubectl quorate connect orders GET order')).toContain('paid');
+  expect([await states(), reading.unread]).toEqual(['Bound Bound Bound', []]);
 }
 
 /** Requires `orders` to be Ready. */

@@ -74,6 +74,12 @@ export const SESSIONS: readonly Session[] = [
     test: CLUSTER_PAGES,
   },
   {
+    name: 'a deleted namespace',
+    page: 'docs/guides/maintain.md',
+    headings: ['Take back the volumes of a deleted namespace'],
+    test: CLUSTER_PAGES,
+  },
+  {
     name: 'users',
     page: 'docs/guides/users.md',
     headings: ['Add users', 'Check the status', 'Rotate a password'],

@@ -3,6 +3,7 @@ import { expect, test } from '@jest/globals';
 import { customResourceDefinition } from '../../src/api/custom-resource-definition.ts';
 import {
   readCopies,
+  readDeletedNamespace,
   readOperations,
   readPasswordChange,
   readRecovery,
@@ -21,6 +22,10 @@ test('the guides on monitoring, scaling, upgrades, maintenance and failed member
   const reader = await readerWithOrders('docs-operations');
   await readInspectPage(reader);
   await readOperations(reader);
+});
+
+test('docs/guides/maintain.md: the volumes of a deleted namespace are taken back', async () => {
+  await readDeletedNamespace(await readerWithOrders('shop'));
 });
 
 test('the guide on shards works as written', async () => {

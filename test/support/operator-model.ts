@@ -53,7 +53,7 @@ export interface RunChoices {
   readonly links?: OperatorParts['links'];
   /** The namespaces that the operator manages. The default is all. */
   readonly namespaces?: readonly string[] | null;
-  readonly rendering?: Partial<RenderSettings>;
+  readonly rendering?: Partial<RenderSettings & Pick<OperatorParts['settings'], 'releasedVolumeDays'>>;
   /** Wraps the operator's reconciler. */
   readonly around?: (reconciler: Reconciler) => Reconciler;
 }

@@ -172,10 +172,11 @@ seccompProfile:
 - apiGroups: ['']
   resources: [nodes]
   verbs: [get, list]
+# The kept volumes of deleted clusters are listed, to restore their reclaim policy after some days.
 - apiGroups: ['']
   resources: [persistentvolumes]
-  verbs: [get, patch]
-# If a namespace is deleted, its volumes get their reclaim policy back.
+  verbs: [get, list, patch]
+# A volume stays if its claim is deleted with the namespace.
 - apiGroups: ['']
   resources: [namespaces]
   verbs: [get]

@@ -51,6 +51,10 @@ spec:
               value: {{ include "quorate.repository" (list . (.Values.nodeImage.repository | default .Values.image.repository)) | quote }}
             - name: QUORATE_WATCH_NAMESPACES
               value: {{ join "," .Values.watchNamespaces | quote }}
+            {{- if not (kindIs "invalid" .Values.releasedVolumeDays) }}
+            - name: QUORATE_RELEASED_VOLUME_DAYS
+              value: {{ .Values.releasedVolumeDays | quote }}
+            {{- end }}
             - name: QUORATE_LOG_LEVEL
               value: {{ .Values.logLevel }}
             {{- $openshift := toString .Values.openshift }}

@@ -12,7 +12,7 @@ import { shardIdPrefix, storageShard } from '../render/shards.ts';
 import { parentIdOf } from '../shard.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcileContext } from '../world.ts';
-import { restoreReclaimPolicy, retainVolume } from './volumes.ts';
+import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 
 type ClusterWorld = Pick<ReconcileContext, 'api' | 'memory' | 'random'>;
 
@@ -87,7 +87,7 @@ async function tearDown(
   signal: AbortSignal,
 ): Promise<void> {
   for (const kept of volumes) {
-    if (keepsVolumes) await unlessForbidden(false, () => retainVolume(api, kept.volume, signal, true));
+    if (keepsVolumes) await unlessForbidden(false, () => retainVolume(api, kept.volume, null, signal));
     else await restoreReclaimPolicy(api, cluster, kept, signal);
   }
   const resource = [STATEFUL_SETS, PODS, CLAIMS, STORAGE_SHARDS].find((each) => each.kind === kind) ?? resourceOfChild(kind);

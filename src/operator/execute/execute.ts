@@ -13,7 +13,11 @@ import { isKubernetesApiError } from '../../kubernetes/errors.ts';
 import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../kubernetes/api.ts';
 import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
 import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
-import { carryOutOnClaim, retainVolume, restoreClaim, restoreReclaimPolicy } from './volumes.ts';
+import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
+import { carryOutOnClaim, restoreClaim } from './volumes.ts';
+import { observePolicies } from '../observe/other-policies.ts';
+import { unlessForbidden } from '../observe/volumes.ts';
+import { networkPolicy, NETWORK_POLICY_TYPE } from '../render/network-policy.ts';
 import { addressOfPod } from '../observe/node-client.ts';
 import { claimTemplateOf, inheritsOtherMetadata, resourceOfChild } from '../observe/children.ts';
 import { updateRevisionOf } from '../observe/objects.ts';
@@ -260,23 +264,26 @@ class Execution {
           ),
         });
       case 'retain-volume':
-      case 'protect-volume':
+      case 'protect-volume': {
         this.#world.volumes.forget(step.volumeName);
-        if (await retainVolume(this.#world.api, step.volumeName, this.#signal, step.type === 'retain-volume' && step.forGood))
-          return;
+        const keptFor = step.type === 'retain-volume' && step.forGood ? null : this.#target.shard;
+        if (await retainVolume(this.#world.api, step.volumeName, keptFor, this.#signal)) return;
         throw new VolumeLostError(step.volumeName);
+      }
       case 'apply-claim':
       case 'grow-claim':
       case 'modify-claim':
       case 'delete-claim':
-        return carryOutOnClaim(this.#world.api, this.#target.shard.cluster, step, this.#signal);
+        return carryOutOnClaim(this.#world.api, this.#target.shard, step, this.#keptNow(), this.#signal);
       case 'restore-claim':
         if (await restoreClaim(this.#world.api, this.#target.shard, step, this.#signal)) return;
         await this.#forgetVolume(step.kept);
         throw new VolumeLostError(step.kept.volume);
       case 'release-volume':
         this.#world.volumes.forget(step.kept.volume);
-        if (!step.keepForever) await restoreReclaimPolicy(this.#world.api, this.#target.shard.cluster, step.kept, this.#signal);
+        if (step.keepForever)
+          await unlessForbidden(false, () => retainVolume(this.#world.api, step.kept.volume, null, this.#signal));
+        else await restoreReclaimPolicy(this.#world.api, this.#target.shard.cluster, step.kept, this.#signal);
         return this.#forgetVolume(step.kept);
       default:
         return assertNever(step);

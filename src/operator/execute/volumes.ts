@@ -3,15 +3,14 @@ import { ANNOTATIONS, compareQuantities, LABELS } from '../../api/storage-cluste
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { FIRST_GENERATION } from '../../base/ids.ts';
 import { pause } from '../../base/timing.ts';
 import type { KubernetesApi } from '../../kubernetes/api.ts';
-import type { PersistentVolume } from '../../kubernetes/objects.ts';
-import { CLAIMS, NAMESPACES, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
-import { unlessForbidden } from '../observe/volumes.ts';
+import { CLAIMS, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
 import type { Step } from '../plan/step.ts';
 import { claimName, memberOfClaim, ownerReference, shardNamed, shardOfMember, statefulSetName } from '../render/names.ts';
 import { claimLabels } from '../render/stateful-set.ts';
+import { generationLabel } from '../render/volume-labels.ts';
+import { isOfMember, labelKeptVolumes, restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
 import { stringAt } from '../../base/json.ts';
@@ -19,19 +18,26 @@ import { malformed } from '../../kubernetes/errors.ts';
 
 type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'modify-claim' | 'delete-claim' }>;
 
+export interface DeletedCluster {
+  readonly cluster: StorageCluster;
+  readonly shards: readonly Shard[];
+}
+
 /** How long Kubernetes may take to delete the StatefulSet of a deleted cluster. */
 const GARBAGE_COLLECTION_MS_MAX = 300_000;
 const GARBAGE_COLLECTION_CHECK_MS = 1000;
 
-const KEEP = 'Retain';
 const CLAIM = 'PersistentVolumeClaim';
 
+/** @param recorded the volumes in the shard's status by now. Nothing releases any other, so that is kept for good */
 export async function carryOutOnClaim(
   api: KubernetesApi,
-  cluster: StorageCluster,
+  shard: Shard,
   step: ClaimStep,
+  recorded: readonly RetainedVolume[],
   signal: AbortSignal,
 ): Promise<void> {
+  const { cluster } = shard;
   const key = { namespace: cluster.metadata.namespace, name: step.claim };
   switch (step.type) {
     case 'apply-claim':
@@ -43,14 +49,21 @@ export async function carryOutOnClaim(
       return;
     }
     case 'modify-claim': {
-      const patch = { metadata: { uid: step.uid }, spec: { volumeAttributesClassName: step.className } };
-      const stored = await api.mergePatch(CLAIMS, key, patch, { signal });
-      if (stringAt(stored.spec, 'volumeAttributesClassName') === step.className) return;
+      const metadata = { uid: step.uid, annotations: { [ANNOTATIONS.attributesClass]: step.className } };
+      const stored = await api.mergePatch(
+        CLAIMS,
+        key,
+        { metadata, spec: { volumeAttributesClassName: step.className } },
+        { signal },
+      );
+      if ((stringAt(stored.spec, 'volumeAttributesClassName') ?? null) === step.className) return;
       throw malformed('the API server ignores volumeAttributesClassName, which needs Kubernetes 1.34 or its feature gate');
     }
-    case 'delete-claim':
-      if (step.retainVolume && step.volumeName !== null) await retainVolume(api, step.volumeName, signal);
+    case 'delete-claim': {
+      const keptFor = recorded.some(({ volume }) => volume === step.volumeName) ? shard : null;
+      if (step.retainVolume && step.volumeName !== null) await retainVolume(api, step.volumeName, keptFor, signal);
       return api.delete(CLAIMS, key, { preconditions: { uid: step.uid }, signal });
+    }
     default:
       return assertNever(step);
   }
@@ -70,78 +83,23 @@ function claimOf(cluster: StorageCluster, step: Extract<ClaimStep, { type: 'appl
   return { apiVersion: 'v1', kind: CLAIM, metadata };
 }
 
-function generationLabel(generation: number = FIRST_GENERATION.number): Readonly<Record<string, string>> {
-  return generation === FIRST_GENERATION.number ? {} : { [LABELS.generation]: String(generation) };
-}
-
 /**
- * Sets the reclaim policy to Retain, so that the volume outlives its claim. An annotation on the volume keeps the original policy: it
- * is written in the same call and doesn't depend on the status of the StorageCluster. Returns false if the volume no longer exists.
- * @param forGood forget the original policy, so that it is never restored
- */
-export async function retainVolume(api: KubernetesApi, name: string, signal: AbortSignal, forGood = false): Promise<boolean> {
-  const volume = await api.find(VOLUMES, { namespace: null, name }, { signal });
-  if (volume === null) return false;
-  const current = volume.spec?.persistentVolumeReclaimPolicy ?? KEEP;
-  const isMarked = volume.metadata.annotations?.[ANNOTATIONS.reclaimPolicy] !== undefined;
-  if (current !== KEEP || (forGood && isMarked))
-    await setReclaimPolicy(api, volume, { policy: KEEP, original: forGood ? null : current }, signal);
-  return true;
-}
-
-/** Restores the original reclaim policy, so that Kubernetes deletes the volume if it would have been deleted with the claim. */
-export async function restoreReclaimPolicy(
-  api: KubernetesApi,
-  cluster: StorageCluster,
-  { volume: name, member }: Pick<RetainedVolume, 'volume' | 'member'>,
-  signal: AbortSignal,
-): Promise<void> {
-  // An operator without cluster-wide permissions has not changed the policy. If it has lost them since, the volume is kept.
-  const volume = await unlessForbidden(null, () => api.find(VOLUMES, { namespace: null, name }, { signal }));
-  const original = volume?.metadata.annotations?.[ANNOTATIONS.reclaimPolicy];
-  if (volume === null || original === undefined) return;
-  // Another claim uses the volume now, so its new user chooses the policy.
-  if (volume.status?.phase === 'Bound' && !isOfMember(volume, cluster, member)) return;
-  await setReclaimPolicy(api, volume, { policy: original, original: null }, signal);
-}
-
-/**
- * After the deletion of a StorageCluster, nobody else restores the reclaim policy of its volumes. With `whenDeleted: Delete`, this
- * deletes the volumes that the operator kept. With `Retain`, the claims belong to the user, and deleting one deletes its volume as
- * usual. But a claim that was deleted before doesn't: its volume stays, unless the whole namespace is deleted.
+ * With `whenDeleted: Delete`, this deletes the volumes that the operator kept for a deleted cluster. With `Retain`, they stay kept,
+ * because the namespace may be deleted next (released-volumes.ts).
  */
 export async function giveVolumesBack(
   { api, clock, volumes }: Pick<ReconcileContext, 'api' | 'clock' | 'volumes'>,
-  cluster: StorageCluster,
+  { cluster, shards }: DeletedCluster,
   signal: AbortSignal,
 ): Promise<void> {
-  const { metadata, spec, status } = cluster;
+  if (cluster.spec.storage.retention.whenDeleted === 'Retain') {
+    for (const shard of shards) await labelKeptVolumes(api, shard, signal);
+    return;
+  }
   // A new StorageCluster may adopt the claims. It has to see that their volumes are no longer protected.
-  const giveBack = (kept: Pick<RetainedVolume, 'volume' | 'member'>): Promise<void> =>
-    restoreReclaimPolicy(api, cluster, kept, signal).finally(() => volumes.forget(kept.volume));
-  if (spec.storage.retention.whenDeleted === 'Delete') {
-    for (const kept of status?.retainedVolumes ?? []) await giveBack(kept);
-    await deleteNewClaims(api, clock, cluster, signal);
-    return;
-  }
-  if (await isNamespaceDeleted(api, metadata.namespace, signal)) {
-    for (const kept of status?.retainedVolumes ?? []) await giveBack(kept);
-    return;
-  }
-  const claims = await api.list(CLAIMS, metadata.namespace, { labelSelector: `${LABELS.cluster}=${metadata.name}`, signal });
-  for (const claim of claims.items) {
-    const [member, volume] = [memberOfClaim(claim.metadata.name), claim.spec?.volumeName];
-    if (shardOfMember(metadata.name, member) === null) continue;
-    if (volume === undefined || claim.metadata.deletionTimestamp !== undefined) continue;
-    await giveBack({ volume, member });
-  }
-}
-
-function isNamespaceDeleted(api: KubernetesApi, name: string, signal: AbortSignal): Promise<boolean> {
-  return unlessForbidden(false, async () => {
-    const namespace = await api.find(NAMESPACES, { namespace: null, name }, { signal });
-    return namespace === null || namespace.metadata.deletionTimestamp !== undefined;
-  });
+  for (const kept of shards.flatMap(({ status }) => status.retainedVolumes ?? []))
+    await restoreReclaimPolicy(api, cluster, kept, signal).finally(() => volumes.forget(kept.volume));
+  await deleteNewClaims(api, clock, cluster, signal);
 }
 
 /**
@@ -167,10 +125,6 @@ async function deleteNewClaims(api: KubernetesApi, clock: Clock, cluster: Storag
     if (!isNew || (metadata.ownerReferences ?? []).length > 0 || !isOfMembers) continue;
     await api.delete(CLAIMS, { namespace, name: metadata.name }, { preconditions: { uid: metadata.uid }, signal });
   }
-}
-
-function isOfMember({ spec }: PersistentVolume, { metadata }: StorageCluster, member: string): boolean {
-  return spec?.claimRef?.namespace === metadata.namespace && spec.claimRef.name === claimName(member);
 }
 
 /**
@@ -211,15 +165,4 @@ export async function restoreClaim(
 function requestFor({ spec }: StorageCluster, capacity: string | undefined): string {
   const { size } = spec.storage;
   return capacity !== undefined && (compareQuantities(capacity, size) ?? 0) < 0 ? capacity : size;
-}
-
-async function setReclaimPolicy(
-  api: KubernetesApi,
-  { metadata: { name, uid } }: PersistentVolume,
-  { policy, original }: { readonly policy: string; readonly original: string | null },
-  signal: AbortSignal,
-): Promise<void> {
-  const annotations = { [ANNOTATIONS.reclaimPolicy]: original };
-  const patch = { metadata: { uid, annotations }, spec: { persistentVolumeReclaimPolicy: policy } };
-  await api.mergePatch(VOLUMES, { namespace: null, name }, patch, { signal });
 }

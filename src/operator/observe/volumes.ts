@@ -130,6 +130,7 @@ async function volumeObservation(
     kind: 'present',
     uid: stored.metadata.uid,
     reclaimPolicy: stored.spec?.persistentVolumeReclaimPolicy ?? 'Retain',
+    labels: stored.metadata.labels ?? {},
     unreachable: suspect ? await unlessForbidden(null, () => unreachableReason(api, stored, signal)) : null,
   };
 }

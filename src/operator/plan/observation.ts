@@ -156,6 +156,7 @@ export type VolumeObservation =
       readonly kind: 'present';
       readonly uid: string;
       readonly reclaimPolicy: string;
+      readonly labels?: Readonly<Record<string, string>>;
       /** Why no node can ever mount it again, judging by its node affinity and the Nodes (S9); null if one can. */
       readonly unreachable: string | null;
     };

@@ -61,7 +61,7 @@ describe('the operator has minimal permissions', () => {
     expect(verbsOf(clusterWide)).toEqual({
       '/nodes': ['get', 'list'],
       '/namespaces': ['get'],
-      '/persistentvolumes': ['get', 'patch'],
+      '/persistentvolumes': ['get', 'list', 'patch'],
       'storage.k8s.io/storageclasses': ['get'],
       'coordination.k8s.io/leases': ['get'],
     });

@@ -251,3 +251,17 @@ test('S20: an archiver that stops answering is not shown as archiving, although 
 test('a scratch volume that holds nothing is rejected', () => {
   expect(() => model.sync({ backup: { storage, scratch: { size: '1Mi' } } })).toThrow('scratch.size must be at least');
 });
+
+test('no scratch volume is left behind with a StorageClass that retains volumes', async () => {
+  const [classes, volumes] = ['/apis/storage.k8s.io/v1/storageclasses', '/api/v1/persistentvolumes'];
+  const provisioner = model.get(classes).items[0]?.['provisioner'];
+  model.call('POST', classes, { metadata: { name: 'kept' }, provisioner, reclaimPolicy: 'Retain' });
+  const storageClassName = 'kept';
+  const members = { version: '0.7.0', replicas: 1, storage: { storageClassName } } as const;
+  await model.deploy({ ...members, backup: { storage, scratch: { size: '40Gi', storageClassName } } });
+  await model.until('the archiver has its volume', () => model.names(volumes).length > 1);
+  await model.clock.advance(5000);
+  await model.deploy(members);
+  await model.until('only the volume of the member is left', () => model.names(volumes).length === 1, 60_000);
+  expect(field(model.get(volumes), 'items.0.spec.persistentVolumeReclaimPolicy')).toBe('Retain');
+});

@@ -84,15 +84,6 @@ describe('a mistyped storage.size', () => {
   });
 });
 
-test('if the namespace is deleted, the volumes get their reclaim policy back', async () => {
-  await model.deploy();
-  const policies = () =>
-    model.get('/api/v1/persistentvolumes').items.map((volume) => field(volume, 'spec.persistentVolumeReclaimPolicy'));
-  await model.until('they are protected', () => policies().join() === 'Retain,Retain,Retain');
-  model.call('DELETE', CORE);
-  await model.until('they are deleted', () => policies().length === 0, 60_000);
-});
-
 test('a LoadBalancer keeps the port of cluster clients, and a mesh is told not to expect plain HTTP', async () => {
   await model.deploy({ replicas: 1, service: { type: 'LoadBalancer' } });
   expect(model.get(SERVICE).spec['ports']).toMatchObject([{ port: 6379 }, { port: 6380 }]);

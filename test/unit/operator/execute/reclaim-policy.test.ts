@@ -4,7 +4,9 @@ import type { StorageClusterSpecInput } from '../../../../src/api/storage-cluste
 import { ModelTransport } from '../../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../../src/devcluster/model/request.ts';
 import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
-import { giveVolumesBack, retainVolume, restoreReclaimPolicy } from '../../../../src/operator/execute/volumes.ts';
+import { retainVolume, restoreReclaimPolicy } from '../../../../src/operator/execute/reclaim-policy.ts';
+import { carryOutOnClaim, giveVolumesBack } from '../../../../src/operator/execute/volumes.ts';
+import { firstShard } from '../../../../src/operator/shard.ts';
 import { VolumesCache } from '../../../../src/operator/observe/volumes.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { ModelFixture } from '../../../support/model-api.ts';
@@ -44,17 +46,19 @@ function volumeOf(ordinal: number, persistentVolumeReclaimPolicy = 'Delete'): st
   return name;
 }
 
+const shard = firstShard(clusterOf());
 const world = () => ({ api, clock: model.clock, volumes: new VolumesCache() });
 const policyOf = (name: string): unknown => model.get(`${VOLUMES}/${name}`).spec.persistentVolumeReclaimPolicy;
 const keptOf = (ordinal: number) => ({ volume: `volume-${ordinal}`, member: nameOf(ordinal), memberId: idOf(ordinal) });
 const deleted = (whenDeleted: 'Retain' | 'Delete', kept: readonly number[]) => {
   const spec: StorageClusterSpecInput = { storage: { size: '1Gi', retention: { whenDeleted } } };
-  return clusterOf(spec, { retainedVolumes: kept.map(keptOf) });
+  const cluster = clusterOf(spec, { retainedVolumes: kept.map(keptOf) });
+  return { cluster, shards: [firstShard(cluster)] };
 };
 
 test('the original policy is restored, however often the volume was kept and whatever status says', async () => {
   const name = volumeOf(0);
-  for (let times = 0; times < 2; times += 1) expect(await retainVolume(api, name, signal)).toBe(true);
+  for (let times = 0; times < 2; times += 1) expect(await retainVolume(api, name, shard, signal)).toBe(true);
   expect(policyOf(name)).toBe('Retain');
   await restoreReclaimPolicy(api, clusterOf(), keptOf(0), signal);
   expect(policyOf(name)).toBe('Delete');
@@ -65,21 +69,39 @@ test.each([
   ['that is kept permanently', 'Delete', true],
 ])('a volume %s keeps the policy Retain', async (_which, policy, forGood) => {
   const name = volumeOf(0, policy);
-  await retainVolume(api, name, signal);
-  await retainVolume(api, name, signal, forGood);
+  await retainVolume(api, name, shard, signal);
+  await retainVolume(api, name, forGood ? null : shard, signal);
   await restoreReclaimPolicy(api, clusterOf(), keptOf(0), signal);
   expect(policyOf(name)).toBe('Retain');
 });
 
-test('a deleted cluster with whenDeleted Retain gives its volumes back, but keeps those whose claims were deleted before', async () => {
-  for (const ordinal of [0, 1]) await retainVolume(api, volumeOf(ordinal), signal);
-  model.call('DELETE', `${CLAIMS}/data-${nameOf(1)}`);
-  await giveVolumesBack(world(), deleted('Retain', []), signal);
-  expect([policyOf('volume-0'), policyOf('volume-1')]).toEqual(['Delete', 'Retain']);
+test('a deleted cluster with whenDeleted Retain labels the volumes that an earlier release has kept, so that they expire', async () => {
+  const path = `${VOLUMES}/${volumeOf(0, 'Retain')}`;
+  model.merge(path, { metadata: { annotations: { 'quorate.io/reclaim-policy': 'Delete' } } });
+  await giveVolumesBack(world(), deleted('Retain', [0]), signal);
+  expect([policyOf('volume-0'), model.get(path).metadata.labels?.['quorate.io/kept-for']]).toEqual(['Retain', shard.clusterId]);
+});
+
+test.each([
+  ['can expire if the status records it', [keptOf(0)], true],
+  ['is kept for good otherwise', [], false],
+])('the volume of a claim that the operator replaces %s', async (_how, recorded, expires) => {
+  const [volumeName, claim] = [volumeOf(0), `data-${nameOf(0)}`];
+  await retainVolume(api, volumeName, shard, signal);
+  const { uid } = model.get(`${CLAIMS}/${claim}`).metadata;
+  await carryOutOnClaim(
+    api,
+    shard,
+    { type: 'delete-claim', claim, uid, volumeName, retainVolume: true, because: '' },
+    recorded,
+    signal,
+  );
+  const { labels = {} } = model.get(`${VOLUMES}/${volumeName}`).metadata;
+  expect([policyOf(volumeName), 'quorate.io/kept-for' in labels]).toEqual(['Retain', expires]);
 });
 
 test('a deleted cluster with whenDeleted Delete keeps no volume, whether its claim is terminating or gone', async () => {
-  for (const ordinal of [0, 1]) await retainVolume(api, volumeOf(ordinal), signal);
+  for (const ordinal of [0, 1]) await retainVolume(api, volumeOf(ordinal), shard, signal);
   model.call('DELETE', `${CLAIMS}/data-${nameOf(0)}`);
   await giveVolumesBack(world(), deleted('Delete', [0, 1]), signal);
   expect([policyOf('volume-0'), policyOf('volume-1')]).toEqual(['Delete', 'Delete']);
@@ -88,7 +110,7 @@ test('a deleted cluster with whenDeleted Delete keeps no volume, whether its cla
 describe('a cluster with whenDeleted Delete is deleted while its StatefulSet creates a claim for a new member', () => {
   const SETS = '/apis/apps/v1/namespaces/shop/statefulsets';
   const cluster = deleted('Delete', []);
-  const owner = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', name: 'orders', uid: cluster.metadata.uid };
+  const owner = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', name: 'orders', uid: cluster.cluster.metadata.uid };
   const createSet = (ownerReferences: readonly object[]): void => {
     const labels = { app: 'orders' };
     const template = { metadata: { labels }, spec: { containers: [{ name: 'node', image: 'node' }] } };
