@@ -162,10 +162,10 @@ export const networkPolicyField = field(
         "Whether the operator creates a NetworkPolicy; true by default. It allows only members to connect to port 7946, and always allows the operator and the cluster's own pods to connect to ports 6379, 6380 and 8080. If false, your own policies must allow these connections.",
       ),
       clients: peersField(
-        'Who else can connect to ports 6379 and 6380 and to those of spec.interfaces, as in the `from` of a NetworkPolicy. If absent, everyone can, even if the namespace denies connections by default. If empty, nobody else can.',
+        'Who else can connect to ports 6379 and 6380 and to those of spec.interfaces, as in the `from` of a NetworkPolicy. If absent, everyone can, unless another NetworkPolicy selects the pods: then that policy decides. If empty, nobody else can.',
       ),
       monitoring: peersField(
-        'Who else can connect to port 8080, such as Prometheus, and the API server for kubectl quorate. If absent, everyone can. If empty, nobody else can.',
+        'Who else can connect to port 8080, such as Prometheus, and the API server for kubectl quorate. If absent, everyone can, unless another NetworkPolicy selects the pods. If empty, nobody else can.',
       ),
     })
     .optional(),

@@ -5,7 +5,7 @@
  */
 import type { StorageCluster } from '../api/storage-cluster.ts';
 import type { KubernetesObject, Pod, StoredStorageCluster } from '../kubernetes/objects.ts';
-import type { ObjectKey, Resource } from '../kubernetes/api.ts';
+import type { ListOptions, ObjectKey, ObjectList, Resource } from '../kubernetes/api.ts';
 import { CLAIMS, PODS, SECRETS, STATEFUL_SETS } from '../kubernetes/resources.ts';
 import { addressOfPod } from '../operator/observe/node-client.ts';
 import { missingPodsReason } from '../operator/observe/missing-pods.ts';
@@ -195,6 +195,17 @@ class TolerantReads {
     }
   }
 
+  /** Objects of this kind may depend on the list, so without it, they count as not read. */
+  async list<Kind extends KubernetesObject>(
+    resource: Resource<Kind>,
+    namespace: string | null,
+    options?: ListOptions,
+  ): Promise<ObjectList<Kind>> {
+    const list = await this.orElse(this.#access.api.list(resource, namespace, options), null);
+    if (list === null) this.#denied.add(resource.kind);
+    return list ?? { items: [], resourceVersion: '', continueToken: null };
+  }
+
   /** For callers that handle errors themselves: records the missing right and throws the original error. */
   get strict(): ReadOnlyApi {
     const { api } = this.#access;
@@ -216,7 +227,7 @@ class TolerantReads {
 
   /** Omits objects that could not be read, so that they do not count as missing. */
   seenOf<Child extends { readonly kind: string; readonly name: string }>(children: readonly Child[]): readonly Child[] {
-    return children.filter(({ kind, name }) => !this.#denied.has(`${kind}/${name}`));
+    return children.filter(({ kind, name }) => !this.#denied.has(kind) && !this.#denied.has(`${kind}/${name}`));
   }
 
   #note(right: Permission): void {

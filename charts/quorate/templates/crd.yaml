@@ -763,8 +763,8 @@ spec:
                     clients:
                       description: >-
                         Who else can connect to ports 6379 and 6380 and to those of spec.interfaces, as in the `from` of a
-                        NetworkPolicy. If absent, everyone can, even if the namespace denies connections by default. If empty,
-                        nobody else can.
+                        NetworkPolicy. If absent, everyone can, unless another NetworkPolicy selects the pods: then that policy
+                        decides. If empty, nobody else can.
                       type: array
                       maxItems: 32
                       items:
@@ -883,7 +883,7 @@ spec:
                     monitoring:
                       description: >-
                         Who else can connect to port 8080, such as Prometheus, and the API server for kubectl quorate. If absent,
-                        everyone can. If empty, nobody else can.
+                        everyone can, unless another NetworkPolicy selects the pods. If empty, nobody else can.
                       type: array
                       maxItems: 32
                       items:

@@ -222,6 +222,6 @@ function notesOn(
     );
   }
   if (changePending) notes.push('the operator has not processed the latest change of the spec yet');
-  if (!isStale && status.sentinelWarning !== undefined) notes.push(status.sentinelWarning);
+  if (!isStale) notes.push(...[status.sentinelWarning, status.networkPolicyWarning].filter((note) => note !== undefined));
   return notes;
 }

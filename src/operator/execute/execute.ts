@@ -326,10 +326,7 @@ class Execution {
         return;
       }
       case 'apply-child': {
-        const children =
-          step.kind === DISRUPTION_BUDGET_TYPE.kind
-            ? [disruptionBudget(shard)]
-            : sharedChildren(cluster, await keepsSentinelPort(api, cluster, this.#signal));
+        const children = await this.#childrenOfKind(step.kind);
         const wanted = children.find(({ kind, metadata }) => kind === step.kind && metadata.name === step.name);
         const object = present(wanted, 'only children that are rendered are applied');
         memory.applied(await applyChild(api, object, this.#signal));
@@ -364,6 +361,15 @@ class Execution {
       default:
         return assertNever(step);
     }
+  }
+
+  async #childrenOfKind(kind: string): Promise<readonly RenderedObject[]> {
+    const [{ api }, { shard }] = [this.#world, this.#target];
+    const { cluster } = shard;
+    if (kind === DISRUPTION_BUDGET_TYPE.kind) return [disruptionBudget(shard)];
+    if (kind === NETWORK_POLICY_TYPE.kind)
+      return [networkPolicy(cluster, (await observePolicies(api, cluster, this.#signal)).otherPolicies)];
+    return sharedChildren(cluster, await keepsSentinelPort(api, cluster, this.#signal));
   }
 
   #keptTemplate(): KeptTemplate | null {

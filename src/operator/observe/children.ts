@@ -42,7 +42,7 @@ const CHECK_INTERVAL_MS_MIN = 5000;
 export const CHILDREN_MEMORY_MAX = 100_000;
 const USER_SECRETS_CLUSTERS_MAX = 10_000;
 
-export type ObservedChildren = Pick<SharedObjects, 'children' | 'secrets' | 'keepsSentinel'>;
+export type ObservedChildren = Pick<SharedObjects, 'children' | 'secrets' | 'keepsSentinel' | 'otherPolicies'>;
 
 /** The API calls that observing children needs. */
 export type LookupApi = Pick<KubernetesApi, 'find'>;
@@ -165,6 +165,15 @@ export async function observeChild(
 ): Promise<ChildObservation> {
   const { kind, metadata } = wanted;
   const stored = await api.find(resourceOfChild(kind), { namespace: metadata.namespace, name: metadata.name }, { signal });
+  return childObservation(cluster, stored, wanted, memory);
+}
+
+export function childObservation(
+  cluster: StorageCluster,
+  stored: KubernetesObject | null,
+  wanted: RenderedObject,
+  memory: ChildrenCache,
+): ChildObservation {
   const state = stored === null ? 'missing' : stateOf(cluster, stored, wanted, memory);
   return { kind, name: metadata.name, state, uid: stored?.metadata.uid ?? null };
 }

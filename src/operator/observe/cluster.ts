@@ -6,6 +6,7 @@ import type { ClusterObservation, CompanionsObservation, ShardList } from '../pl
 import { hasNoMembers } from '../plan/restore-in-place.ts';
 import { SHARD_CHANGES_MAX } from '../plan/sharding.ts';
 import { NO_SHARED_OBJECTS } from '../plan/shared-observation.ts';
+import type { SharedObjects } from '../plan/shared-observation.ts';
 import type { Shard } from '../shard.ts';
 import type { ReconcileContext } from '../world.ts';
 import { objectsByShard } from './cluster-objects.ts';
@@ -78,7 +79,7 @@ async function observeShards(
     mapShards(removing, async (shard) => {
       return [shard.number, await remainsOfShard(world.api, shard, await objectsOf(shard.number), signal)] as const;
     }),
-    observeCompanionsOf(world, objects, cluster, list, signal),
+    observeCompanionsOf(world, objects, cluster, list, shared.objects, signal),
   ]);
   const observations = shards.map(({ observation }) => observation);
   if (!hasSeveral && observations.some(sharesSlots))
@@ -97,9 +98,10 @@ async function observeCompanionsOf(
   { statefulSet, claims }: ClusterObjects,
   cluster: StorageCluster,
   list: ShardList,
+  { otherPolicies }: SharedObjects,
   signal: AbortSignal,
 ): Promise<CompanionsObservation> {
   if (world.deployments?.synced !== true) return NO_COMPANIONS;
   const deployments = world.deployments.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
-  return observeCompanions(world, cluster, { list, members: await statefulSet(0), claims, deployments }, signal);
+  return observeCompanions(world, cluster, { list, members: await statefulSet(0), claims, deployments, otherPolicies }, signal);
 }

@@ -22,6 +22,7 @@ import { shardOfArchiver } from '../render/archiver.ts';
 import { renderedCompanions } from '../render/companions.ts';
 import type { RenderedCompanion } from '../render/companions.ts';
 import { memberOfClaim, shardOfMember } from '../render/names.ts';
+import type { OtherPolicies } from '../render/network-policy.ts';
 import type { ReconcileContext } from '../world.ts';
 import { ownershipOf, resourceOfChild, stateOf } from './children.ts';
 import type { ChildrenCache } from './children.ts';
@@ -39,6 +40,7 @@ interface Surroundings {
   readonly claims: readonly PersistentVolumeClaim[];
   /** Those with the cluster's label. */
   readonly deployments: readonly Deployment[];
+  readonly otherPolicies?: OtherPolicies | undefined;
 }
 
 /** A failure to read or render them is part of the result, so that it never delays a repair of the members. */
@@ -59,6 +61,7 @@ export async function observeCompanions(
       ...archivedShards(cluster, surroundings),
       shards: surroundings.list.shards,
       deployments,
+      otherPolicies: surroundings.otherPolicies,
     });
     if (!rendered.ok) return { ...NO_COMPANIONS, failure: rendered.reason };
     const companions = await mapShards(rendered.value, async (companion) => ({

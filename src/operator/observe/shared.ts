@@ -4,7 +4,9 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Secret } from '../../kubernetes/objects.ts';
 import { SECRETS, SERVICES } from '../../kubernetes/resources.ts';
 import type { SecretObservation, SharedObjects } from '../plan/shared-observation.ts';
+import type { ChildObservation } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
+import type { RenderedObject } from '../render/applied.ts';
 import { SECRET_KEYS, secretName } from '../render/names.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import { NETWORK_POLICY_TYPE, networkPolicyName, wantsNetworkPolicy } from '../render/network-policy.ts';
@@ -15,9 +17,11 @@ import { sharedChildren } from '../render/shared.ts';
 import { CERTIFICATE_TYPE, tlsSecretName } from '../render/tls.ts';
 import type { ReconcileContext } from '../world.ts';
 import { adminToken } from './admin-token.ts';
-import { observeChild, observeUnwanted, ownershipOf, versionsOf } from './children.ts';
+import { childObservation, observeChild, observeUnwanted, ownershipOf, versionsOf } from './children.ts';
 import type { ChildrenWorld, LookupApi, ObservedChildren, UnwantedChild } from './children.ts';
 import type { MemberAccess } from './observe.ts';
+import { observePolicies } from './other-policies.ts';
+import type { ReadOnlyApi } from './volumes.ts';
 import { observeUserSecrets } from './users.ts';
 
 export async function observeShared(
@@ -36,23 +40,30 @@ export async function observeShared(
 }
 
 export async function observeSharedChildren(
-  world: ChildrenWorld,
+  world: ChildrenWorld & { readonly api: ReadOnlyApi },
   cluster: StorageCluster,
   signal: AbortSignal,
 ): Promise<ObservedChildren> {
   const { api, clock, memory } = world;
   const purposes = secretPurposes(cluster);
   const versions = versionsOf(world, sharedChildren(cluster));
-  const hash = hashOf([versions, purposes, isSentinelUndecided(cluster), cluster.spec.storage.retention.whenDeleted]);
+  const hash = hashOf([versions, purposes, isSentinelUndecided(cluster), cluster.metadata.generation, cluster.status?.operator]);
   const last = memory.last(cluster.metadata.uid, hash, clock.monotonicMs());
   if (last !== null) return last;
-  const keepsSentinel = await keepsSentinelPort(api, cluster, signal);
+  const [keepsSentinel, { otherPolicies, own }] = await Promise.all([
+    keepsSentinelPort(api, cluster, signal),
+    observePolicies(api, cluster, signal),
+  ]);
+  const observe = async (wanted: RenderedObject): Promise<ChildObservation> =>
+    wanted.kind === NETWORK_POLICY_TYPE.kind
+      ? childObservation(cluster, own, wanted, memory)
+      : observeChild(world, cluster, wanted, signal);
   const [children, unwanted, secrets] = await Promise.all([
-    Promise.all(sharedChildren(cluster, keepsSentinel).map((object) => observeChild(world, cluster, object, signal))),
+    Promise.all(sharedChildren(cluster, keepsSentinel, otherPolicies).map(observe)),
     Promise.all(unwantedChildren(cluster).map((child) => observeUnwanted(api, cluster, child, signal))),
     Promise.all(purposes.map((purpose) => observeSecret(api, cluster, purpose, signal))),
   ]);
-  const found = { children: [...children, ...unwanted.flat()], secrets, keepsSentinel };
+  const found = { children: [...children, ...unwanted.flat()], secrets, keepsSentinel, otherPolicies };
   memory.keep(cluster.metadata.uid, hash, clock.monotonicMs(), found);
   return found;
 }

@@ -1,6 +1,7 @@
 /** The state of the objects that all shards of a cluster share, as observed in one reconcile. Immutable. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { SecretPurpose } from '../render/names.ts';
+import type { OtherPolicies } from '../render/network-policy.ts';
 import type { ChildObservation, MemberObservation } from './observation.ts';
 import type { TlsObservation } from './tls.ts';
 
@@ -9,6 +10,8 @@ export interface SharedObjects {
   readonly secrets: readonly SecretObservation[];
   /** The main Service publishes Sentinel's port, although the spec doesn't ask for that. */
   readonly keepsSentinel: boolean;
+  /** Absent if they were not read. */
+  readonly otherPolicies?: OtherPolicies | undefined;
   /** Absent if its Secrets were not read. */
   readonly tls?: TlsObservation | undefined;
   /** Absent if the observer may not read passwords. */

@@ -18,8 +18,8 @@ import {
 } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
 import { archiverLabels, memberName, shardNamed } from './names.ts';
-import { NETWORK_POLICY_TYPE, ruleFor } from './network-policy.ts';
 import { dueSurveyOf, requestOf, restoresFromOwnArchive, restoreSourceOf } from './restore-source.ts';
+import { NETWORK_POLICY_TYPE, NO_OTHER_POLICIES, policiesSelecting, ruleFor } from './network-policy.ts';
 import type { RestoreSource } from './restore-source.ts';
 import { objectAt } from '../../base/json.ts';
 
@@ -98,9 +98,10 @@ function strategyOf(task: Task, current: Deployment | null): JsonObject {
 }
 
 /** Admits the operator, even if the namespace denies connections by default. */
-export function archiverPolicy(cluster: StorageCluster, shard = 0): RenderedObject {
+export function archiverPolicy(cluster: StorageCluster, shard = 0, others = NO_OTHER_POLICIES): RenderedObject {
   const { name } = cluster.metadata;
-  const ingress = [ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring)];
+  const isClosed = !others.keepsOpen && policiesSelecting(cluster, others, [archiverLabels(name, shard)]).length > 0;
+  const ingress = [ruleFor(cluster, [PORTS.http], cluster.spec.networkPolicy?.monitoring, isClosed)];
   const spec = { podSelector: { matchLabels: archiverLabels(name, shard) }, policyTypes: ['Ingress'], ingress };
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }

@@ -5,6 +5,7 @@ import type { RenderedObject } from './applied.ts';
 import { archiverDeployment, archiverName, archiverPolicy, isArchiving } from './archiver.ts';
 import { linkDeployment, linkName, linkPolicy, linkService } from './link.ts';
 import { wantsNetworkPolicy } from './network-policy.ts';
+import type { OtherPolicies } from './network-policy.ts';
 import type { Shard } from '../shard.ts';
 
 export type CompanionNoun = 'archiver' | 'link';
@@ -25,13 +26,14 @@ interface CompanionShards {
   readonly gone: readonly number[];
   /** The existing ones, by name. */
   readonly deployments: ReadonlyMap<string, Deployment>;
+  readonly otherPolicies?: OtherPolicies | undefined;
 }
 
 /** @param members a template with which the members work */
 export function renderedCompanions(
   cluster: StorageCluster,
   members: PodTemplateSpec,
-  { shards, archived, gone, deployments }: CompanionShards,
+  { shards, archived, gone, deployments, otherPolicies }: CompanionShards,
 ): readonly RenderedCompanion[] {
   const { name } = cluster.metadata;
   const statuses = new Map(shards.map(({ number, status }) => [number, status]));
@@ -40,10 +42,10 @@ export function renderedCompanions(
     const wanted = archiverDeployment(cluster, members, current, shard, statuses.get(shard) ?? {});
     // One that restores has to run anyway: without its report, the cluster is never created.
     const isEarly = awaitsRole(cluster) && isArchiving(wanted) && !isArchiving(current);
-    return archiver(cluster, shard, isEarly ? null : wanted);
+    return archiver(cluster, shard, isEarly ? null : wanted, otherPolicies);
   });
   const link = [
-    { kind: 'NetworkPolicy', wanted: linkPolicy(cluster) },
+    { kind: 'NetworkPolicy', wanted: linkPolicy(cluster, otherPolicies) },
     { kind: 'Service', wanted: linkService(cluster) },
     { kind: 'Deployment', wanted: linkDeployment(cluster, members, deployments.get(linkName(name))) },
   ];
@@ -54,8 +56,13 @@ export function renderedCompanions(
   ];
 }
 
-function archiver(cluster: StorageCluster, shard: number, deployment: RenderedObject | null): RenderedCompanion {
-  const policy = deployment !== null && wantsNetworkPolicy(cluster) ? archiverPolicy(cluster, shard) : null;
+function archiver(
+  cluster: StorageCluster,
+  shard: number,
+  deployment: RenderedObject | null,
+  others?: OtherPolicies,
+): RenderedCompanion {
+  const policy = deployment !== null && wantsNetworkPolicy(cluster) ? archiverPolicy(cluster, shard, others) : null;
   const objects = [
     { kind: 'NetworkPolicy', wanted: policy },
     { kind: 'Deployment', wanted: deployment },

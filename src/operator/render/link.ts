@@ -18,7 +18,14 @@ import {
 } from './companion.ts';
 import type { Companion } from './companion.ts';
 import { archiverLabels } from './names.ts';
-import { NETWORK_POLICY_TYPE, ruleFor, wantsNetworkPolicy } from './network-policy.ts';
+import {
+  markUnless,
+  NETWORK_POLICY_TYPE,
+  NO_OTHER_POLICIES,
+  policiesSelecting,
+  ruleFor,
+  wantsNetworkPolicy,
+} from './network-policy.ts';
 import { exposedService } from './services.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
@@ -96,11 +103,16 @@ export function linkService(cluster: StorageCluster): RenderedObject | null {
   return exposedService(cluster, linkName(name), linkLabels(name), [port], sites.service);
 }
 
-/** The address of the other site isn't known here. Without the key, nobody gets past the handshake. */
-export function linkPolicy(cluster: StorageCluster): RenderedObject | null {
+/** The address of the other site isn't known here, so in a closed namespace, it has to be one of the clients. Without the key, nobody gets past the handshake. */
+export function linkPolicy(cluster: StorageCluster, others = NO_OTHER_POLICIES): RenderedObject | null {
   const [{ name }, { sites, networkPolicy }] = [cluster.metadata, cluster.spec];
   if (sites === undefined || !wantsNetworkPolicy(cluster)) return null;
-  const ingress = [ruleFor(cluster, [PORTS.http], networkPolicy?.monitoring), ruleFor(cluster, [LINK_PORT], undefined)];
+  const isSelected = policiesSelecting(cluster, others, [linkLabels(name)]).length > 0;
+  const isClosed = isSelected && !others.keepsLinkOpen;
+  const ingress = [
+    ruleFor(cluster, [PORTS.http], networkPolicy?.monitoring, isSelected && !others.keepsOpen),
+    ruleFor(cluster, [LINK_PORT], isClosed ? networkPolicy?.clients : undefined, isClosed),
+  ];
   const spec = { podSelector: { matchLabels: linkLabels(name) }, policyTypes: ['Ingress'], ingress };
-  return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: linkName(name) }, spec);
+  return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: linkName(name) }, spec, markUnless(others.keepsLinkOpen));
 }
