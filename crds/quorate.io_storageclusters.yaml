@@ -265,8 +265,8 @@ spec:
                     volumeAttributesClassName:
                       description: >-
                         VolumeAttributesClass of the volumes, which sets their IOPS or throughput without a copy or a restart.
-                        Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep their
-                        class.
+                        Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep the
+                        class that they have by then.
                       type: string
                       minLength: 1
                       maxLength: 253
@@ -3899,6 +3899,18 @@ spec:
                       maxLength: 32
                     storageGrowthTimes:
                       description: When the volumes last grew. Each further step within a day is larger.
+                      type: array
+                      maxItems: 4
+                      items:
+                        type: string
+                        maxLength: 32
+                      x-kubernetes-list-type: atomic
+                    attributesClass:
+                      description: The VolumeAttributesClass whose change was counted last.
+                      type: string
+                      maxLength: 253
+                    attributesChangeTimes:
+                      description: When the volumes last got another VolumeAttributesClass. Some disks count that like a growth.
                       type: array
                       maxItems: 4
                       items:

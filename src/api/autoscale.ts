@@ -43,6 +43,12 @@ const decisionsSchema = z.object({
     'When the volumes last grew. Each further step within a day is larger.',
     { listType: 'atomic' },
   ),
+  attributesClass: field(z.string().max(253).optional(), 'The VolumeAttributesClass whose change was counted last.'),
+  attributesChangeTimes: field(
+    z.array(z.string().max(32)).max(GROWTH_TIMES_MAX).optional(),
+    'When the volumes last got another VolumeAttributesClass. Some disks count that like a growth.',
+    { listType: 'atomic' },
+  ),
   restoreRetryTime: field(
     z.string().max(32).optional(),
     'When a failing restore last got more shards, or more room for objects.',

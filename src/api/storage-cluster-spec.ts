@@ -74,7 +74,7 @@ const storageSchema = z.object({
   ),
   volumeAttributesClassName: field(
     z.string().min(1).max(253).optional(),
-    'VolumeAttributesClass of the volumes, which sets their IOPS or throughput without a copy or a restart. Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep their class.',
+    'VolumeAttributesClass of the volumes, which sets their IOPS or throughput without a copy or a restart. Needs Kubernetes 1.34 and a driver that supports it. If you remove the field, existing volumes keep the class that they have by then.',
   ),
   retention: field(
     z

@@ -388,12 +388,19 @@ class Execution {
       readonly resourceVersion: string | null;
       readonly revision?: string;
       readonly claimSize?: string;
+      readonly attributesClass?: string;
     },
     kept: KeptTemplate | null,
   ): Promise<void> {
     const { api, memory, settings } = this.#world;
     const { shard, statefulSet: existing } = this.#target;
-    const shape = { replicas: step.replicas, claims: claimTemplateOf(existing), claimSize: step.claimSize, kept };
+    const shape = {
+      replicas: step.replicas,
+      claims: claimTemplateOf(existing),
+      claimSize: step.claimSize,
+      attributesClass: step.attributesClass,
+      kept,
+    };
     const wanted = statefulSet(shard, settings, shape);
     // After a rollback, the template is that of the revision, but with the current inherited metadata.
     const sameRevisions =

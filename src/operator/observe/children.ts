@@ -231,9 +231,9 @@ export function claimTemplateOf(statefulSet: StatefulSet | null): StoredClaimTem
   const template = statefulSet?.spec.volumeClaimTemplates?.find(({ metadata }) => metadata?.name === CLAIM_TEMPLATE);
   if (template === undefined) return null;
   const { labels = {}, annotations } = template.metadata ?? {};
-  const { resources, storageClassName } = template.spec ?? {};
+  const { resources, storageClassName, volumeAttributesClassName: attributesClass } = template.spec ?? {};
   const asked = statefulSet?.metadata.annotations?.[ASKED_STORAGE_ANNOTATION];
-  return { size: resources?.requests?.storage ?? null, storageClassName, asked, labels, annotations };
+  return { size: resources?.requests?.storage ?? null, storageClassName, attributesClass, asked, labels, annotations };
 }
 
 /** Whether the template lacks changes of `spec.inheritedMetadata`. */
@@ -272,5 +272,6 @@ export function observeStatefulSet(
     claimSize: claimTemplateOf(stored)?.size ?? null,
     askedSize: asked.size,
     claimClass: asked.storageClassName,
+    claimAttributesClass: claimTemplateOf(stored)?.attributesClass,
   };
 }

@@ -237,6 +237,7 @@ export function claimObservation(
     attributesClass: {
       asked: stringAt(spec, 'volumeAttributesClassName'),
       current: stringAt(status, 'currentVolumeAttributesClassName'),
+      ours: metadata.annotations?.[ANNOTATIONS.attributesClass],
       progress: stringAt(status, 'modifyVolumeStatus', 'status'),
     },
     restored: [spec?.dataSource, spec?.dataSourceRef, spec?.selector].some((source) => source !== undefined),

@@ -2,7 +2,6 @@
  * Decides when volumes, memory and shards grow (`spec.autoscale`). It compares the data with the spec that is in effect, and not with what
  * the members have so far. So a decision isn't repeated while it is rolled out, and one that was erased from the status is made again.
  */
-import { GROWTH_TIMES_MAX } from '../../api/autoscale.ts';
 import type { AutoscaleDecisions } from '../../api/autoscale.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
 import {
@@ -24,8 +23,9 @@ import {
 } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { countAttributesChange, leastGrowth, withChangeAt } from './disk-changes.ts';
 import { answerOf } from './observation.ts';
-import type { Observation } from './observation.ts';
+import type { MemberObservation, Observation } from './observation.ts';
 import { misfitIn } from './old-releases.ts';
 import { sizesFor } from './restore-size.ts';
 import type { DataSize } from '../../api/sizing.ts';
@@ -40,9 +40,6 @@ const GROWTH_MIN = 1.5;
 /** A file system that differs more from the size of its claim is still being resized, or is shared with other volumes. */
 const SIZE_TOLERANCE = 0.2;
 
-const DAY_MS = 86_400_000;
-/** Amazon EBS changes a volume four times in 24 hours. So each step in that time is larger, and the fourth goes to the bound. */
-const GROWTH_BY_CHANGE = [1, 2, 4];
 /** For this long, the archiver may still report the attempt before the last decision. */
 const RESTORE_RETRY_MS = 180_000;
 
@@ -78,22 +75,32 @@ export function planAutoscale(
   const plans = [
     ...shards.map((shard) => planRestore(cluster, shard, sizeMax, nowMs)),
     planData(cluster, reports, sizeMax, isRolledBack),
-    planVolumes(cluster, reports.flat(), sizeMax),
+    planVolumes(
+      cluster,
+      shards.flatMap(({ members }) => members),
+      sizeMax,
+    ),
     isHealthy && !isRolledBack ? planCache(cluster, reports.flat(), sizeMax) : null,
   ];
   const growth = plans.find((plan) => plan?.type === 'grow');
-  return growth ? withFewChanges(cluster, growth, sizeMax, nowMs) : (plans.find((plan) => plan !== null) ?? null);
+  if (growth !== undefined) return withFewChanges(cluster, growth, sizeMax, nowMs);
+  const counted = countAttributesChange(cluster, shards, nowMs);
+  if (counted === null) return plans.find((plan) => plan !== null) ?? null;
+  return {
+    type: 'grow',
+    decisions: counted,
+    because: 'The new VolumeAttributesClass counts as one of the changes that some disks limit to four a day.',
+  };
 }
 
-function withFewChanges({ spec, status }: StorageCluster, growth: Growth, sizeMax: number, nowMs: number): Growth {
+function withFewChanges(cluster: StorageCluster, growth: Growth, sizeMax: number, nowMs: number): Growth {
   const planned = growth.decisions.storageSize;
   if (planned === undefined) return growth;
-  const earlier = (status?.autoscale?.storageGrowthTimes ?? []).filter((time) => nowMs - Date.parse(time) < DAY_MS);
-  const least = quantityOf(Math.min(sizeMax, bytesOf(spec.storage.size) * (GROWTH_BY_CHANGE[earlier.length] ?? Infinity)));
-  const storageGrowthTimes = [...earlier, timestampOf(nowMs)].slice(-GROWTH_TIMES_MAX);
+  const least = quantityOf(Math.min(sizeMax, leastGrowth(cluster, bytesOf(planned), nowMs)));
+  const storageGrowthTimes = withChangeAt(cluster.status?.autoscale?.storageGrowthTimes, nowMs);
   const decisions = { ...growth.decisions, storageGrowthTimes };
   if (bytesOf(least) <= bytesOf(planned)) return { ...growth, decisions };
-  const because = `${growth.because} They get ${least} instead, because some disks can only grow four times a day.`;
+  const because = `${growth.because} They get ${least} instead, because some disks can only grow four times a day, and large ones less often.`;
   return { type: 'grow', decisions: { ...decisions, storageSize: least }, because };
 }
 
@@ -149,14 +156,15 @@ function countedBytesOf(size: DataSize): number {
   return Math.round(volumeFilledBy(size) * DATA_VOLUME_FRACTION);
 }
 
-function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {
-  const size = bytesOf(spec.storage.size);
-  const full = reports.find(({ diskFreeBytes: free, diskTotalBytes: total, objects, ...member }) => {
-    if (free === null || total === null || Math.abs(total - size) > size * SIZE_TOLERANCE) return false;
-    // Uploads fail once only the reserve for the log is free, so it counts as used.
-    return total - (objects ? objectFreeBytes(free, member) : free) > total * FILL_MAX;
+function planVolumes({ spec }: StorageCluster, members: readonly MemberObservation[], sizeMax: number): AutoscalePlan | null {
+  const [fullVolume] = members.flatMap((member) => {
+    // A driver may round the request up. Asking for less than the volume has would change nothing.
+    const [asked, report] = [bytesOf(spec.storage.size), answerOf(member)];
+    const sizes = [Math.max(asked, bytesOf(member.claim?.capacity ?? undefined)), asked];
+    return sizes.flatMap((size) => (report !== null && isFull(report, size) ? [{ full: report, size }] : []));
   });
-  if (full === undefined || spec.autoscale?.storageSizeMax === undefined) return null;
+  if (fullVolume === undefined || spec.autoscale?.storageSizeMax === undefined) return null;
+  const { full, size } = fullVolume;
   const observed = `The volume of ${full.name} is more than ${percent(FILL_MAX)} full${full.objects ? ', counting the reserve for the log' : ''}`;
   if (sizeMax <= size)
     return {
@@ -169,6 +177,12 @@ function planVolumes({ spec }: StorageCluster, reports: readonly NodeStatus[], s
     decisions: { storageSize },
     because: `${observed}, so the volumes grow from ${spec.storage.size} to ${storageSize}.`,
   };
+}
+
+function isFull({ diskFreeBytes: free, diskTotalBytes: total, objects, ...member }: NodeStatus, size: number): boolean {
+  if (free === null || total === null || Math.abs(total - size) > size * SIZE_TOLERANCE) return false;
+  // Uploads fail once only the reserve for the log is free, so it counts as used.
+  return total - (objects ? objectFreeBytes(free, member) : free) > total * FILL_MAX;
 }
 
 function planCache({ spec }: StorageCluster, reports: readonly NodeStatus[], sizeMax: number): AutoscalePlan | null {

@@ -10,6 +10,7 @@ import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Activity, Gate, Proposal } from './proposal.ts';
 import { statefulSetName } from '../render/names.ts';
 import { mayHibernate } from './claim-deletion.ts';
+import { provenAttributesClass } from './volume-attributes.ts';
 import { newVolumeSize } from './volume-size.ts';
 
 /** Those of one shard. */
@@ -42,9 +43,19 @@ function planStatefulSet(facts: Facts): Proposal {
   const wanted = baseReplicas(facts);
   const change = { type: 'apply-stateful-set', replicas: wanted } as const;
   if (statefulSet === null) {
+    const attributesClass = provenAttributesClass(facts);
     const because = `the StatefulSet is missing; it needs ${wanted} pods`;
     return proposal({
-      steps: [{ ...change, replicasBefore: null, resourceVersion: null, claimSize: newVolumeSize(facts.observation), because }],
+      steps: [
+        {
+          ...change,
+          replicasBefore: null,
+          resourceVersion: null,
+          claimSize: newVolumeSize(facts.observation),
+          ...(attributesClass !== undefined && { attributesClass }),
+          because,
+        },
+      ],
       activity: wanted === 0 ? null : { reason: facts.configuration === null ? 'Starting' : 'Waking', message: because },
     });
   }

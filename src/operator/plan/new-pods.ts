@@ -81,6 +81,7 @@ function planTemplate(facts: Facts, concerns: readonly Proposal[], nowMs: number
   const { replicas, resourceVersion, heldRevision, updateRevision: withheld } = statefulSet;
   const reason =
     holdWhileStarting(facts, nowMs) ??
+    holdWhileMoving(facts, nowMs) ??
     (cluster.spec.update.strategy === 'Paused'
       ? holdWhilePaused(facts, nowMs)
       : (holdForCanary(facts, trial.kind === 'under-way' ? trial.canary : null, nowMs) ??
@@ -108,6 +109,12 @@ function holdWhileStarting(facts: Facts, nowMs: number): string | null {
     return pod.revision === statefulSet.heldRevision && pod.problem?.kind === 'pending' && isYoung;
   });
   return starting.length > (leader === null ? 0 : 1) ? 'pods are starting' : null;
+}
+
+/** With `OnDelete`, the user decides when a member is updated, but a volume change recreates all pods. */
+function holdWhileMoving(facts: Facts, nowMs: number): string | null {
+  if (facts.cluster.spec.update.strategy !== 'OnDelete' || facts.volumeChange?.isComplete !== false) return null;
+  return outdatedMembers(facts)?.length === 0 || needsFix(facts, nowMs) ? null : 'the members are moving to new volumes';
 }
 
 function holdForCanary(facts: Facts, canary: string | null, nowMs: number): string | null {

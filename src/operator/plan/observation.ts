@@ -73,6 +73,7 @@ export interface StatefulSetObservation {
   /** The size and the StorageClass that the spec asked for (render/asked-storage.ts). */
   readonly askedSize: string | null;
   readonly claimClass: string | null;
+  readonly claimAttributesClass?: string | undefined;
 }
 
 /** An update that was rolled back because the first updated member failed. */
@@ -192,8 +193,8 @@ export interface ClaimObservation {
   readonly hasDefaultClass?: boolean | undefined;
   /** Whether its class can make another volume; only read during a volume change. */
   readonly hasProvisioner?: boolean | undefined;
-  /** The VolumeAttributesClass in its spec and in its status, and how far the driver is with a change. */
-  readonly attributesClass?: Readonly<Record<'asked' | 'current' | 'progress', string | undefined>>;
+  /** The VolumeAttributesClass in its spec and in its status, how far the driver is with a change, and the one that the operator last asked for. */
+  readonly attributesClass?: Readonly<Record<'asked' | 'current' | 'progress' | 'ours', string | undefined>>;
   /** The user chose the content of its volume: a snapshot or another data source, or a volume by selector. */
   readonly restored: boolean;
   readonly volumeName: string | null;

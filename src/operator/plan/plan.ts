@@ -73,7 +73,7 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
     planClaimDeletion(facts),
     planAnnouncement(facts),
     planClaimGrowth(facts),
-    planVolumeAttributes(facts),
+    planVolumeAttributes(facts, nowMs),
     ...(restoring === null
       ? [planChildren(facts), planVolumeChange(facts, nowMs)]
       : [restoring, withoutStatefulSet(planChildren(facts))]),

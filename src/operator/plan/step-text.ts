@@ -78,7 +78,7 @@ export function stepText(step: Action): string {
     case 'recreate-stateful-set':
       return 'delete the StatefulSet without its pods, to recreate it';
     case 'modify-claim':
-      return `give the claim ${step.claim} the VolumeAttributesClass ${step.className}`;
+      return `give the claim ${step.claim} the VolumeAttributesClass ${step.className ?? 'none'}`;
     case 'hold-template':
       return `give new pods the template of revision ${step.revision} for now`;
     case 'release-template':

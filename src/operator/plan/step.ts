@@ -51,6 +51,7 @@ export type Action =
       readonly resourceVersion: string | null;
       /** For the claim template of a new one. */
       readonly claimSize?: string;
+      readonly attributesClass?: string;
     }
   /** Identity and initial members, written to status before they take effect (S5, S6). */
   | {
@@ -149,7 +150,7 @@ export type Action =
       readonly generation: number;
       readonly owned: boolean;
     }
-  | { readonly type: 'modify-claim'; readonly claim: string; readonly uid: string; readonly className: string }
+  | { readonly type: 'modify-claim'; readonly claim: string; readonly uid: string; readonly className: string | null }
   | { readonly type: 'grow-claim'; readonly claim: string; readonly uid: string; readonly size: string }
   | {
       readonly type: 'delete-claim';

@@ -18,20 +18,49 @@ import { isUnmanaged } from './past.ts';
 import { gate, joined, NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import { crowdedMembers, widestSpread } from './spread.ts';
+import { planTemplateAttributes } from './volume-attributes.ts';
 import { grantedSize, isShrinking, isSmaller, lackOfRoom, largestOf, sizeKept } from './volume-size.ts';
 
 export function planVolumeChange(facts: Facts, nowMs: number): Proposal {
   if (isUnmanaged(facts)) return NOTHING;
-  const edit = planEdit(facts);
+  const edit = planResumption(facts) ?? planEdit(facts);
   if (edit !== null && edit.steps.length > 0) return edit;
   const message = edit !== null || facts.cluster.spec.hibernate ? null : unfinishedVolumeChange(facts);
   const progress = proposal({ activity: message === null ? null : { reason: 'Replacing', message } });
-  return joined([edit ?? planTemplateGrowth(facts), progress, planExtraMember(facts, nowMs), planSpread(facts)]);
+  return joined([
+    edit ?? planTemplateAttributes(facts) ?? planTemplateGrowth(facts),
+    progress,
+    planExtraMember(facts, nowMs),
+    planSpread(facts),
+  ]);
 }
 
 /** Which members have to move is only known afterwards. */
 export function isVolumeChangeBeginning(facts: Facts): boolean {
   return (planEdit(facts)?.steps.length ?? 0) > 0;
+}
+
+/**
+ * The record of a change is lost with the status, for example if the cluster is deleted and its volumes are adopted. Then the claims show
+ * it: the StatefulSet has created some with the class of the spec, and some with another.
+ */
+function planResumption(facts: Facts): Proposal | null {
+  const { identity, expectedClusterId, cluster, shard, observation } = facts;
+  const { replicas, storage } = cluster.spec;
+  if (identity !== null || shard.status.volumeChange !== undefined) return null;
+  const created = observation.members.flatMap(({ name, ordinal, claim }) =>
+    claim?.fromTemplate === true && !claim.restored ? [{ ...claim, member: name, ordinal }] : [],
+  );
+  const moved = created.filter((claim) => claim.storageClassName === storage.storageClassName);
+  const left = created.filter(
+    (claim) => claim.ordinal < replicas && claim.clusterId === expectedClusterId && !moved.includes(claim),
+  );
+  if (moved.length === 0 || left.length === 0) return null;
+  const extra = memberName(shard, replicas);
+  const isExtraOurs = !memberNamed(observation, extra)?.claim || moved.some(({ member }) => member === extra);
+  const formerClasses = [...new Set(left.flatMap((claim) => claim.storageClassName ?? []))];
+  const change = { ...firstRecord(facts), formerClasses, ...(isExtraOurs && { extraMember: extra }) };
+  return recording(change, `the move to the StorageClass ${storage.storageClassName} was interrupted`);
 }
 
 /** Null if the claim template has the class of the spec, and doesn't have to shrink. */

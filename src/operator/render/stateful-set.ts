@@ -25,6 +25,8 @@ export interface StatefulSetShape {
   readonly claims: StoredClaimTemplate | null;
   /** Replaces `storage.size` in a new claim template. */
   readonly claimSize?: string | undefined;
+  /** The VolumeAttributesClass of a new claim template. */
+  readonly attributesClass?: string | undefined;
   /** The previous template after a rollback, and the annotation with its reason; null: use the template of the resource. */
   readonly kept: KeptTemplate | null;
   /** Revisions whose pods need no restart for this template. */
@@ -35,6 +37,7 @@ export interface StatefulSetShape {
 export interface StoredClaimTemplate {
   readonly size: string | null;
   readonly storageClassName?: string | undefined;
+  readonly attributesClass?: string | undefined;
   /** From the StatefulSet (asked-storage.ts). */
   readonly asked?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
@@ -89,7 +92,9 @@ export function claimLabels(shard: Shard): Readonly<Record<string, string>> {
   return { ...Object.fromEntries(labels), ...selectorLabels(shard) };
 }
 
-function claimTemplate(shard: Shard, { claims: stored, claimSize }: StatefulSetShape): JsonObject {
+function claimTemplate(shard: Shard, shape: StatefulSetShape): JsonObject {
+  const { claims: stored, claimSize } = shape;
+  const { attributesClass } = stored ?? shape;
   const { storage } = shard.cluster.spec;
   const { storageClassName } = stored ?? storage;
   return {
@@ -102,6 +107,7 @@ function claimTemplate(shard: Shard, { claims: stored, claimSize }: StatefulSetS
       accessModes: ['ReadWriteOnce'],
       resources: { requests: { storage: stored?.size ?? claimSize ?? storage.size } },
       ...(storageClassName === undefined ? {} : { storageClassName }),
+      ...(attributesClass === undefined ? {} : { volumeAttributesClassName: attributesClass }),
     },
   };
 }

@@ -1,7 +1,7 @@
 /** A changed StorageClass or a lowered size, on the model of Kubernetes. */
 import { describe, expect, test } from '@jest/globals';
 import { DEFAULT_CLASS, LOCAL_PROVISIONER } from '../../../src/devcluster/model/cluster.ts';
-import { CLAIMS, STORAGE_CLASSES } from '../../../src/kubernetes/resources.ts';
+import { CLAIMS, PODS, STORAGE_CLASSES } from '../../../src/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const GIB = 1024 ** 3;
@@ -29,6 +29,9 @@ const removals = ({ disruptions }: OperatorWorld): number => disruptions.filter(
 function claimsOf({ objects }: OperatorWorld): readonly string[] {
   return objects.all(CLAIMS).map(({ spec }) => `${spec?.storageClassName} ${spec?.resources?.requests?.storage}`);
 }
+
+const attributesOf = ({ objects }: OperatorWorld): unknown[] =>
+  objects.all(CLAIMS).map(({ spec }) => spec?.volumeAttributesClassName);
 
 /** Until every member has such a volume, and nothing else is left. There must never be fewer copies than before. */
 async function expectMoved(world: OperatorWorld, replicas: number, claim: string): Promise<void> {
@@ -203,4 +206,60 @@ test('a VolumeAttributesClass reaches present and new volumes without a copy', a
   await world.untilReady(3);
   const modified = { status: { currentVolumeAttributesClassName: 'gold' } };
   expect([world.objects.all(CLAIMS), world.disruptions]).toMatchObject([[modified, modified, modified], []]);
+});
+
+test('once a volume has the VolumeAttributesClass, new ones are created with it, until the field is removed', async () => {
+  const world = await cluster(1, { storage: { volumeAttributesClassName: 'gold' } });
+  await world.writesOf(10);
+  world.setResizing(false);
+  const before = world.objects.writes.length;
+  world.change({ replicas: 3 });
+  await world.until('the claims exist', () => world.claims().length === 3);
+  await world.writesOf(5);
+  expect(attributesOf(world)).toEqual(['gold', 'gold', 'gold']);
+  expect(world.objects.writes.slice(before).filter((write) => write.startsWith('patch PersistentVolumeClaim'))).toEqual([]);
+  world.change({ replicas: 5, storage: { volumeAttributesClassName: null } });
+  await world.untilReady(5);
+  expect([attributesOf(world), world.disruptions]).toEqual([['gold', 'gold', 'gold', undefined, undefined], []]);
+});
+
+test("a VolumeAttributesClass that was never applied leaves the claims with the spec, but a user's own stays", async () => {
+  const world = await cluster(3);
+  world.setResizing(false);
+  world.change({ storage: { volumeAttributesClassName: 'typo' } });
+  await world.writesOf(3);
+  expect(attributesOf(world)).toEqual(['typo', 'typo', 'typo']);
+  world.change({ storage: { volumeAttributesClassName: null } });
+  world.objects.change(CLAIMS, 'data-orders-shard-0-2', { spec: { volumeAttributesClassName: 'own' } });
+  await world.writesOf(3);
+  expect(attributesOf(world)).toEqual([undefined, undefined, 'own']);
+});
+
+test.each([1, 2])('a change of the class continues in a cluster that adopts the volumes after %i new claims', async (count) => {
+  const world = await cluster(3);
+  const [storage, { clusterId }] = [{ storageClassName: 'fast' }, world.status];
+  world.change({ storage });
+  const hasMoved = (): boolean =>
+    claimsOf(world).filter((claim) => claim.startsWith('fast')).length === count && votersOf(world) === 4;
+  await world.until('the change is under way', hasMoved, ROUNDS);
+  await world.pass();
+  world.delete();
+  world.create({ version: '0.1.0', replicas: 3, storage, adoptClusterId: clusterId });
+  await world.untilReady(3);
+  expect(claimsOf(world)).toEqual(Array.from({ length: 3 }, () => 'fast 10Gi'));
+});
+
+test('with OnDelete, members that move keep their version', async () => {
+  const world = await cluster(3, { update: { strategy: 'OnDelete' } });
+  const versions = new Set<string>();
+  const isOver = (): boolean => {
+    for (const { version } of world.nodes.running.values()) versions.add(version);
+    return world.status.volumeChange === undefined && claimsOf(world).every((claim) => claim.startsWith('fast'));
+  };
+  world.change({ version: '0.1.1', storage: { storageClassName: 'fast' } });
+  await world.until('the members have moved', isOver, ROUNDS);
+  await world.writesOf(5);
+  expect([[...versions], world.status.blockedBy]).toMatchObject([['0.1.0'], [{ gate: 'PodDeletion' }]]);
+  world.objects.remove(PODS, 'orders-shard-0-2');
+  await world.until('a deleted pod gets the new version', () => isOver() && versions.has('0.1.1'));
 });

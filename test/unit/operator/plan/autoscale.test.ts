@@ -6,6 +6,8 @@ import { defaultSpec, quantityToInteger } from '../../../../src/api/storage-clus
 import type { StorageClusterSpec, StorageClusterSpecInput } from '../../../../src/api/storage-cluster.ts';
 import { succeed } from '../../../../src/base/result.ts';
 import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
+import { factsOf } from '../../../../src/operator/plan/facts.ts';
+import { planVolumeAttributes } from '../../../../src/operator/plan/volume-attributes.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { withNeededSize } from '../../../../src/operator/plan/restore-size.ts';
 import { answered, claimOf, healthy, nodeStatus, NOW_MS } from '../../../support/operator-observation.ts';
@@ -104,5 +106,59 @@ describe('an archive that does not fit', () => {
     [{ limits: { dataBytesMax: '1Gi' } }, /spec.limits.dataBytesMax to at least 2[23]Gi$/],
   ])('names the size for %j', (input, advice) => {
     expect(withNeededSize(defaultSpec(input), refusal(20 * GIB, GIB))).toMatch(advice);
+  });
+});
+
+describe('a full volume', () => {
+  /** @param capacity what its claim reports, and its file system has */
+  function planOf(
+    storage: StorageClusterSpecInput['storage'],
+    capacity: string,
+    autoscale: AutoscaleDecisions = {},
+    isFull = true,
+  ) {
+    const diskTotalBytes = Math.floor(0.95 * bytesOf(capacity));
+    const node = answered(nodeStatus(0, { diskTotalBytes, diskFreeBytes: isFull ? 0 : diskTotalBytes }));
+    const observed = healthy(1, { storage, autoscale: { storageSizeMax: '16Ti' } }, () => ({
+      claim: claimOf(0, { capacity }),
+      node,
+    }));
+    const cluster = { ...observed.shard.cluster, status: { ...observed.shard.cluster.status, autoscale } };
+    const planned = planAutoscale(cluster, [observed], NOW_MS);
+    const { steps } = planVolumeAttributes(factsOf({ ...observed, shard: { ...observed.shard, cluster } }), NOW_MS);
+    return { decisions: planned?.type === 'grow' ? planned.decisions : undefined, steps };
+  }
+  const hoursAgo = (...hours: readonly number[]): string[] =>
+    hours.map((each) => new Date(NOW_MS - each * HOUR_MS).toISOString());
+
+  test.each([
+    ['1536Mi', '2Gi', '3Gi'],
+    ['5Gi', '10Gi', '15Gi'],
+    ['15Gi', '10Gi', undefined],
+  ])('that asked for %s and has %s grows to %s', (size, capacity, grown) => {
+    expect(planOf({ size }, capacity).decisions?.storageSize).toBe(grown);
+  });
+
+  test('grows enough to last until that change is completed', () => {
+    const grown = (hours: number) =>
+      planOf({ size: '3Ti' }, '3Ti', { storageGrowthTimes: hoursAgo(hours) }).decisions?.storageSize;
+    // The last step added 1Ti. The change to 4.5Ti can take 27 hours.
+    expect([grown(3), grown(100)]).toEqual(['12288Gi', '4608Gi']);
+  });
+
+  test('goes to the bound with the fourth change of a day, even if one was a change of attributes', () => {
+    const storage = { size: '10Gi', volumeAttributesClassName: 'gold' };
+    const { decisions: counted } = planOf(storage, '10Gi', { storageGrowthTimes: hoursAgo(5, 4) }, false);
+    const autoscale = { storageGrowthTimes: hoursAgo(5, 4), ...counted };
+    expect(planOf(storage, '10Gi', autoscale, false)).toMatchObject({ decisions: undefined, steps: [{ type: 'modify-claim' }] });
+    expect(planOf(storage, '10Gi', autoscale).decisions?.storageSize).toBe('16384Gi');
+  });
+
+  test('keeps its fourth change, so a change of attributes waits', () => {
+    const storage = { size: '10Gi', volumeAttributesClassName: 'gold' };
+    expect(planOf(storage, '10Gi', { storageGrowthTimes: hoursAgo(5, 4, 3) }, false)).toEqual({
+      decisions: undefined,
+      steps: [],
+    });
   });
 });
