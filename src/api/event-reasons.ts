@@ -32,6 +32,8 @@ export const EVENT_REASONS = [
   'ProtocolSwitched',
   'GenerationRaised',
   'MembersNotSpread',
+  'OtherNetworkPolicy',
+  'VolumeNotLimited',
   'OperatorConflict',
   'OutageAnnounced',
   'ReplacingMember',

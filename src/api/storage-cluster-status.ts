@@ -255,6 +255,14 @@ export const storageClusterStatusSchema = field(
       z.string().max(1024).optional(),
       'Present if Sentinel is enabled and spec.service.type is NodePort or LoadBalancer, until you set spec.service.publishSentinel.',
     ),
+    networkPolicyWarning: field(
+      z.string().max(1024).optional(),
+      'Present if another NetworkPolicy selects the members, until you set spec.networkPolicy.clients.',
+    ),
+    volumeWarning: field(
+      z.string().max(1024).optional(),
+      'Present if the file system of a member is more than twice as large as its claim, so that spec.storage.size limits nothing.',
+    ),
     placementWarning: field(
       z.string().max(1024).optional(),
       'Present if so many members share a node or a zone that its failure would make the cluster unavailable.',

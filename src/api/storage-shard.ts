@@ -63,6 +63,8 @@ export const CLUSTER_WIDE_STATUS = {
   sharding: true,
   crossSlotWarning: true,
   sentinelWarning: true,
+  networkPolicyWarning: true,
+  volumeWarning: true,
   autoscale: true,
   founding: true,
   keptVolumes: true,

@@ -4,6 +4,7 @@ import { CONDITION_TYPES } from '../api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../api/storage-cluster.ts';
 import type { ClusterKey } from './observe/objects.ts';
 import type { ActionType } from './plan/step.ts';
+import { sharesNode } from './status/warnings.ts';
 import type { ReconcileMetrics } from './world.ts';
 import type { ArchiveStatus } from '../api/archive-fields.ts';
 import { isUnderWay } from '../api/restore-fields.ts';
@@ -52,6 +53,8 @@ export const CLUSTER_METRICS: MetricTable<ScrapedMetric<Clusters>> = {
   quorate_operator_cluster_blocked: { kind: 'gauge', help: 'Closed gates of each StorageCluster, by gate.',
     check: 'a [gate](gates.md) stays closed for long',
     ...perCluster(['gate'], ({ blockedBy }) => (blockedBy ?? []).map(({ gate }) => [1, gate])) },
+  quorate_operator_members_share_node: { kind: 'gauge', help: '1 if the failure of one node would cost a shard its quorum, else 0.',
+    check: '1: see `status.placementWarning`', ...perCluster([], (status) => [[Number(sharesNode(status))]]) },
   quorate_operator_shards_lost: { kind: 'gauge', help: 'Shards that have lost all their volumes, in each cluster with several.',
     check: 'not 0: [replace them](../guides/shard-backups.md#replace-a-lost-shard)',
     ...perCluster([], ({ sharding }) => sampleOf(sharding && (sharding.lost?.length ?? 0))) },

@@ -34,6 +34,14 @@ import type { ReconcileContext } from './world.ts';
 /** Maximum number of shards whose status is updated in one reconcile, besides shard 0 and those that executed steps. */
 const STATUS_WRITES_MAX = 128;
 
+/** Only for the status of the whole cluster. */
+const WARNINGS = [
+  ['placementWarning', { reason: 'MembersNotSpread', action: 'Reconcile' }],
+  ['crossSlotWarning', { reason: 'CrossSlotCommands', action: 'Reconcile' }],
+  ['networkPolicyWarning', { reason: 'OtherNetworkPolicy', action: 'Reconcile' }],
+  ['volumeWarning', { reason: 'VolumeNotLimited', action: 'Reconcile' }],
+] as const;
+
 /** Returns when to reconcile again. */
 export async function report(
   world: ReconcileContext,
@@ -127,13 +135,11 @@ async function writeStatus(
   const patch = statusPatch(before, next);
   if (patch === null || !(await patchStatus(world, { ...holder, resourceVersion }, patch, signal))) return;
   for (const warning of chunkWarnings(status.interfaces, next.interfaces)) world.events.event(eventSubject(cluster), warning);
-  if (next.placementWarning !== undefined && next.placementWarning !== status.placementWarning) {
-    const note = number === 0 ? next.placementWarning : `Shard ${number}: ${next.placementWarning}`;
-    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'MembersNotSpread', action: 'Reconcile', note });
+  for (const [field, event] of number === 0 ? WARNINGS : []) {
+    const note = next[field];
+    if (note !== undefined && note !== status[field])
+      world.events.event(eventSubject(cluster), { type: 'Warning', ...event, note });
   }
-  const note = next.crossSlotWarning;
-  if (note !== undefined && status.crossSlotWarning === undefined)
-    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'CrossSlotCommands', action: 'Reconcile', note });
 }
 
 /** @param others failed steps of the whole cluster */

@@ -39,6 +39,20 @@ tests:
               summary: The time of orders-0 is ahead of the clocks, so keys may have expired early
               runbook_url: http://localhost:8642/runbooks#quoratetimeahead
       - { eval_time: 25m, alertname: QuorateTimeAhead }
+  - name: members share a node, and are then spread
+    interval: 1m
+    input_series:
+      - { series: 'quorate_operator_members_share_node{namespace="shop",cluster="orders"}', values: 1x19 0x10 }
+    alert_rule_test:
+      - { eval_time: 10m, alertname: QuorateMembersShareNode }
+      - eval_time: 16m
+        alertname: QuorateMembersShareNode
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The failure of one node would make shop/orders unavailable
+              runbook_url: http://localhost:8642/runbooks#quoratememberssharenode
+      - { eval_time: 25m, alertname: QuorateMembersShareNode }
   - name: a shard is lost, and then replaced
     interval: 1m
     input_series:

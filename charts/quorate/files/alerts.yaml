@@ -191,6 +191,13 @@ groups:
         annotations:
           summary: '{{ $labels.pod }} was elected {{ $value | humanize }} times in an hour'
           runbook_url: http://localhost:8642/runbooks#quorateelections
+      - alert: QuorateMembersShareNode
+        expr: quorate_operator_members_share_node == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The failure of one node would make {{ $labels.namespace }}/{{ $labels.cluster }} unavailable'
+          runbook_url: http://localhost:8642/runbooks#quoratememberssharenode
       - alert: QuorateTimeAhead
         expr: quorate_time_ahead_seconds > 0
         labels: { severity: warning }

@@ -3885,6 +3885,16 @@ spec:
                     spec.service.publishSentinel.
                   type: string
                   maxLength: 1024
+                networkPolicyWarning:
+                  description: Present if another NetworkPolicy selects the members, until you set spec.networkPolicy.clients.
+                  type: string
+                  maxLength: 1024
+                volumeWarning:
+                  description: >-
+                    Present if the file system of a member is more than twice as large as its claim, so that spec.storage.size
+                    limits nothing.
+                  type: string
+                  maxLength: 1024
                 placementWarning:
                   description: Present if so many members share a node or a zone that its failure would make the cluster unavailable.
                   type: string

@@ -175,7 +175,7 @@ export function childObservation(
   memory: ChildrenCache,
 ): ChildObservation {
   const state = stored === null ? 'missing' : stateOf(cluster, stored, wanted, memory);
-  return { kind, name: metadata.name, state, uid: stored?.metadata.uid ?? null };
+  return { kind: wanted.kind, name: wanted.metadata.name, state, uid: stored?.metadata.uid ?? null };
 }
 
 /** A child that only other settings need. If it exists, it is deleted. */

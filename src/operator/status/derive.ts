@@ -23,7 +23,13 @@ import { statusPatch } from './difference.ts';
 import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
-import { placementWarningOf, crossSlotWarningOf, sentinelWarningOf } from './warnings.ts';
+import {
+  placementWarningOf,
+  crossSlotWarningOf,
+  networkPolicyWarningOf,
+  sentinelWarningOf,
+  volumeWarningOf,
+} from './warnings.ts';
 import { truncate } from './text.ts';
 import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
@@ -83,7 +89,14 @@ export function deriveStatus(
 }
 
 function sharedStatusOf(seen: SharedObservation, nowMs: number): StorageClusterStatus {
-  return { ...tlsStatusOf(seen), ...usersStatusOf(seen, nowMs), ...crossSlotWarningOf(seen), ...sentinelWarningOf(seen) };
+  return {
+    ...tlsStatusOf(seen),
+    ...usersStatusOf(seen, nowMs),
+    ...crossSlotWarningOf(seen),
+    ...sentinelWarningOf(seen),
+    ...networkPolicyWarningOf(seen),
+    ...volumeWarningOf(seen),
+  };
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {

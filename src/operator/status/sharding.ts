@@ -14,6 +14,7 @@ import type { Finding } from './conditions.ts';
 import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
 import { truncate } from './text.ts';
+import { sharesNode } from './warnings.ts';
 import { storageUsageOf } from '../../api/storage-usage.ts';
 import { answerOf } from '../plan/observation.ts';
 import { interfacesStatusOf } from './interfaces.ts';
@@ -99,11 +100,19 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     ...(confirmations.length === 0 ? {} : { confirmations }),
     restore: restoreOf(snapshot, nowMs),
     ...(sharding === undefined && { slots: undefined }),
+    placementWarning: firstPlacementWarning(shards),
     blockedBy: gatesOf(shards, ownGates),
     conditions,
     phase: phaseOf(conditions),
   };
   return withObservedAt(previous, next, nowMs);
+}
+
+function firstPlacementWarning(shards: readonly ShardStatus[]): string | undefined {
+  const warned = shards.filter(({ status }) => status.placementWarning !== undefined);
+  const crowded = warned.find(({ status }) => sharesNode(status)) ?? warned[0];
+  const warning = crowded?.status.placementWarning;
+  return crowded === undefined || crowded.number === 0 ? warning : `Shard ${crowded.number}: ${warning}`;
 }
 
 /** Its value names the epoch of the slots, so it can't apply to a later incident, and needs no record once it is used. */

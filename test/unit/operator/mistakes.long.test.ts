@@ -1,5 +1,6 @@
 /** What users delete, edit or mistype, and how the operator responds. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { Registry } from 'prom-client';
 import { passwordHash } from '../../../src/users/users-file.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
@@ -12,10 +13,12 @@ const POLICY = '/apis/networking.k8s.io/v1/namespaces/shop/networkpolicies/order
 const BUDGET = '/apis/policy/v1/namespaces/shop/poddisruptionbudgets/orders-members';
 
 let model: GitOpsModel;
+let registry: Registry;
 
 beforeEach(() => {
   model = new GitOpsModel();
-  model.run('operator');
+  registry = new Registry();
+  model.run('operator', undefined, { registry });
 });
 
 afterEach(() => model.stop());
@@ -113,6 +116,7 @@ describe('the status and an event warn', () => {
     model.get('/apis/events.k8s.io/v1/namespaces/shop/events').items.filter((event) => event['reason'] === 'MembersNotSpread');
   const changeNodes = (patchOf: (at: number) => JsonObject) =>
     model.names('/api/v1/nodes').forEach((name, at) => model.merge(`/api/v1/nodes/${name}`, patchOf(at)));
+  const sharesNode = async () => (await registry.getSingleMetric('quorate_operator_members_share_node')?.get())?.values[0]?.value;
   const inZone = (zone: string) => ({ metadata: { labels: { 'topology.kubernetes.io/zone': zone } } });
 
   test.each<[string, (at: number) => JsonObject]>([
@@ -123,6 +127,7 @@ describe('the status and an event warn', () => {
     await model.deploy();
     await model.until('there is an event', () => warnings().length > 0, 15_000);
     expect([model.status.placementWarning, model.status.phase]).toEqual([expect.stringContaining(text), 'Ready']);
+    expect(await sharesNode()).toBe(Number(text.endsWith('node')));
   });
 
   test('of nothing if the members are spread', async () => {
