@@ -25,6 +25,7 @@ export const EVENT_REASONS = [
   'RestoreClaim',
   'ReleaseVolume',
   // Other events of a plan.
+  'ArchiveAtRisk',
   'ArchiveIncomplete',
   'Bootstrapping',
   'BootstrapRetried',

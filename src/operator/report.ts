@@ -140,6 +140,9 @@ async function writeStatus(
     if (note !== undefined && note !== status[field])
       world.events.event(eventSubject(cluster), { type: 'Warning', ...event, note });
   }
+  const note = next.backup?.warning;
+  if (number === 0 && note !== undefined && note !== status.backup?.warning)
+    world.events.event(eventSubject(cluster), { type: 'Warning', reason: 'ArchiveAtRisk', action: 'Reconcile', note });
 }
 
 /** @param others failed steps of the whole cluster */

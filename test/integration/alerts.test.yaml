@@ -25,6 +25,20 @@ tests:
               summary: The archive of shop/orders has a new gap
               runbook_url: http://localhost:8642/runbooks#quoratearchivegap
       - { eval_time: 155m, alertname: QuorateArchiveGap }
+  - name: a gap stays open for hours
+    interval: 1m
+    input_series:
+      - { series: 'quorate_operator_archive_gap_timestamp_seconds{namespace="shop",cluster="orders"}', values: '0x69 +Inf+0x200' }
+    alert_rule_test:
+      - { eval_time: 69m, alertname: QuorateArchiveGap }
+      - eval_time: 70m
+        alertname: QuorateArchiveGap
+        exp_alerts: &open
+          - exp_labels: { severity: warning, namespace: shop, cluster: orders }
+            exp_annotations:
+              summary: The archive of shop/orders has a new gap
+              runbook_url: http://localhost:8642/runbooks#quoratearchivegap
+      - { eval_time: 200m, alertname: QuorateArchiveGap, exp_alerts: *open }
   - name: the clocks jump, and the time is set back
     interval: 1m
     input_series:

@@ -33,7 +33,8 @@ export function offeredTimes(backup: unknown): readonly number[] {
   const gaps = (field(backup, 'gaps') ?? []) as readonly unknown[];
   const edges = [
     timeOf(backup, 'earliestRecoverableTime'),
-    ...gaps.flatMap((gap) => [timeOf(gap, 'from'), timeOf(gap, 'to')]),
+    // An open gap begins where the last period ends.
+    ...gaps.filter((gap) => field(gap, 'to') !== undefined).flatMap((gap) => [timeOf(gap, 'from'), timeOf(gap, 'to')]),
     timeOf(backup, 'latestRecoverableTime'),
   ];
   if (edges.some(Number.isNaN)) return [];

@@ -265,3 +265,16 @@ test('no scratch volume is left behind with a StorageClass that retains volumes'
   await model.until('only the volume of the member is left', () => model.names(volumes).length === 1, 60_000);
   expect(field(model.get(volumes), 'items.0.spec.persistentVolumeReclaimPolicy')).toBe('Retain');
 });
+
+test('the warning of an archiver becomes an event', async () => {
+  archiving = succeed({
+    task: 'archive',
+    problem: null,
+    warning: 'tight',
+    recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' },
+  });
+  await model.deploy({ replicas: 1, backup });
+  const reasons = (): readonly unknown[] =>
+    model.get('/apis/events.k8s.io/v1/namespaces/shop/events').items.map((event) => field(event, 'reason'));
+  await model.until('the event', () => reasons().includes('ArchiveAtRisk'));
+});

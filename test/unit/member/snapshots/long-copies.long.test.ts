@@ -50,7 +50,7 @@ class Absence {
       this.leader.disk
         .listing()
         .join(' ')
-        .match(/\S+\.wal\.\w+/g) ?? []
+        .match(/\S+\.wal\.\S+/g) ?? []
     );
   }
 

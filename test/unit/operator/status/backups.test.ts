@@ -103,11 +103,14 @@ describe('status.backup', () => {
     ['the archiver', reporting({ ...open, recoverable: { gaps: [closed] } })],
     ['a new archiver', reporting({ ...open, isCopying: true })],
     ['another shard', withSecondShard(reporting({ recoverable: { gaps: [closed] }, directory: null }), reporting(open))],
-  ])('an open gap of %s shows at once in the conditions and the gaps', (_, report) => {
+  ])('an open gap of %s shows at once in the conditions, the gaps and the metric', async (_, report) => {
     const before = after(base.shard.cluster.status, reporting({ recoverable: { lastBackupTime: NOW, gaps: [closed] } }));
     const status = after(after(before, report), report);
     expect([status.phase, conditionOf(status.conditions ?? [], 'Degraded')?.reason]).toEqual(['Degraded', 'ArchivingFailed']);
     expect(status.backup?.gaps).toEqual([closed, { from: NOW }]);
+    const registry = new Registry();
+    new ReconcileCounters(registry).clusterSeen({ namespace: 'shop', name: 'orders' }, status);
+    expect(await registry.metrics()).toMatch(/archive_gap_timestamp_seconds\{.*\} \+Inf/);
   });
 
   test('no time is offered while the key of the archive is missing', () => {
