@@ -37,8 +37,9 @@ available. For a folder, it reports damage and where the space goes, and changes
 
 The exit code is 0 if all is well, 6 for damage or a difference, and 1 if the check is incomplete.
 
-Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
-\`pods/proxy\`, and \`get\` on the Secret \`<cluster>-admin\`.
+Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` on \`pods/proxy\`,
+\`get\` and \`create\` on \`pods/portforward\`, and \`get\` on the
+Secrets \`<cluster>-admin\` and \`<cluster>-ca\`.
 
 Examples:
   kubectl quorate check orders

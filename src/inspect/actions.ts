@@ -4,6 +4,7 @@ import type { NodeFailure } from '../operator/observe/node-client.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND, EXIT_UNREACHABLE, UsageError } from '../system/command.ts';
 import type { Access } from './access.ts';
 import { queryMembers } from './look.ts';
+import { MemberAdmin } from './member-admin.ts';
 import { shardOfMember } from '../operator/render/names.ts';
 import { parseStorageCluster } from '../api/storage-cluster.ts';
 import type { StorageCluster } from '../api/storage-cluster.ts';
@@ -27,8 +28,8 @@ export async function promote(access: Access, member: string): Promise<string> {
   }
   const id = voterNamed(leader, member, group);
   if (id === leader.member.id) return `${member} is already the leader of ${group}`;
-  const token = await access.secret(metadata.name, 'admin');
-  const answer = await access.proxy.transferLeadership(leader.member.name, { to: id }, token);
+  const admin = await MemberAdmin.of(access, metadata.name);
+  const answer = await admin.transferLeadership(leader.member.name, { to: id });
   if (!answer.ok) throw failureOf(answer.reason, leader.member.name, member);
   return `${member} is now the leader of ${group}; the previous leader was ${leader.member.name}`;
 }

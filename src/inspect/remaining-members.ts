@@ -15,6 +15,7 @@ import { chooseFolder } from '../backup/recovery/judge.ts';
 import { CommandError, EXIT_FAILED, EXIT_NOT_FOUND } from '../system/command.ts';
 import type { Access } from './access.ts';
 import { queryMembers } from './look.ts';
+import { MemberAdmin } from './member-admin.ts';
 import { clusterView } from './view/cluster-view.ts';
 import type { RemainingMembers } from '../backup/recovery/remaining-folders.ts';
 
@@ -58,7 +59,7 @@ export async function remainingMembers(
       EXIT_FAILED,
       `no member of ${group} responds, but at least one must be running: ${noAnswerReason(nodes)}`,
     );
-  const token = await access.secret(name, 'admin');
+  const admin = await MemberAdmin.of(access, name);
   return {
     next: `The operator replaces the other members; see \`kubectl quorate status ${name} --watch\`.`,
     inspect: async (options) => {
@@ -68,7 +69,7 @@ export async function remainingMembers(
           reports.push(emptyFolder(member, status.memberId));
           continue;
         }
-        const report = await access.proxy.folder(member, token);
+        const report = await admin.folder(member);
         if (!report.ok) throw new CommandError(EXIT_FAILED, `failed to inspect the data of ${member}: ${report.reason.message}`);
         reports.push(report.value);
       }
@@ -86,7 +87,7 @@ export async function remainingMembers(
       const { path, clusterId } = best.folder;
       const survivors = holders.flatMap(([member, { memberId }]) => (member === path ? [] : [{ id: memberId, name: member }]));
       const request = { clusterId, last: best.facts.last, dropped, acceptsDamage, quorumIsLost: true, survivors };
-      const answer = await access.proxy.recover(path, request, token);
+      const answer = await admin.recover(path, request);
       if (answer.ok) {
         const { number } = answer.value.generation;
         try {

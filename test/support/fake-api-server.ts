@@ -47,6 +47,8 @@ export class FakeApiServer {
   readonly podOrigins = new Map<string, string>();
   /** The client port of each pod, for port-forwards. */
   readonly podPorts = new Map<string, number>();
+  /** If set, every port-forward ends there. */
+  tunnelPort: number | undefined;
   /** The log of each pod. */
   readonly podLogs = new Map<string, string>();
   readonly #faults: PlannedFault[] = [];
@@ -61,9 +63,9 @@ export class FakeApiServer {
     });
     this.#server.on('connection', () => (this.#connections += 1));
     this.#server.on('upgrade', (request: IncomingMessage, socket: Socket) => {
-      const { pathname } = new URL(request.url ?? '/', 'http://fake');
+      const { pathname, searchParams } = new URL(request.url ?? '/', 'http://fake');
       const { name, subresource } = placeOf(pathname);
-      const port = subresource === 'portforward' ? this.podPorts.get(name ?? '') : undefined;
+      const port = subresource === 'portforward' ? this.#portOf(name ?? '', searchParams.get('ports')) : undefined;
       const isDenied = this.#takeFault(requestOf(request, pathname, {}, null)) !== null;
       if (port === undefined || isDenied) socket.end(`HTTP/1.1 ${isDenied ? '403 Forbidden' : '404 Not Found'}\r\n\r\n`);
       else {
@@ -163,9 +165,16 @@ export class FakeApiServer {
     } else answer(response, this.#answerTo(request));
   }
 
+  #portOf(pod: string, asked: string | null): number | undefined {
+    if (this.tunnelPort !== undefined) return this.tunnelPort;
+    if (asked !== '8080') return this.podPorts.get(pod);
+    const origin = this.podOrigins.get(pod);
+    return origin === undefined ? undefined : Number(new URL(origin).port);
+  }
+
   /** Like the real API server, it doesn't forward the caller's own Authorization header. */
   async #proxy(incoming: IncomingMessage, url: URL, text: string, response: ServerResponse): Promise<void> {
-    const [, pod = '', rest = ''] = /\/pods\/(?:https:)?([^/:]+):8080\/proxy(\/.*)$/.exec(decodeURIComponent(url.pathname)) ?? [];
+    const [, pod = '', rest = ''] = /\/pods\/([^/:]+):8080\/proxy(\/.*)$/.exec(decodeURIComponent(url.pathname)) ?? [];
     const origin = this.podOrigins.get(pod);
     if (origin === undefined) {
       answer(

@@ -42,10 +42,11 @@ operator replaces the other members. Members of the old generation are rejected.
 Without Kubernetes, stop all members and pass their data folders with --data. New members join with
 empty folders: see docs/guides/without-kubernetes.md.
 
-Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
-\`pods/proxy\`, \`list\` and \`patch\` on \`persistentvolumeclaims\`, and \`get\` on the Secret
-\`<cluster>-admin\`. With --shard, also \`get\` on \`storageshards.quorate.io\`. If no operator is
-running, also \`patch\` on the Secret \`<cluster>-members-tls\`.
+Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` on \`pods/proxy\`,
+\`get\` and \`create\` on \`pods/portforward\`, \`list\` and \`patch\` on \`persistentvolumeclaims\`, and
+\`get\` on the Secrets \`<cluster>-admin\` and \`<cluster>-ca\`. With --shard, also \`get\` on
+\`storageshards.quorate.io\`. If no operator is running, also \`patch\` on the Secret
+\`<cluster>-members-tls\`.
 
 Examples:
   kubectl quorate recover orders

@@ -3,8 +3,8 @@ import { CommandError, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
 import { queryMembers } from '../../inspect/look.ts';
+import { MemberAdmin } from '../../inspect/member-admin.ts';
 import { forwardPort } from '../../inspect/port-forwarder.ts';
-import { openMemberPort } from '../../inspect/tunnel.ts';
 import { CONTEXT, KUBECONFIG, NAMESPACE } from './plugin-options.ts';
 import { parseStorageCluster } from '../../api/storage-cluster.ts';
 import { hasShards } from '../../operator/render/shards.ts';
@@ -28,8 +28,9 @@ export function addBackupCommand(program: CommandUnknownOpts, context: CommandCo
 The copy contains every write that was acknowledged before the command started. The cluster stays
 available. \`restore\` loads the backup into a new cluster.
 
-Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
-\`pods/proxy\` and \`pods/portforward\`, and \`get\` on the Secret \`<cluster>-admin\`.
+Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` on \`pods/proxy\`,
+\`get\` and \`create\` on \`pods/portforward\`, and \`get\` on the
+Secrets \`<cluster>-admin\` and \`<cluster>-ca\`.
 
 Example:
   kubectl quorate backup orders orders.snapshot`,
@@ -50,11 +51,11 @@ Example:
         const pod = pods.find(({ metadata }) => metadata.name === leader?.member.name);
         if (pod === undefined)
           throw new CommandError(EXIT_FAILED, `${name} has no leader with a quorum; see \`kubectl quorate status ${name}\``);
-        const token = await access.secret(name, 'admin');
+        const admin = await MemberAdmin.of(access, name);
         const note = (message: string): void => void context.stderr.write(`${message}\n`);
-        const forwarder = await forwardPort(0, () => openMemberPort(access.server, stored, pod, 'http'), note);
+        const forwarder = await forwardPort(0, () => admin.open(pod.metadata.name), note);
         try {
-          await saveSnapshot([{ host: '127.0.0.1', port: forwarder.port }], token, out, options, context);
+          await saveSnapshot([{ host: '127.0.0.1', port: forwarder.port }], admin.token, out, options, context);
         } finally {
           await forwarder.close();
         }

@@ -4,6 +4,7 @@ import type { Access } from '../../inspect/access.ts';
 import { PassWatch } from '../../inspect/content-check.ts';
 import type { MemberStatuses } from '../../inspect/content-check.ts';
 import { queryShards } from '../../inspect/look.ts';
+import { MemberAdmin } from '../../inspect/member-admin.ts';
 import { systemClock } from '../../system/clock.ts';
 import { CommandError, EXIT_DAMAGED, EXIT_FAILED } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
@@ -12,7 +13,7 @@ import { WATCH_INTERVAL_MS } from './plugin-options.ts';
 export async function checkCluster(access: Access, cluster: string, json: boolean, context: CommandContext): Promise<void> {
   const { stdout, stderr, clock = systemClock, signal = new AbortController().signal } = context;
   const { name } = (await access.resolveCluster(cluster)).metadata;
-  const token = await access.secret(name, 'admin');
+  const admin = await MemberAdmin.of(access, name);
   const watches = new Map<number, PassWatch>();
   let printed = '';
   do {
@@ -23,7 +24,7 @@ export async function checkCluster(access: Access, cluster: string, json: boolea
       const state = watch.stateAt(now, clock.monotonicMs());
       shards.push({ shard, ...state });
       for (const member of state.result === 'running' ? watch.membersToAsk(now) : []) {
-        const answer = await access.proxy.check(member, token);
+        const answer = await admin.check(member);
         if (!answer.ok && answer.reason.code !== 'not-leader')
           throw new CommandError(EXIT_FAILED, `${member}: ${answer.reason.message}`);
       }
@@ -50,9 +51,9 @@ export async function giveUpDamagedKeys(access: Access, cluster: string, { stdou
   );
   if (leaders.length === 0)
     throw new CommandError(EXIT_FAILED, `no leader of ${name} has damage that cannot be repaired; nothing was changed`);
-  const token = await access.secret(name, 'admin');
+  const admin = await MemberAdmin.of(access, name);
   for (const [member] of leaders) {
-    const answer = await access.proxy.giveUp(member, token);
+    const answer = await admin.giveUp(member);
     if (answer.ok) stdout.write(`${member} has given up ${answer.value.lostKeys} keys\n`);
     else if (answer.reason.code === 'timeout')
       throw new CommandError(EXIT_FAILED, `${member} may still be at it; see \`kubectl quorate status ${name}\``);

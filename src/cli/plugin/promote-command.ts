@@ -19,8 +19,9 @@ The leader pauses writes until the member has every entry, and then the member s
 No write is lost. The member must be a voter. If it lags too far behind to catch up in time, the
 leader stays.
 
-Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` and \`create\` on
-\`pods/proxy\`, and \`get\` on the Secret \`<cluster>-admin\`.
+Permissions: \`get\` on \`storageclusters.quorate.io\`, \`list\` on \`pods\`, \`get\` on \`pods/proxy\`,
+\`get\` and \`create\` on \`pods/portforward\`, and \`get\` on the
+Secrets \`<cluster>-admin\` and \`<cluster>-ca\`.
 
 Example:
   kubectl quorate promote orders-shard-0-1`,

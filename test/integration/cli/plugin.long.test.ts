@@ -5,15 +5,18 @@ import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { createServer as createTlsServer } from 'node:tls';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { V1PolicyRule } from '@kubernetes/client-node';
 import { load } from 'js-yaml';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import { downloadSnapshot } from '../../../src/backup/snapshot-file.ts';
+import { MemberAdmin } from '../../../src/inspect/member-admin.ts';
 import type { Advice } from '../../../src/inspect/view/advice-text.ts';
 import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
 import type { StoredStorageCluster } from '../../../src/kubernetes/objects.ts';
+import { issueAuthority } from '../../../src/net/tls/issue.ts';
 import { sharedChildren } from '../../../src/operator/render/shared.ts';
 import { selectorLabels, shardNamed } from '../../../src/operator/render/names.ts';
 import { present } from '../../../src/base/assert.ts';
@@ -24,9 +27,13 @@ import type { FakeRequest } from '../../support/fake-api-server.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
+import { newTlsFiles } from '../../support/tls.ts';
 import { eventually } from '../../support/system.ts';
 
 const NAMESPACE = 'shop';
+const PLAIN = { clients: 'Disabled', members: 'Disabled', http: 'Disabled' } as const;
+const authority = issueAuthority(Date.now());
+const tls = newTlsFiles(PLAIN, ['*.orders-members.shop.svc'], authority);
 const program = buildProgram();
 const server = new FakeApiServer();
 let cluster: LocalCluster;
@@ -62,6 +69,7 @@ function putObjects(): void {
   const secret = (name: string, key: string, value: string): void =>
     put('v1/secrets', { metadata: { name, namespace: NAMESPACE }, data: { [key]: Buffer.from(value).toString('base64') } });
   secret('orders-admin', 'token', TOKEN);
+  secret('orders-ca', 'ca.crt', tls['ca.crt']);
   secret('orders-client', 'password', PASSWORD);
 }
 
@@ -71,12 +79,13 @@ function deny(matches: (request: FakeRequest) => boolean): void {
 
 function deleteAfterFirstCall({ name }: LocalMember): void {
   let calls = 0;
-  const isLate = ({ place }: FakeRequest) => place.subresource === 'proxy' && place.name!.includes(name) && (calls += 1) > 1;
+  const isLate = ({ place }: FakeRequest) =>
+    ['proxy', 'portforward'].includes(place.subresource ?? '') && place.name!.includes(name) && (calls += 1) > 1;
   server.fail({ type: 'answer', status: 404, reason: 'NotFound' }, isLate, Number.MAX_SAFE_INTEGER);
 }
 
 beforeAll(async () => {
-  cluster = await LocalCluster.create({ program, namePrefix: 'orders-shard-0-', firstNumber: 0 });
+  cluster = await LocalCluster.create({ program, namePrefix: 'orders-shard-0-', firstNumber: 0, tls });
   await server.start();
   kubeconfig = new KubeconfigFile(server.url);
   putObjects();
@@ -176,6 +185,31 @@ describe('promote', () => {
     expect(ran.err).toContain(message);
   });
 
+  test.each([
+    ['of another authority', newTlsFiles(PLAIN, ['*.orders-members.shop.svc'])],
+    ['for another cluster', newTlsFiles(PLAIN, ['*.carts-members.shop.svc'], authority)],
+  ])('S19: a server with a certificate %s never gets the token', async (_which, files) => {
+    let received = '';
+    const other = createTlsServer({ cert: files['tls.crt'], key: files['tls.key'] }, (socket) =>
+      socket.on('error', () => undefined).once('data', (bytes) => ((received += String(bytes)), socket.destroy())),
+    );
+    await once(other.listen(0, '127.0.0.1'), 'listening');
+    server.tunnelPort = (other.address() as AddressInfo).port;
+    const before = server.requests.length;
+    try {
+      for (const words of [
+        ['promote', (await follower()).name],
+        ['check', 'orders'],
+        ['backup', 'orders', join(cluster.folder, 'never')],
+      ])
+        expect(await run(words)).toMatchObject({ err: expect.stringContaining('failed to verify') });
+      expect(received + JSON.stringify(server.requests.slice(before))).not.toContain(TOKEN);
+    } finally {
+      server.tunnelPort = undefined;
+      other.close();
+    }
+  });
+
   test('S19: with a wrong token the member rejects it, and nothing changes', async () => {
     const before = await cluster.leader();
     const data = { token: Buffer.from('a wrong token').toString('base64') };
@@ -199,9 +233,9 @@ describe('promote', () => {
       'missing permission: `get` on `secrets` in namespace shop',
     ],
     [
-      'calls through the proxy',
-      ({ place, method }: FakeRequest) => place.subresource === 'proxy' && method === 'POST',
-      'missing permission: `create` on `pods/proxy` in namespace shop',
+      'forward ports',
+      ({ place }: FakeRequest) => place.subresource === 'portforward',
+      'missing permission: `get` on `pods/portforward` in namespace shop',
     ],
     [
       'pods',
@@ -473,9 +507,10 @@ test('recover is rejected while there is a quorum; without one, the last member 
   server.objects.put(claims, { metadata: { namespace: NAMESPACE, name: `data-${left.name}` } });
   server.objects.put('v1/secrets', { metadata: { namespace: NAMESPACE, name: 'orders-members-tls' } });
   server.forgive();
+  const sent = jest.spyOn(MemberAdmin.prototype, 'recover');
   const done = await recover();
   expect(done).toMatchObject({ code: 0, err: '' });
-  expect(server.requests.findLast(({ method }) => method === 'POST')?.body).toMatchObject({ survivors: [] });
+  expect(sent.mock.lastCall).toMatchObject([left.name, { survivors: [] }]);
   const claim = server.objects.get(claims, NAMESPACE, `data-${left.name}`);
   expect(claim?.metadata.labels).toEqual({ 'quorate.io/generation': '2' });
   expect(server.objects.get('v1/secrets', NAMESPACE, 'orders-members-tls')).toMatchObject({
