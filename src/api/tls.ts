@@ -110,3 +110,6 @@ export const nodeTls = z.object({
   clientCertificates: z.enum(CLIENT_CERTIFICATE_MODES).optional(),
 });
 export type NodeTls = Readonly<z.output<typeof nodeTls>>;
+
+/** The certificate of every machine of `quorate serve` has this name, beside those of its members. */
+export const MACHINE_NAME = 'quorate-serve';

@@ -3,6 +3,7 @@ import { succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { Log } from '../member/log.ts';
 import type { NodeConfig } from '../member/node-config.ts';
+import { MACHINE_NAME } from '../api/tls.ts';
 import { MemberTls } from '../net/tls/member-tls.ts';
 import type { MemberTlsOptions } from '../net/tls/member-tls.ts';
 import { systemClock } from '../system/clock.ts';
@@ -37,9 +38,9 @@ export function openTls(config: NodeConfig, log: Log, hostOf: MemberTlsOptions['
   });
 }
 
-/** Whoever asks the HTTP port for the member's name gets the certificate for members. */
+/** Whoever asks the HTTP port for the member's name, or that of its machine, gets the certificate for members. */
 function withBoth(clients: MemberTls, members: MemberTls, name: string): HttpTls {
-  clients.gates.http.addCertificate(name, members.contextOptions);
+  for (const each of [name, MACHINE_NAME]) clients.gates.http.addCertificate(each, members.contextOptions);
   return {
     gates: clients.gates,
     get status() {

@@ -22,7 +22,7 @@ import { TlsGate } from '../net/tls/gate.ts';
 import { systemClock } from '../system/clock.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { createHttpServer } from '../system/http-server.ts';
-import { MACHINE_NAME } from './member-certificates.ts';
+import { MACHINE_NAME } from '../api/tls.ts';
 import { isLoopback } from './ports.ts';
 import { memberAddress } from './store-folder.ts';
 import type { MemberAddress } from './store-folder.ts';

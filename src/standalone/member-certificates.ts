@@ -4,6 +4,7 @@
  */
 import { createECDH, createPrivateKey, scryptSync, X509Certificate } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
+import { MACHINE_NAME } from '../api/tls.ts';
 import { assert } from '../base/assert.ts';
 import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../net/tls/files.ts';
 import type { TlsSettings } from '../net/tls/files.ts';
@@ -12,8 +13,6 @@ import type { KeyPair } from '../net/tls/issue.ts';
 import type { StoreFolder } from './store-folder.ts';
 
 export const MEMBER_TLS_FOLDER = 'cluster-tls';
-/** Every machine's certificate has this name, beside those of its members. */
-export const MACHINE_NAME = 'quorate-serve';
 
 /** Whoever has the secret can issue new certificates, so expiry would protect nothing. Like this, no wrong clock can split a cluster. */
 const ISSUED_AT_MS = Date.UTC(1970, 0, 2);

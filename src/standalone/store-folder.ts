@@ -7,6 +7,8 @@ import * as z from 'zod';
 import { readSecret } from '../member/secrets.ts';
 import { memberPorts } from './ports.ts';
 
+export const SECRET_FILE = 'cluster-secret';
+
 const MEMBER_NAME = /^member-[a-z0-9]{1,32}$/;
 
 export const memberAddress = z.object({
@@ -29,7 +31,7 @@ export class StoreFolder {
 
   constructor(path: string) {
     this.path = resolve(path);
-    this.secretFile = join(this.path, 'cluster-secret');
+    this.secretFile = join(this.path, SECRET_FILE);
     this.#addressFile = join(this.path, 'addresses.json');
   }
 

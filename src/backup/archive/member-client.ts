@@ -30,6 +30,8 @@ export interface MemberAccess {
   readonly token: () => string;
   /** The certificates to trust; null for plain HTTP. */
   readonly authorities: (() => string) | null;
+  /** The name in the member's certificate; by default, its host. */
+  readonly certificateName?: string | undefined;
   readonly addresses: ResolveAddress;
 }
 
@@ -180,7 +182,7 @@ export class MemberClient {
       const options = { ...addresses(this.#address), method: body ? 'POST' : 'GET', path, headers, timeout };
       const answer = await new Promise<IncomingMessage>((resolve, reject) => {
         const request = authorities
-          ? secureRequest({ ...options, ca: authorities(), ...expectingHost(host) })
+          ? secureRequest({ ...options, ca: authorities(), ...expectingHost(this.#access.certificateName ?? host) })
           : plainRequest(options);
         request.on('response', resolve).on('error', reject);
         request.on('timeout', () => request.destroy(new Error(`no answer for ${timeout / 1000} s`)));

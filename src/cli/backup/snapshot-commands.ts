@@ -8,6 +8,7 @@ import type { ClusterId } from '../../base/ids.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { addressesFrom } from '../address-book-file.ts';
 import { expectingHost } from '../../net/tls/connect.ts';
+import { derivedTrust } from './member-options.ts';
 import { certificateFile, parseAddress, readToken, outputFile } from '../option-values.ts';
 import { objectsWithChunks } from '../../backup/offline-spaces.ts';
 import type { MemberAddress } from '../../backup/snapshot-file.ts';
@@ -45,10 +46,10 @@ data has been received, verified and synced to disk. Until then, the data is in 
     )
     .action((options) => {
       const { cacert: ca } = options;
-      const addresses = options.address.map(parseAddress).map((address) => ({
-        ...addressesFrom(context.env)(address),
-        ...(ca !== undefined && { tls: { ca, ...expectingHost(address.host) } }),
-      }));
+      const addresses = options.address.map(parseAddress).map((address) => {
+        const tls = ca === undefined ? derivedTrust(address.host, options.tokenFile) : { ca, ...expectingHost(address.host) };
+        return { ...addressesFrom(context.env)(address), ...(tls && { tls }) };
+      });
       const token = readToken(options.tokenFile);
       return saveSnapshot(addresses, token, outputFile(options.out), options, context);
     });

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { NodeStatus } from '../../../src/api/node-status.ts';
+import { memberAt } from '../../../src/cli/backup/member-options.ts';
 import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
 import { derivedPort } from '../../../src/standalone/ports.ts';
 import { buildRelease } from '../../releases/releases.ts';
@@ -95,6 +96,37 @@ test('machines with a certificate for clients join, although it does not name th
   await startAll([2, 3], flags);
   await untilMode([2, 3], 'Require');
   expect((await statusOf(3)).tls?.modes.clients).toBe('Require');
+  const addresses = [2, 3].map((machine) => `${hostOf(machine)}:${derivedPort(port, 'http')}`);
+  const save = ['snapshot', 'save', '--address', ...addresses, '--token-file', join(home, '3', 'cluster-secret')];
+  await eventually(
+    'a tool verifies them',
+    async () => (await runProgram(program, [...save, '--out', join(home, 'saved')])).code === 0,
+  );
+});
+
+test('whoever listens at the address of a tool does not get the secret', async () => {
+  let received = '';
+  const listener = createServer((socket) => socket.once('data', (bytes) => ((received += bytes.toString()), socket.destroy())));
+  await once(listener.listen(port, hostOf(2)), 'listening');
+  const [address, tokenFile] = [`${hostOf(2)}:${port}`, join(home, 'cluster-secret')];
+  writeFileSync(tokenFile, SECRET);
+  try {
+    await runProgram(program, [
+      'snapshot',
+      'save',
+      '--address',
+      address,
+      '--token-file',
+      tokenFile,
+      '--out',
+      join(home, 'saved'),
+    ]);
+    await expect(memberAt(address, { tokenFile }, { env: {} }).snapshot()).rejects.toThrow();
+    expect(received).not.toContain(SECRET);
+    expect(received.match(/quorate-serve/g)).toHaveLength(2);
+  } finally {
+    listener.close();
+  }
 });
 
 test('whoever listens at the address of --join does not get the secret', async () => {
