@@ -40,6 +40,17 @@
   unseen: true
 - until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   holds: { code: 200, status.storage: null }
+# The same for the warnings about policies and volumes, and for a counted change of attributes.
+- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  as: merge
+  body:
+    status:
+      networkPolicyWarning: closed
+      volumeWarning: shared
+      autoscale: { attributesClass: gold, attributesChangeTimes: ['2026-01-01T00:00:00Z'] }
+  unseen: true
+- until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
+  holds: { status.networkPolicyWarning: closed, status.volumeWarning: shared, status.autoscale.attributesClass: gold }
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   unseen: true
