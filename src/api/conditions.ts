@@ -139,6 +139,7 @@ export const BLOCKING_GATES = [
   'CaughtUp',
   /** S26: without this member, chunks of objects would lack copies. */
   'ChunkCopies',
+  'IntactCopy',
   /** Leadership could not be transferred. */
   'LeadershipTransfer',
   /** The eviction was rejected, for example because of another disruption. */

@@ -4,6 +4,7 @@
  * removal of its member.
  */
 import type { Facts } from './facts.ts';
+import { keepsIntactCopy } from './intact-copies.ts';
 import { answerOf } from './observation.ts';
 import type { ClaimObservation, MemberObservation } from './observation.ts';
 import { foreignVolumes, hasExistingData, olderClaims } from './past.ts';
@@ -109,6 +110,7 @@ function mayBeDeleted(facts: Facts, member: MemberObservation, claim: ClaimObser
   if (leader === null || !configurationRecorded || statefulSet === null || identity === null) return false;
   if (member.ordinal < Math.max(target, statefulSet.replicas) || member.pod !== null) return false;
   if (claim.clusterId !== null && claim.clusterId !== identity.clusterId) return false;
+  if (!keepsIntactCopy(facts, leader, ({ ordinal }) => ordinal < target)) return false;
   // No member has used it: the user may have created it for the next scale-out.
   if (claim.memberId === null && !isExtra) return false;
   return !leader.replication.committedConfiguration.members.some(({ id, name }) => id === claim.memberId || name === member.name);

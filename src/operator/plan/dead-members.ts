@@ -9,7 +9,8 @@ import { quorumOf, takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { evidenceOfLoss, foreignClusterOf } from './evidence.ts';
 import type { Evidence } from './evidence.ts';
-import { awaitChunkCopies, chunkCopiesOverride } from './chunk-copies.ts';
+import { chunkCopiesOverride } from './chunk-copies.ts';
+import { awaitCopies } from './intact-copies.ts';
 import { maintenanceGate } from './maintenance.ts';
 import { lostDataAdvice } from './lost-data.ts';
 import { answerOf, memberNamed } from './observation.ts';
@@ -128,7 +129,7 @@ export function planRemoval(
     const message = `${because}; it is still active, and only ${margin} of the ${votersLeft} other voters are caught up.`;
     return proposal({ blockedBy: [gate('QuorumMargin', listed.name, message, 'Waiting until all of them are caught up.')] });
   }
-  const copying = awaitChunkCopies(facts, leader, listed);
+  const copying = awaitCopies(facts, leader, listed);
   if (copying !== null) return copying;
   if (!facts.configurationRecorded) return NOTHING;
   if (listed.id === leader.member.id) return planLeadershipTransfer(facts, leader, because);

@@ -11,6 +11,7 @@ import { memberInRequest, replaceRequestsOf } from './annotations.ts';
 import { countsForPeers, lossOf } from './evidence.ts';
 import { olderGenerationOf } from './generation.ts';
 import type { Facts } from './facts.ts';
+import { keepsIntactCopy } from './intact-copies.ts';
 import { isHandsOff, maintenanceGate } from './maintenance.ts';
 import { retainedVolumeOf } from './retained-volumes.ts';
 import { answerOf, memberNamed } from './observation.ts';
@@ -162,6 +163,7 @@ export function planReleases(facts: Facts): Proposal {
   if (leader === null || !configurationRecorded) return NOTHING;
   // An old volume may have the only intact copy of a chunk (S26).
   if ((leader.status.objects?.chunksLackingCopies ?? 0) > 0) return NOTHING;
+  if (!keepsIntactCopy(facts, leader, ({ ordinal }) => ordinal < facts.target)) return NOTHING;
   const steps = (shard.status.retainedVolumes ?? []).flatMap((kept): readonly Step[] => {
     const listed = leader.replication.committedConfiguration.members.find(({ name }) => name === kept.member);
     const isReplaced = listed?.role === 'voter' && listed.id !== kept.memberId && facts.caughtUp.has(listed.id);

@@ -4,9 +4,10 @@
  * volume.
  */
 import { memberName, ordinalOf } from '../render/names.ts';
-import { awaitChunkCopies, chunkCopiesOverride } from './chunk-copies.ts';
+import { chunkCopiesOverride } from './chunk-copies.ts';
 import { marginWithout, quorumOf, takesPart, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
+import { awaitCopies } from './intact-copies.ts';
 import { isHandsOff, maintenanceGate } from './maintenance.ts';
 import type { ConfirmedLeader, MemberObservation } from './observation.ts';
 import { gate, NOTHING, proposal } from './proposal.ts';
@@ -48,9 +49,11 @@ function planRemoval(facts: Facts, leader: ConfirmedLeader, listed: NodeMember):
     return proposal({ blockedBy: [gate('CaughtUp', unsettled, message, `Waiting until ${unsettled} is ready and caught up.`)] });
   }
   if (isHandsOff(facts, listed.name)) return proposal({ blockedBy: [maintenanceGate(listed.name, 'it would be removed')] });
-  const copying = awaitChunkCopies(facts, leader, listed);
+  const handOver = listed.id === leader.member.id ? planHandOver(facts, leader) : null;
+  if (handOver?.steps.length === 0) return handOver;
+  const copying = awaitCopies(facts, leader, listed, ({ ordinal }) => ordinal < facts.target);
   if (copying !== null) return copying;
-  if (listed.id === leader.member.id) return planHandOver(facts, leader);
+  if (handOver !== null) return handOver;
   const votersLeft = votersOf(leader.replication.committedConfiguration).length - (listed.role === 'voter' ? 1 : 0);
   const margin = marginWithout(facts, listed.id);
   if (listed.role === 'voter' && margin < quorumOf(votersLeft)) {

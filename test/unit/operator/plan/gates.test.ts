@@ -175,6 +175,9 @@ const closed: Readonly<Record<BlockingGate, Scene | StorageClusterStatus | reado
   },
   ReplaceRequest: annotated(healthy(3), { 'quorate.io/replace': 'orders-shard-0-x' }),
   Maintenance: annotated(only(2, { pod: podOf(2, { revision: 'old' }) }), { 'quorate.io/maintenance': nameOf(2) }),
+  IntactCopy: healthy(3, { replicas: 1 }, (ordinal) =>
+    ordinal === 0 ? { node: answered(nodeStatus(0, { damage: { message: 'page 7', step: 'waiting', isStopped: false } })) } : {},
+  ),
   ChunkCopies: withNeededChunks(healthy(5, { replicas: 3 })),
   Paused: healthy(3, { paused: true }),
   CaughtUp: rollWith(answered(nodeStatus(2))),
