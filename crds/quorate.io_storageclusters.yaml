@@ -4373,6 +4373,24 @@ spec:
                       type: integer
                       minimum: 2
                       format: int64
+                    kept:
+                      description: What the new members get from the old ones. Present until they are healthy.
+                      type: object
+                      properties:
+                        volumeSize:
+                          description: Size of the old volumes, which may exceed spec.storage.size.
+                          type: string
+                          maxLength: 64
+                        template:
+                          description: The last healthy pod template as JSON, if an update was not finished.
+                          type: string
+                          maxLength: 65536
+                        podSpec:
+                          description: Identifies that update. Any other one replaces the template.
+                          type: string
+                          maxLength: 64
+                      required:
+                        - volumeSize
                     siteEpoch:
                       description: 'With spec.sites: the epoch of the primary, which the restored cluster keeps.'
                       type: integer

@@ -57,10 +57,12 @@ const checkResult = z.object({
   /** Whether the archive of `ownClusterId` has had several shards. */
   hasShards: z.boolean().optional(),
   keys: count,
-  /** These four are those of the largest shard. */
+  /** The sizes and `objects` are those of the largest shard. */
   dataBytes: count,
   /** What the data takes on disk. Absent below feature level 5. */
   storedBytes: count,
+  /** Even in a cache, the data may exceed the share of the memory. Absent up to 0.6.0. */
+  keepsLimit: z.boolean().optional(),
   objects: count,
   contentBytes: count,
 });

@@ -5,6 +5,8 @@ import { clusterId } from './identity.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
 
+export const KEPT_TEMPLATE_CHARACTERS_MAX = 65_536;
+
 const { time, backup, damagedObjects } = restoreFromSchema.shape;
 const message = (description: string) => field(z.string().max(1024).optional(), description);
 
@@ -61,6 +63,19 @@ export const restoreInPlaceStatusField = field(
       finalBackupUid: field(z.string().max(64).optional(), 'Identifies the request for that backup.'),
       clusterId: field(clusterId().optional(), 'ID of the restored cluster. It only changes if there have been several shards.'),
       generation: field(z.int().min(2).optional(), 'Number of the generation that the restore starts.', { format: 'int64' }),
+      kept: field(
+        z
+          .object({
+            volumeSize: field(z.string().max(64), 'Size of the old volumes, which may exceed spec.storage.size.'),
+            template: field(
+              z.string().max(KEPT_TEMPLATE_CHARACTERS_MAX).optional(),
+              'The last healthy pod template as JSON, if an update was not finished.',
+            ),
+            podSpec: field(z.string().max(64).optional(), 'Identifies that update. Any other one replaces the template.'),
+          })
+          .optional(),
+        'What the new members get from the old ones. Present until they are healthy.',
+      ),
       siteEpoch: field(
         z.int().min(0).optional(),
         'With spec.sites: the epoch of the primary, which the restored cluster keeps.',

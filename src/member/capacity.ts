@@ -30,6 +30,11 @@ const STEPS = 128;
 
 type Stored = Pick<StateMachine, 'featureLevel' | 'dataBytes' | 'eviction'>;
 
+/** Whether the state may exceed a cache's share of the memory. It has a `maxmemory`, or gets one with eviction (store/executor.ts). */
+export function keepsLimit({ featureLevel, eviction }: Stored): boolean {
+  return featureLevel >= VOLUME_LEVEL && (!eviction.isEnabled || eviction.bytesMax > 0);
+}
+
 export class Capacity {
   readonly #config: NodeConfig;
   readonly #volumeBytes: number;
@@ -123,7 +128,7 @@ export class Capacity {
     return this.#usesVolumeAt(featureLevel) && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
   }
 
-  /** For the data of a restore or of another site, which brings its own feature level. A cache would evict what exceeds it. */
+  /** For data whose settings are not known yet, such as that of another site. It brings its own feature level. A cache would evict what exceeds it. */
   get incomingBytesMax(): number {
     return this.#isCacheInMemory ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
   }
@@ -131,6 +136,16 @@ export class Capacity {
   /** Compressed data may exceed `incomingBytesMax` if it takes at most this much on disk. 0 if the limit doesn't follow the volume. */
   get incomingStoredBytesMax(): number {
     return this.#isCacheInMemory || !this.#usesVolumeAt(LAYERS_LEVEL) ? 0 : Math.floor(STORED_SHARE.incoming * this.#totalBytes);
+  }
+
+  /** A restore may bring its own `maxmemory`, so it is received up to these limits. `restoredBytesMax` decides in the end. */
+  get restoring(): { readonly dataBytesMax: number; readonly followsVolume: boolean } {
+    return { dataBytesMax: this.ceilingAt(FEATURE_LEVEL_MAX), followsVolume: this.#usesVolumeAt(LAYERS_LEVEL) };
+  }
+
+  /** A cache would evict the rest. */
+  restoredBytesMax(state: Stored): number {
+    return this.#isCacheInMemory && !keepsLimit(state) ? this.baseBytes : Infinity;
   }
 
   /** The free space that objects leave: for the log and the changed pages, and for the data that a chosen limit promises. */

@@ -47,7 +47,7 @@ import type { HttpTls } from './open-tls.ts';
 import type { UsersWatch } from './users-watch.ts';
 import { ChunkCalls, NO_S3_API } from './chunk-calls.ts';
 import { answerSiteCall, completeThroughMs } from './site-calls.ts';
-import { emptyShardState, NOT_EMPTY, RestoreUpload, installRestored } from './restore-upload.ts';
+import { emptyShardState, NOT_EMPTY, RestoreUpload, installRestored, tooLargeText } from './restore-upload.ts';
 import { configuredInterfaces } from './configured-interfaces.ts';
 import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
@@ -360,14 +360,14 @@ export class NodeHttpBackend implements HttpBackend {
   async restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    const added = await (await this.#openUpload()).receive(request, bytes, node.capacity.incomingBytesMax);
+    const added = await (await this.#openUpload()).receive(request, bytes, node.capacity.restoring.dataBytesMax);
     return added.ok ? { ok: true, body: {} } : notRestorable(added.reason);
   }
 
   async restoreReplay(request: ReplayRequest | ReplayBytesRequest, body: readonly Buffer[] = []): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
-    const answer = await (await this.#openUpload()).replay.answer(request, body, node.capacity.incomingBytesMax);
+    const answer = await (await this.#openUpload()).replay.answer(request, body, node.capacity.restoring.dataBytesMax);
     return answer.ok ? { ok: true, body: answer.value } : { ok: false, status: 409, ...answer.reason, leader: null };
   }
 
@@ -376,7 +376,7 @@ export class NodeHttpBackend implements HttpBackend {
     return (this.#upload ??= RestoreScratch.open(
       node.ports,
       node.memory.cacheShareBytes,
-      node.capacity.incomingStoredBytesMax > 0,
+      node.capacity.restoring.followsVolume,
     ).then(
       (scratch) => new RestoreUpload(scratch),
       (error: unknown) => {
@@ -399,6 +399,8 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async #restoreUploaded(request: RestoreRequest, state: StateMachine, scratch: RestoreScratch): Promise<AdminOutcome> {
+    const dataBytesMax = this.#parts.node.capacity.restoredBytesMax(state);
+    if (state.dataBytes > dataBytesMax) return notRestorable(tooLargeText(state.dataBytes, dataBytesMax));
     // Small objects have no chunks, so `restoreChunk` hasn't rejected them.
     const objects = state.spaces.view('objects');
     if (this.#parts.node.config.s3Port === undefined && objects.table('objects').size + objects.table('versions').size > 0)

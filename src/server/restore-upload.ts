@@ -31,6 +31,12 @@ import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 const BUSY = 'an earlier request is still running; another restore may be in progress';
 
+/** The operator reads the numbers (plan/old-releases.ts). */
+export function tooLargeText(dataBytes: number, dataBytesMax: number, storedBytes?: number): string {
+  const stored = storedBytes === undefined ? '' : `; it takes about ${storedBytes} bytes on disk`;
+  return `the data has ${dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}${stored}; create the cluster with a larger volume or more memory`;
+}
+
 export class RestoreUpload {
   readonly replay: RestoreReplay;
   readonly scratch: RestoreScratch;
@@ -69,18 +75,16 @@ export class RestoreUpload {
     if (dataBytes <= dataBytesMax || scratch.hasRoomFor(keyspace)) return added;
     const problem = this.#misfitText(dataBytes, dataBytesMax);
     this.#reset();
-    return refuse(`${problem}; create the cluster with a larger volume or more memory`);
+    return refuse(problem);
   }
 
-  /** The operator reads the numbers (plan/old-releases.ts). */
   #misfitText(dataBytes: number, dataBytesMax: number): string {
     const { keyspace } = this.#reader;
-    const start = `the data has ${dataBytes} bytes, but limits.dataBytesMax is`;
-    if (!keyspace || !this.scratch.isLimitedByDisk(keyspace)) return `${start} ${dataBytesMax}`;
+    if (!keyspace || !this.scratch.isLimitedByDisk(keyspace)) return tooLargeText(dataBytes, dataBytesMax);
     // A collection only counts once it is complete.
     const loadedBytes = Math.min(dataBytes - 1, Math.max(keyspace.dataBytes, this.#offset));
     const storedBytes = Math.ceil((keyspace.pages.store.usedBytes * dataBytes) / loadedBytes);
-    return `${start} ${loadedBytes}; it takes about ${storedBytes} bytes on disk`;
+    return tooLargeText(dataBytes, loadedBytes, storedBytes);
   }
 
   add(offset: number, bytes: Buffer | string): Result<null, string> {

@@ -20,6 +20,7 @@ import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 import { dataBytesOf } from './transfer.ts';
 import type { Part, ShardData } from './transfer.ts';
+import { keepsLimit } from '../../member/capacity.ts';
 import { storedBytesOf } from '../../member/compressed-limit.ts';
 import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
 
@@ -39,6 +40,7 @@ export interface CheckedShard extends Pick<ShardData, 'readChunk'> {
   /** Infinite if a part is below feature level 5. */
   storedBytes: number;
   readonly objects: number;
+  readonly keepsLimit: boolean;
 }
 
 export class RestoreChecker {
@@ -115,6 +117,8 @@ export async function restoreStates(
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     dataBytes: largest(({ dataBytes }) => dataBytes),
     ...(storedBytes < Infinity && { storedBytes }),
+    // Shards may differ, and only the largest one is checked.
+    keepsLimit: shards.some((shard) => shard.keepsLimit && shard.dataBytes === largest(({ dataBytes }) => dataBytes)),
     objects: largest(({ objects }) => objects),
     contentBytes: largest(({ blobs }) => blobs.flat().reduce((sum, { size }) => sum + size, 0)),
   };
@@ -130,6 +134,7 @@ function withoutState({ first, readChunk, further }: ShardData): CheckedShard & 
     further,
     blobs: [...blobPages(view)],
     objects,
+    keepsLimit: keepsLimit(state),
     keys: keysOfAllInterfaces(state) - state.keys,
     dataBytes: 0,
     storedBytes: 0,

@@ -69,7 +69,7 @@ export async function observeCompanions(
       objects: await observeObjects(world, cluster, companion, deployments.get(companion.name) ?? null, signal),
     }));
     const rejections = rendered.value.flatMap(({ name }) => rejectionOf(deployments.get(name)) ?? []);
-    return { companions, rejections, failure: null };
+    return { companions, rejections, provenTemplate: template, failure: null };
   } catch (error) {
     if (!isKubernetesApiError(error) || signal.aborted) throw error;
     return { ...NO_COMPANIONS, failure: error.message };

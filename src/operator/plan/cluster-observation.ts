@@ -1,5 +1,6 @@
 /** The state of a whole cluster as observed in one reconcile. Immutable. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import type { CompanionNoun } from '../render/companions.ts';
 import type { Shard } from '../shard.ts';
@@ -38,6 +39,8 @@ export interface SeveralShards {
 export interface CompanionsObservation {
   /** The archivers and the link, each with those of its objects that are not in their desired state. */
   readonly companions: readonly { readonly noun: CompanionNoun; readonly objects: readonly CompanionObject[] }[];
+  /** The members' last healthy template, from which theirs is derived. */
+  readonly provenTemplate?: PodTemplateSpec;
   /** Why Kubernetes creates no pods for their Deployments. */
   readonly rejections: readonly string[];
   /** Why they could not be read. */

@@ -4,10 +4,9 @@
  */
 import { REPLACED_CLUSTERS_MAX } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, CheckResult } from '../../api/archiver-calls.ts';
-import { interfacesOf } from '../../api/interfaces.ts';
 import { confirmationOf, isUnderWay, restorePointSchema } from '../../api/restore-fields.ts';
 import type { RestoreInPlace, RestoreInPlaceStatus, RestorePoint } from '../../api/restore-fields.ts';
-import { conditionOf, dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
+import { conditionOf } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { parseClusterId } from '../../base/ids.ts';
@@ -19,15 +18,15 @@ import { hasShards } from '../render/shards.ts';
 import { truncate } from '../status/text.ts';
 import type { Facts } from './facts.ts';
 import { freezeSteps, frozenTermsOf } from './freeze.ts';
-import { answerOf } from './observation.ts';
 import { proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import { refuse } from '../../base/result.ts';
 import type { ClusterObservation } from './cluster-observation.ts';
 import type { LinkReport } from '../../api/site-calls.ts';
 import { copyAllowanceMs } from './copy-time.ts';
-import { DATA_SHARE_OF_FILE_SYSTEM, DATA_VOLUME_FRACTION, STORED_SHARE, VOLUME_LEVEL, hasDataLimit } from '../../api/sizing.ts';
-import type { SizedMember } from '../../api/sizing.ts';
+import { misfitOf } from './restore-fit.ts';
+import { areSuccessorsHealthy, successorsOf } from './successors.ts';
+import type { Successors } from './successors.ts';
 
 /** How long writes may be rejected for the final backup of small data. */
 export const FROZEN_MS_MAX = 3_600_000;
@@ -45,8 +44,7 @@ interface Evidence {
   readonly frozenTerms: Result<string, string>;
   /** Absent without `spec.sites`. */
   readonly link: Result<LinkReport, string> | undefined;
-  /** The limits for data that members report. The new members will have the same. */
-  readonly dataLimits?: readonly SizedMember[];
+  readonly successors: Result<Successors, string> | null;
   readonly allowanceMs?: number;
 }
 
@@ -77,15 +75,15 @@ export function nextRestoreState(seen: ClusterObservation, nowMs: number): Resto
   const before = cluster.status?.restoreInPlace;
   if (cluster.spec.paused || cluster.metadata.deletionTimestamp !== undefined) return before;
   const restore = followRequest(cluster, nowMs);
+  if (restore?.state === 'Completed' && areSuccessorsHealthy(seen)) return { ...restore, kept: undefined };
   const report = shards[0]?.archiver;
   if (restore !== before || report === undefined || (restore?.state !== 'Checking' && restore?.state !== 'Frozen'))
     return restore;
-  const dataLimits = shards.flatMap(({ members }) => members.flatMap((member) => answerOf(member) ?? []));
   const frozenTerms =
     restore.state === 'Frozen' ? frozenTermsOf(shards, [...(sharding?.list.lost.keys() ?? [])]) : refuse('freezing the members');
   const link = cluster.spec.sites && (shards[0]?.link ?? refuse('the link has not started yet'));
   const allowanceMs = copyAllowanceMs(shards.flatMap(({ members }) => members));
-  return followEvidence(cluster, restore, { report, allowanceMs, frozenTerms, dataLimits, link }, nowMs);
+  return followEvidence(cluster, restore, { report, allowanceMs, frozenTerms, successors: successorsOf(seen), link }, nowMs);
 }
 
 /** The state that follows from the resource alone: a request begins, changes, is withdrawn, or has been carried out. */
@@ -140,7 +138,7 @@ function followEvidence(
   evidence: Evidence,
   nowMs: number,
 ): RestoreInPlaceStatus {
-  const { report, frozenTerms, link, allowanceMs = 0 } = evidence;
+  const { report, frozenTerms, link, successors, allowanceMs = 0 } = evidence;
   const is = (state: RestoreInPlaceStatus['state'], message: string): RestoreInPlaceStatus =>
     withState(restore, state, message, nowMs);
   if (restore.state === 'Frozen' && nowMs - Date.parse(restore.since ?? '') >= FROZEN_MS_MAX + allowanceMs)
@@ -156,15 +154,21 @@ function followEvidence(
   if (check === undefined) return is('Refused', CANNOT_CHECK);
   // An archiver that has restarted checks again, because it may have deleted expired files before it got the request.
   if (check?.id !== restore.request) return is(restore.state, 'restoring the data in the archiver first');
-  const misfit = check.problem?.replaceAll('restoreFrom.', 'restoreInPlace.') ?? misfitOf(cluster, check, evidence);
-  if (misfit !== null) return is('Refused', misfit);
-  if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, { ...restore, siteEpoch }, check, nowMs);
+  if (check.problem !== null) return is('Refused', check.problem.replaceAll('restoreFrom.', 'restoreInPlace.'));
+  if (successors === null) return is(restore.state, 'reading the template of the members');
+  if (!successors.ok) return is('Refused', successors.reason);
+  // The new members would reject such data, but only after the old ones are gone.
+  const misfit = misfitOf(successors.value, check);
+  const isHeldBack = successors.value.kept.template !== undefined;
+  if (misfit !== null) return is('Refused', `${misfit}${isHeldBack ? ', and let that update finish first' : ''}`);
+  const accepted = { ...restore, siteEpoch, kept: successors.value.kept };
+  if (cluster.spec.restoreInPlace?.finalBackup === false) return deleting(cluster, accepted, check, nowMs);
   if (problem !== null) return is('Refused', `the last writes cannot be archived: ${problem}; ${WITHOUT_FINAL_BACKUP}`);
   if (restore.state === 'Checking' || !frozenTerms.ok)
     return is('Frozen', frozenTerms.ok ? 'rejecting writes' : frozenTerms.reason);
   // A leader that was elected meanwhile may have accepted writes before it was frozen, so each term needs its own backup.
   const finalBackupUid = hashOf([restore.request, restore.since, frozenTerms.value]);
-  if (backups.some(({ uid }) => uid === finalBackupUid)) return deleting(cluster, { ...restore, siteEpoch }, check, nowMs);
+  if (backups.some(({ uid }) => uid === finalBackupUid)) return deleting(cluster, accepted, check, nowMs);
   const finalBackup = `before-restore-${(restore.since ?? '').replaceAll(/\D/g, '')}`;
   return { ...is('Frozen', `rejecting writes, and taking the backup ${finalBackup}`), finalBackup, finalBackupUid };
 }
@@ -189,43 +193,6 @@ function doubtAboutRole(
     isFinal: true,
     message: 'the link of this version cannot continue after a restore; set spec.version to 0.4.0 or newer',
   };
-}
-
-function isCacheInMemory({ eviction, limits }: StorageCluster['spec']): boolean {
-  return (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax !== '0';
-}
-
-/** What an empty member accepts. The old members may be down, or have another limit because of CONFIG SET. */
-export function restorableBytesOf({ spec, status }: StorageCluster, members: readonly SizedMember[] = []): number {
-  const evicts = isCacheInMemory(spec);
-  const reported = dataBytesMaxOf(spec, evicts ? members.map(({ dataBytesMax }) => ({ dataBytesMax })) : members);
-  if (evicts || hasDataLimit(spec) || (status?.featureLevel ?? 0) < VOLUME_LEVEL) return reported;
-  // Their limit may reflect how well their data compresses, which says nothing about the archive.
-  const plain = members.map(({ storedBytes, diskTotalBytes }) =>
-    storedBytes === undefined ? Infinity : DATA_SHARE_OF_FILE_SYSTEM * (diskTotalBytes ?? 0),
-  );
-  return Math.floor(Math.max(Math.min(reported, ...plain), DATA_VOLUME_FRACTION * (quantityToInteger(spec.storage.size) ?? 0)));
-}
-
-/** Compressed data may exceed that, as long as it takes less than this on disk. */
-function storableBytesOf({ spec }: StorageCluster): number {
-  const followsVolume = !isCacheInMemory(spec) && !hasDataLimit(spec);
-  return followsVolume ? STORED_SHARE.tolerated * (quantityToInteger(spec.storage.size) ?? 0) : 0;
-}
-
-/** The new members would reject such data, but only after the old ones are gone. */
-function misfitOf(
-  cluster: StorageCluster,
-  { dataBytes = 0, storedBytes = Infinity, objects = 0, contentBytes = 0 }: CheckResult,
-  { dataLimits }: Evidence,
-): string | null {
-  const { spec } = cluster;
-  const dataBytesMax = restorableBytesOf(cluster, dataLimits);
-  if (dataBytes > dataBytesMax && storedBytes + contentBytes >= storableBytesOf(cluster))
-    return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
-  if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';
-  const fits = contentBytes <= (quantityToInteger(spec.storage.size) ?? Infinity);
-  return fits ? null : `a member would get ${contentBytes} bytes of S3 objects; raise spec.storage.size (${spec.storage.size})`;
 }
 
 function deleting(

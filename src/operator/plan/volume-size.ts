@@ -30,9 +30,10 @@ export function isShrinking({ cluster, status: { volumeChange } }: Observation['
 export function newVolumeSize({ shard, members }: Observation): string {
   const { storage, replicas } = shard.cluster.spec;
   if (isShrinking(shard)) return storage.size;
+  const restored = shard.cluster.status?.restoreInPlace?.kept?.volumeSize;
   const sizes = members.filter(({ ordinal }) => ordinal < replicas).map(grantedSize);
   const smallest = sizes.find((size) => !sizes.some((other) => isSmaller(other, size)));
-  return largestOf([storage.size, shard.status.volumeChange?.volumeSize ?? smallest]);
+  return largestOf([storage.size, shard.status.volumeChange?.volumeSize ?? smallest, restored]);
 }
 
 /** The largest volume that isn't shrunk. Autoscaling would grow it again, and its decision may have been erased with the status. */

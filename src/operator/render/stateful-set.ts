@@ -10,6 +10,7 @@ import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { inheriting, inheritingTemplate, SAME_REVISIONS_ANNOTATION } from './inheritance.ts';
 import { imageOf, podTemplate } from './pod-template.ts';
+import { runningTemplateOf } from './running-template.ts';
 import { OPENSHIFT_ANNOTATION, VERSION_IMAGE_ANNOTATION } from './settings.ts';
 import type { RenderSettings } from './settings.ts';
 import type { Shard } from '../shard.ts';
@@ -56,7 +57,8 @@ export const WITHHELD_ANNOTATION = 'quorate.io/withheld';
 export function statefulSet(shard: Shard, settings: RenderSettings, shape: StatefulSetShape): RenderedObject {
   const { cluster } = shard;
   const { name } = cluster.metadata;
-  const template = shape.kept ? inheritingTemplate(shape.kept.template, undefined) : podTemplate(shard, settings);
+  const kept = shape.kept?.template ?? runningTemplateOf(shard);
+  const template = kept ? inheritingTemplate(kept, undefined) : podTemplate(shard, settings);
   const spec = {
     replicas: shape.replicas,
     serviceName: membersServiceName(name),
@@ -74,7 +76,7 @@ export function statefulSet(shard: Shard, settings: RenderSettings, shape: State
     [APPLIED_ANNOTATION]: hashOf({ labels: object.metadata.labels, template }),
     [ASKED_STORAGE_ANNOTATION]: JSON.stringify(askedStorageOf(cluster.spec, shape.claims)),
     ...(shape.kept === null ? {} : { [shape.kept.isHeld ? WITHHELD_ANNOTATION : ANNOTATIONS.rolledBack]: shape.kept.note }),
-    ...((shape.kept === null || shape.kept.isHeld) && cluster.spec.image === undefined
+    ...((kept === null || shape.kept?.isHeld) && cluster.spec.image === undefined
       ? { [VERSION_IMAGE_ANNOTATION]: imageOf(shard, settings) }
       : {}),
     ...(shape.sameRevisions?.length ? { [SAME_REVISIONS_ANNOTATION]: shape.sameRevisions.join(',') } : {}),

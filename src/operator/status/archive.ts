@@ -35,7 +35,7 @@ export function archiveStatuses(facts: Facts, plan: Plan, nowMs: number): Archiv
   // They concern the whole cluster.
   if (facts.shard.number > 0) return {};
   const restore = restoreStatus(facts, plan, nowMs);
-  const restoreDrill = drillStatus(facts.cluster, reportOf(facts, 'archive').report, nowMs);
+  const restoreDrill = drillStatus(facts.observation, reportOf(facts, 'archive').report, nowMs);
   const { hibernation, restoreInPlace } = facts.shard.status;
   return {
     ...(facts.cluster.spec.backup && { backup: backupStatus(facts, facts.cluster.spec.backup.storage, nowMs) }),

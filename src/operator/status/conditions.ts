@@ -12,6 +12,7 @@ import type {
 import type { SitesStatus } from '../../api/site-fields.ts';
 import { isUnderWay } from '../../api/restore-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
+import { runningTemplateOf } from '../render/running-template.ts';
 import { memberName } from '../render/names.ts';
 import { mayHibernate, membersLosingVolumes } from '../plan/claim-deletion.ts';
 import { quorumOf, takesPart, votersOf } from '../plan/facts.ts';
@@ -360,6 +361,12 @@ function updated(snapshot: Snapshot): Finding<'Updated'> {
   if (statefulSet === null) return { status: 'Unknown', reason: 'NotObserved', message: 'There is no StatefulSet yet.' };
   const rolledBack = gateNamed(snapshot, 'RolledBack');
   if (rolledBack) return { status: 'False', reason: 'RolledBack', message: `${rolledBack.message} ${rolledBack.unblock}` };
+  if (runningTemplateOf(facts.shard) !== null)
+    return {
+      status: 'False',
+      reason: 'UpdateInProgress',
+      message: 'The update continues once the restored members are healthy.',
+    };
   const outdated = outdatedMembers(facts);
   const { canary } = snapshot.plan;
   if (outdated?.length === 0 && canary !== undefined)

@@ -4,8 +4,13 @@ import type { ArchiverReport, CheckRequest, StandingRequests } from '../../api/a
 import type { RestoreDrillStatus } from '../../api/restore-fields.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
+import { answerOf } from '../plan/observation.ts';
+import type { Observation } from '../plan/observation.ts';
+import { misfitOf } from '../plan/restore-fit.ts';
+import type { NewMembers } from '../plan/restore-fit.ts';
 import { CANNOT_CHECK, replacedClusterIds } from '../plan/restore-in-place.ts';
 import { nextTimeMs } from '../plan/schedule.ts';
+import { sizeKept } from '../plan/volume-size.ts';
 import { originOf } from '../render/restore-source.ts';
 import { truncate } from './text.ts';
 
@@ -47,13 +52,17 @@ function checkRequests({ spec, status = {} }: StorageCluster, nowMs: number): St
 }
 
 export function drillStatus(
-  { spec, status }: StorageCluster,
+  { shard, members }: Observation,
   report: ArchiverReport | undefined,
   nowMs: number,
 ): RestoreDrillStatus | undefined {
+  const { cluster } = shard;
+  const { spec, status } = cluster;
   const drill = spec.backup?.drill;
   if (drill === undefined) return undefined;
-  const last = lastDrill(status?.restoreDrill ?? {}, report);
+  // A rebuild only has the manifest, not the claims that were enlarged since.
+  const rebuilt = { cluster, volumeSize: sizeKept(shard), oldMembers: members.flatMap((member) => answerOf(member) ?? []) };
+  const last = lastDrill(status?.restoreDrill ?? {}, report, rebuilt);
   const endMs = last.time === undefined ? nowMs : Date.parse(last.time) + 1000 * (last.durationSeconds ?? 0);
   const next = nextTimeMs(drill, endMs, 'spec.backup.drill');
   if (!next.ok) return { result: 'Failed', message: truncate(next.reason, MESSAGE_CHARACTERS_MAX) };
@@ -64,10 +73,12 @@ export function drillStatus(
   return { ...last, nextTime: timestampOf(Math.min(next.value, last.result === 'Failed' ? endMs + DRILL_RETRY_MS : Infinity)) };
 }
 
-function lastDrill(before: RestoreDrillStatus, report: ArchiverReport | undefined): RestoreDrillStatus {
+function lastDrill(before: RestoreDrillStatus, report: ArchiverReport | undefined, rebuilt: NewMembers): RestoreDrillStatus {
   const check = report?.check;
   if (!check || check.id !== before.nextTime) return before;
-  const { id, problem, startedTime, durationMs, restoredTime, keys } = check;
+  const { id, startedTime, durationMs, restoredTime, keys } = check;
+  const misfit = misfitOf(rebuilt, check);
+  const problem = check.problem ?? (misfit && `a rebuild from this manifest would fail: ${misfit}`);
   // The ID of a drill is its due time, so the next one must be later, whatever the archiver's clock says.
   const timing = {
     time: timestampOf(Math.max(Date.parse(id), Date.parse(startedTime))),

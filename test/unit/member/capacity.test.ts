@@ -1,5 +1,11 @@
 /** By default, the volume limits the data, and the memory only that of a cache (rule S17). */
+import { crc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
+import { restoreRequest } from '../../../src/api/admin-calls.ts';
+import { NodeHttpBackend } from '../../../src/server/http-backend.ts';
+import { NodeMetrics } from '../../../src/server/metrics.ts';
+import { keyspaceChunks } from '../../../src/store/snapshot/writer.ts';
+import { Driver, stateAt } from '../store/driver.ts';
 import { present } from '../../../src/base/assert.ts';
 import { Capacity } from '../../../src/member/capacity.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
@@ -151,4 +157,35 @@ test('with eviction, the limit falls slowly when the data stops compressing', ()
   expect(data).toBeGreaterThan(279);
   for (let second = 0; second < 200; second += 1) data = measure(data, 80);
   expect(data).toBeCloseTo(262.5, 0);
+});
+
+test.each<[string, EvictionSettings, boolean]>([
+  ['its own maxmemory', new EvictionSettings({ policy: 'allkeys-lru' }, { bytesMax: 4 * MIB }), true],
+  ['no eviction yet', EvictionSettings.none, true],
+  ['the default limit of a cache', new EvictionSettings({ policy: 'allkeys-lru' }), false],
+])('an empty cache accepts a restore that exceeds its memory, with %s: %s', async (_name, eviction, isAccepted) => {
+  const group = new NodeGroup(1, { dataBytesMax: undefined }, () => ({ capacityBytes: 64 * MIB }));
+  group.eviction = { policy: 'allkeys-lru' };
+  const member = present(group.members[0], 'a member');
+  await group.start(member);
+  const node = present(member.node, 'it runs');
+  Object.assign(node.config, { memoryLimitBytes: 2.5 * MIB });
+  const backend = new NodeHttpBackend({
+    node,
+    metrics: new NodeMetrics(),
+    adminToken: () => null,
+    stop: () => undefined,
+    interfaces: [],
+  });
+  const driver = new Driver(stateAt(5));
+  for (let key = 0; key < 64; key += 1) driver.run('SET', `key${key}`, VALUE);
+  const keyspace = Object.assign(driver.state.fork(), { eviction });
+  const bytes = Buffer.concat(Array.from(keyspaceChunks(keyspace, true), (chunk) => Buffer.from(chunk)));
+  const memberId = group.idOf(member);
+  expect(await backend.restoreState({ memberId, dataBytes: keyspace.dataBytes, offset: 0 }, bytes)).toMatchObject({ ok: true });
+  const outcomes: object[] = [];
+  const request = restoreRequest.parse({ memberId, clusterId: 'restored', index: 100, crc32: crc32(bytes) });
+  void backend.restore(request).then((outcome) => outcomes.push(outcome));
+  await group.until('the restore has ended', () => outcomes.length > 0);
+  expect(outcomes).toMatchObject([isAccepted ? { ok: true } : { message: expect.stringContaining('limits.dataBytesMax') }]);
 });

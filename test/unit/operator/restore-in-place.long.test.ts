@@ -180,11 +180,89 @@ test('the archiver learns the IDs that restores with shards have replaced, and n
   }
 });
 
+describe('the new members are like the old ones', () => {
+  const closed = { maintenanceWindows: [{ schedule: '0 0 29 2 *', durationMinutes: 60 }] };
+  const images = (): readonly unknown[] => [
+    ...new Set(scene.get(`${CORE}/pods`).items.map((pod) => String(field(pod, 'spec.containers.0.image')).split(':').at(-1))),
+  ];
+
+  async function withUpdate(spec: StorageClusterSpecInput, reason: string, base: StorageClusterSpecInput = {}): Promise<void> {
+    await created(base);
+    scene.sync((scene.spec = { ...scene.spec, ...spec }));
+    await scene.untilReason('Updated', reason);
+  }
+
+  test.each<[string, StorageClusterSpecInput, string]>([
+    ['waits for its window', closed, 'AwaitingMaintenanceWindow'],
+    ['is paused', { update: { strategy: 'Paused' } }, 'UpdatePaused'],
+    ['waits for deletions', { update: { strategy: 'OnDelete' } }, 'AwaitingPodDeletion'],
+    ['was rolled back', { update: { canary: { deadlineSeconds: 30 } } }, 'RolledBack'],
+  ])('an update that %s reaches none of them', async (_name, spec, reason) => {
+    await withUpdate({ ...spec, version: '9.9.9' }, reason);
+    scene.requestRestore();
+    await scene.untilState('Completed');
+    await scene.until('they are healthy', () => scene.status.restoreInPlace?.kept === undefined);
+    await scene.clock.advance(10_000);
+    await scene.untilReason('Updated', reason);
+    expect([images(), scene.status.readyReplicas, scene.status.generation?.number]).toEqual([['0.1.0'], 3, 2]);
+  });
+
+  test('an update that comes with the request follows the restore', async () => {
+    await created();
+    scene.spec = { ...scene.spec, version: '0.1.1' };
+    scene.requestRestore();
+    await scene.untilState('Completed');
+    expect(images()).toEqual(['0.1.0']);
+    await scene.untilReason('Updated', 'AllMembersUpdated');
+    expect(scene.status.version).toBe('0.1.1');
+  });
+
+  test('a limit that is not rolled out makes no room', async () => {
+    await withUpdate({ ...closed, limits: { dataBytesMax: '100Mi' } }, 'AwaitingMaintenanceWindow', {
+      limits: { dataBytesMax: '1Mi' },
+    });
+    scene.check = { dataBytes: 2 ** 21 };
+    scene.requestRestore();
+    await scene.untilState('Refused');
+    expect(scene.status.restoreInPlace?.message).toContain(`holds ${2 ** 20}`);
+  });
+
+  test('a StorageClass that has made no volume yet refuses the request', async () => {
+    const claims = (await created({ replicas: 1 })).uids('persistentvolumeclaims');
+    scene.spec = { ...scene.spec, storage: { storageClassName: 'typo' } };
+    scene.requestRestore();
+    await scene.untilState('Refused');
+    expect(scene.uids('persistentvolumeclaims')).toEqual(expect.arrayContaining([...claims]));
+  });
+
+  test('a claim that was enlarged keeps its size, but a drill knows that a rebuild would not', async () => {
+    await created({ replicas: 1, storage: { size: '1Gi' } });
+    const claim = `${CORE}/persistentvolumeclaims/data-orders-shard-0-0`;
+    scene.merge(claim, { spec: { resources: { requests: { storage: '3Gi' } } } });
+    await scene.until('it has grown', () => field(scene.get(claim), 'status.capacity.storage') === '3Gi');
+    scene.check = { dataBytes: 900 * 2 ** 20, storedBytes: 900 * 2 ** 20 };
+    scene.spec = { ...scene.spec, backup: { ...backup, drill: { schedule: '@yearly' } } };
+    scene.sync(scene.spec);
+    await scene.until('the drill has ended', () => scene.status.restoreDrill?.result !== undefined);
+    expect(scene.status.restoreDrill).toMatchObject({ result: 'Failed', message: expect.stringContaining('spec.storage.size') });
+    scene.requestRestore();
+    await scene.untilState('Completed');
+    await scene.untilReason('Reconciling', 'Reconciled');
+    expect(field(scene.get(claim), 'status.capacity.storage')).toBe('3Gi');
+  });
+});
+
 describe('nothing is deleted, and writes work again', () => {
   test.each<[string, object, Partial<Pick<Scene, 'check' | 'problem'>>, string]>([
     ['the confirmation is for another cluster', { confirm: 'other/1' }, {}, 'restoreInPlace.confirm'],
     ['the time cannot be restored', {}, { check: { problem: 'time is outside the archive' } }, 'time is outside'],
     ['the data is too large', {}, { check: { dataBytes: 2 ** 40 } }, 'dataBytesMax'],
+    [
+      'objects and keys together are too large',
+      {},
+      { check: { contentBytes: 10 * 2 ** 30 - 2 ** 20, dataBytes: 2 ** 27 } },
+      'S3 objects',
+    ],
     ['the data needs the S3 API', {}, { check: { objects: 1 } }, 'spec.interfaces.s3'],
     ['archiving fails', {}, { problem: 'access denied' }, 'restoreInPlace.finalBackup'],
   ])('if %s, even after the cause has gone', async (_name, request, archiver, message) => {

@@ -8,7 +8,7 @@ import { plain } from '../../../../src/inspect/view/paint.ts';
 import { statusTree } from '../../../../src/inspect/view/status-tree.ts';
 import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
-import { restorableBytesOf } from '../../../../src/operator/plan/restore-in-place.ts';
+import { restorableBytesOf } from '../../../../src/operator/plan/restore-fit.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
@@ -84,11 +84,18 @@ test.each([
 test('a restore in place may have as much data as a new member accepts, whatever the old ones report', () => {
   const restorableMib = (spec: StorageClusterSpecInput, featureLevel: number, ...members: readonly SizedMember[]): number => {
     const { cluster } = healthy(3, { storage: { size: '10Gi' }, ...spec }).shard;
-    return Math.round(restorableBytesOf({ ...cluster, status: { ...cluster.status, featureLevel } }, members) / MIB);
+    return Math.round(
+      restorableBytesOf({
+        cluster: { ...cluster, status: { ...cluster.status, featureLevel } },
+        volumeSize: '10Gi',
+        oldMembers: members,
+      }) / MIB,
+    );
   };
   expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB }), restorableMib({}, 3)]).toEqual([4096, 4096, 205]);
   const compressing = { dataBytesMax: 40 * GIB, isLimitedByVolume: true, storedBytes: GIB, diskTotalBytes: 10 * GIB };
   expect(restorableMib({}, 5, compressing)).toBe(4403);
+  expect(restorableMib({}, 5, { ...compressing, diskTotalBytes: 100 * GIB })).toBe(4403);
   expect(restorableMib({ limits: { dataBytesMax: '1Gi' } }, 4)).toBe(1024);
   expect(restorableMib({ eviction: { policy: 'allkeys-lru' } }, 4, { dataBytesMax: 4 * GIB, isLimitedByVolume: true })).toBe(205);
 });
