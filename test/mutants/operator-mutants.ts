@@ -256,4 +256,13 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   ),
   one('O29', sites, '|| orders?.mayDiscard === true;', '|| orders !== null;'),
   one('O30', 'src/backup/archive/verifier.ts', 'if (fromMs > endMs) gaps.push(', 'if (fromMs > endMs + 60_000) gaps.push('),
+  one(
+    'O31',
+    'src/operator/status/archive.ts',
+    'if (repetition !== null && repetition.lastClusterId',
+    'if (repetition === undefined && repetition.lastClusterId',
+  ),
+  one('O32', 'src/operator/render/running-template.ts', 'if (number > 0 ||', 'if (number >= 0 ||'),
+  one('O33', 'src/operator/plan/volume-size.ts', '?? smallest, restored]', '?? smallest]'),
+  one('O34', 'src/operator/plan/intact-copies.ts', 'return facts.caughtUp.has(id) && damageOf(member) === null;', 'return true;'),
 ];

@@ -8,12 +8,14 @@ export interface NodeBuilds {
   readonly first: NodeBuild;
   /** Feature level 3: image 0.2.0. */
   readonly second: NodeBuild;
+  /** The highest feature level: images 0.7.0 and 0.7.1. */
+  readonly latest: NodeBuild;
 }
 
 /** @param folder where `test/operator-simulation/bundle.ts` put the bundles */
 export async function loadNodeBuilds(folder: string): Promise<NodeBuilds> {
   const load = async (name: string): Promise<NodeBuild> => (await import(`${folder}/${name}.mjs`)) as NodeBuild;
-  return { first: await load('first'), second: await load('second') };
+  return { first: await load('first'), second: await load('second'), latest: await load('latest') };
 }
 
 /** Returns null if there is no such image. */
@@ -24,6 +26,9 @@ export function buildOf(builds: NodeBuilds, image: string): NodeBuild | null {
       return builds.first;
     case '0.2.0':
       return builds.second;
+    case '0.7.0':
+    case '0.7.1':
+      return builds.latest;
     default:
       return null;
   }

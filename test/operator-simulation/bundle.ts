@@ -11,10 +11,14 @@ export async function bundleOperatorRun(outfile: string, edits: readonly Edit[] 
   return outfile;
 }
 
-/** Returns the folder with `run.mjs`, `first.mjs` and `second.mjs`. */
+/** Returns the folder with `run.mjs`, `first.mjs`, `second.mjs` and `latest.mjs`. */
 export async function bundleOperatorSimulation(folder: string): Promise<string> {
   await Promise.all([
     bundleVersions('test/operator-simulation/node-build.ts', folder, [], { banner }),
+    bundle('test/operator-simulation/node-build.ts', `${folder}/latest.mjs`, [], {
+      banner,
+      define: { __QUORATE_VERSION__: JSON.stringify('0.7.0') },
+    }),
     bundleOperatorRun(`${folder}/run.mjs`),
   ]);
   return folder;

@@ -208,6 +208,11 @@ export class Truth {
     };
   }
 
+  /** All its volumes are gone, so the next cluster starts without members. */
+  forgetCluster(): void {
+    this.#newest = null;
+  }
+
   /** A person recovers this member, so it may set its folder aside although it was not removed (S5). */
   recovers(machine: Machine): void {
     this.#recovered.add(machine);

@@ -1,6 +1,6 @@
 /** The rules for archives and two sites: who may take writes, and when the only copy of a write may be deleted (S28, S29). */
 import { field } from '../support/model-api.ts';
-import { ArchivePromises, keysOf } from './archive-promises.ts';
+import { ArchivePromises, keysOf, offeredTimes } from './archive-promises.ts';
 import { CLUSTER, PATHS, SPARE } from './paths.ts';
 import { clusterOf, textOf } from './scene.ts';
 import type { OperatorSimulation } from './simulation.ts';
@@ -17,6 +17,8 @@ export class WriteChecker {
   /** A user has confirmed a promotion, and the old primary can't know yet. */
   allowsTwoPrimaries = false;
   finishedArchives = 0;
+  /** The latest time that a status has ever offered. */
+  archivedThroughMs = 0;
   readonly #world: OperatorSimulation;
   readonly #teardowns = new Set<string>();
   #countedAtMs = 0;
@@ -58,6 +60,7 @@ export class WriteChecker {
     const resource = this.#resourceOf(cluster);
     // The archive of a standby has the writes of another site.
     if (field(resource, 'spec.backup') === undefined || field(resource, 'spec.sites') !== undefined) return;
+    this.archivedThroughMs = Math.max(this.archivedThroughMs, ...offeredTimes(field(resource, 'status.backup')));
     this.archive.offered(field(resource, 'status'), this.#archiveOf(cluster));
   }
 

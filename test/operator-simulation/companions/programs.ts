@@ -5,8 +5,10 @@ import { claimsInText } from '../../../src/api/shards.ts';
 import { linkAnswer, linkRequest, ordersRequest } from '../../../src/api/site-calls.ts';
 import type { Archive } from '../../../src/backup/archive/archive.ts';
 import { Archiver } from '../../../src/backup/archive/archiver.ts';
+import type { RestoreTarget } from '../../../src/backup/archive/choose-backup.ts';
 import type { MemberClient } from '../../../src/backup/archive/member-client.ts';
 import { Restorer } from '../../../src/backup/archive/restorer.ts';
+import { Surveyor } from '../../../src/backup/archive/surveyor.ts';
 import { Link } from '../../../src/backup/sites/link.ts';
 import { OwnSite } from '../../../src/backup/sites/own-site.ts';
 import { copyFrom } from '../../../src/backup/sites/peer.ts';
@@ -64,7 +66,7 @@ export function programOf(args: readonly string[], around: Surroundings): Progra
   const flags = new Flags(args);
   if (command === 'link') return linkOf(second, flags, around);
   const archive = around.archiveAt(third);
-  const task = second === 'run' ? archiverOf(archive, flags, around) : restorerOf(archive, flags, around);
+  const task = (second === 'run' ? archiverOf : second === 'seed' ? restorerOf : surveyorOf)(archive, flags, around);
   return {
     run: (signal) => task.run(signal),
     isReady: () => task.report().problem === null && task.report().recoverable !== undefined,
@@ -86,6 +88,14 @@ function archiverOf(whole: Archive, flags: Flags, around: Surroundings): Archive
   });
 }
 
+function targetOf(flags: Flags): RestoreTarget {
+  return { timeMs: flags.all('time').map(Date.parse)[0], backup: flags.all('backup')[0], clusterId: flags.all('cluster-id')[0] };
+}
+
+function surveyorOf(archive: Archive, flags: Flags, around: Surroundings): Surveyor {
+  return new Surveyor({ ...around, archive, request: flags.text('request'), target: targetOf(flags) });
+}
+
 function restorerOf(archive: Archive, flags: Flags, around: Surroundings): Restorer {
   const number = flags.number('shard') ?? 0;
   const generation = flags.number('new-generation') ?? flags.number('generation');
@@ -104,11 +114,7 @@ function restorerOf(archive: Archive, flags: Flags, around: Surroundings): Resto
     archive,
     shard: { number, count: flags.number('shards') ?? 1 },
     lost,
-    target: {
-      timeMs: flags.all('time').map(Date.parse)[0],
-      backup: flags.all('backup')[0],
-      clusterId: flags.all('cluster-id')[0],
-    },
+    target: targetOf(flags),
     member: around.memberAt(flags.text('address')),
     cluster: {
       memberId: member,

@@ -51,6 +51,7 @@ import { classChanged, shrunkAndTakenBack } from './volumes-changed.ts';
 import { maintenanceWindow } from './maintenance-window.ts';
 import { resized } from './resized.ts';
 import { editsInZones, editsWithoutRoom } from './several-edits.ts';
+import { damageAndRestore, staleManifest } from './worst-days.ts';
 
 export const SCENARIOS: readonly Scenario[] = [
   bootstrap,
@@ -113,4 +114,6 @@ export const SCENARIOS: readonly Scenario[] = [
   hibernateWithArchive,
   editsInZones,
   editsWithoutRoom,
+  staleManifest,
+  damageAndRestore,
 ];

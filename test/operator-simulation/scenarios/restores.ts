@@ -7,36 +7,38 @@ import { textOf } from '../scene.ts';
 import type { OperatorSimulation } from '../simulation.ts';
 
 export const BACKUP = { storage: BUCKET, logIntervalSeconds: 5 } as const;
+export const FILLER_BYTES = 30_000;
 
 const mustOccur = { what: 'an offered time was restored', count: ({ copies }: OperatorSimulation) => copies.archive.count };
 
 /** Returns the latest time of the archive, once that is after the present. */
-async function untilArchived(world: OperatorSimulation): Promise<string> {
+export async function untilArchived(world: OperatorSimulation): Promise<string> {
   const { wallMs } = world;
   const latest = (): string => textOf(world.status('backup.latestRecoverableTime'));
   await world.until('the archive has all writes until now', () => Date.parse(latest()) > wallMs);
   return latest();
 }
 
-/** Writes so much that the members drop all earlier entries. */
-async function trimLog(world: OperatorSimulation): Promise<void> {
+/** After 4 values, the members take a snapshot. After 60, they have dropped all earlier entries. */
+export async function writeFiller(world: OperatorSimulation, values: number): Promise<void> {
   const connection = new ClientConnection(world.network, world.writer, world.member(world.leaderOrdinal()), 60_000);
   await world.until('the connection is open', () => connection.isOpen);
-  for (let count = 0; count < 60; count += 1) {
-    void connection.send([['SET', 'filler', 'x'.repeat(30_000)]]);
+  for (let count = 0; count < values; count += 1) {
+    void connection.send([['SET', 'filler', 'x'.repeat(FILLER_BYTES)]]);
     await world.pass(100);
   }
   connection.close('done');
 }
 
 /** Asks again if faults have led to a refusal, as the guide says. */
-export async function restoreTo(world: OperatorSimulation, time: string): Promise<void> {
+export async function restoreTo(world: OperatorSimulation, time: string, check?: () => void): Promise<void> {
   const confirm = `${textOf(world.at(PATHS.orders, 'metadata.uid'))}/${String(world.status('generation.number'))}`;
   for (let attempt = 1; world.status('restoreInPlace.state') !== 'Completed'; attempt += 1) {
     if (attempt > 5) throw new Error(`the restore is refused: ${textOf(world.status('restoreInPlace.message'))}`);
     const before = world.status('restoreInPlace.request');
     world.change({ restoreInPlace: { time, confirm, attempt } });
     await world.until('the restore has ended', () => {
+      check?.();
       const restore = world.status('restoreInPlace');
       return field(restore, 'request') !== before && ['Completed', 'Refused'].includes(textOf(field(restore, 'state')));
     });
@@ -96,7 +98,7 @@ export const archiveOutage: Scenario = {
     const { companions } = world;
     companions.bucket.isDown = true;
     await world.until('the failure is reported', () => world.status('backup.state') === 'Failing');
-    await trimLog(world);
+    await writeFiller(world, 60);
     for (const pod of companions.pods) companions.kill(pod);
     companions.bucket.isDown = false;
     await untilArchived(world);
