@@ -138,6 +138,10 @@ types: install
 lint: install
 	npx oxlint
 
+# Asks the registry about the packages that ship.
+advisories:
+	npm audit --omit=dev
+
 style: lint
 	npx oxfmt --check .
 	find .ci scripts examples test -name '*.sh' -o -path .ci/run | xargs -n 1 bash -n
@@ -204,4 +208,4 @@ e2e-record:
 e2e-down:
 	test/e2e/kind/down.sh $(CLUSTER)
 
-include scripts/make/tools.mk scripts/make/old-names.mk
+include scripts/make/tools.mk

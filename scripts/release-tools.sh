@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 folder=$PWD/.cache/release-tools
 export CGO_ENABLED=0 GOBIN=$folder
-for module in github.com/google/go-containerregistry/cmd/crane@v0.22.1 helm.sh/helm/v3/cmd/helm@v3.19.0; do
+for module in github.com/google/go-containerregistry/cmd/crane@v0.22.1 helm.sh/helm/v4/cmd/helm@v4.3.3; do
   tool=$(basename "${module%@*}")
   [ -x "$folder/$tool" ] && [ "$(cat "$folder/$tool.module")" = "$module" ] && continue
   go=$(go env GOVERSION)

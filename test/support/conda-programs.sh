@@ -8,7 +8,7 @@ case "${1:-}" in
   etcd) package=etcd ;;
   kubernetes) package=kubernetes-server=1.34.3 ;;
   kubectl) package=kubernetes-client=1.34.3 ;;
-  helm) package=kubernetes-helm=3.19.0 ;;
+  helm) package=kubernetes-helm=4.2.0 ;;
   *) echo 'usage: conda-programs.sh valkey|redis|kvrocks|etcd|kubernetes|kubectl|helm' >&2; exit 2 ;;
 esac
 folder="${XDG_CACHE_HOME:-$HOME/.cache}/quorate/$package"

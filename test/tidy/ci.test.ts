@@ -1,38 +1,40 @@
 import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readFileSync } from 'node:fs';
 
-const linesOf = (program: string, ...words: string[]) => execFileSync(program, words, { encoding: 'utf8' }).trim().split('\n');
-const turns = Array.from({ length: 12 }, (_, turn) => linesOf('.ci/long-tests.sh', String(1000 + turn)));
-const slowTurns = Array.from({ length: 4 }, (_, turn) => linesOf('.ci/long-tests.sh', String(turn), 'slow'));
-const runsOf = (file: string): number => turns.flat().filter((each) => each === file).length;
-const files = linesOf('find', 'test', '-name', '*.test.ts').filter((file) => /\.long\.|^test\/(scenarios|pages)\//.test(file));
+const listed = readFileSync('.ci/long-tests', 'utf8').match(/^test\/.*/gm) ?? [];
 
-test('in twelve commits, CI runs each long file once or every time, except for the largest', () => {
-  expect(files.length).toBeGreaterThan(100);
-  expect(files.filter((file) => ![1, turns.length].includes(runsOf(file)))).toEqual([
-    'test/integration/cli/large-data.long.test.ts',
-  ]);
+test('the list of CI names files that exist, among them all crash tests of the engine', () => {
+  const files = execFileSync('find', ['test', '-name', '*.long.test.ts'], { encoding: 'utf8' }).split('\n');
+  const engine = files.filter((file) => /^test\/unit\/(pages|disk)\/|power-loss|durability|cli\/kills/.test(file));
+  expect(engine.length).toBeGreaterThan(5);
+  expect(listed).toEqual(expect.arrayContaining(engine));
+  expect(listed.filter((file) => !existsSync(file))).toEqual([]);
 });
 
-test('a slow machine runs fewer files, but covers the listed ones and those on kind in four turns', () => {
-  const always = files.filter((file) => runsOf(file) === turns.length);
-  const slow = slowTurns.flat();
-  for (const turn of slowTurns) expect(turn).not.toEqual(expect.arrayContaining(always));
-  expect(always.filter((file) => !slow.includes(file))).toEqual([]);
-  const named = readFileSync('.ci/run', 'utf8')
-    .match(/^.*e2e_turns.*$/gm)
-    ?.join()
-    .split(/\W+/);
-  const onKind = linesOf('ls', 'test/e2e').flatMap((name) => /^(.*)\.test\.ts$/.exec(name)?.[1] ?? []);
-  expect(named).toEqual(expect.arrayContaining(onKind));
-});
-
-test('the crash tests of the engine run every time', () => {
-  const engine = files.filter((file) =>
-    /^test\/unit\/(pages|disk)\/|recovery\/pages|power-loss|durability|making-room|cli\/kills/.test(file),
-  );
-  expect(engine).toContain('test/unit/pages/model.long.test.ts');
-  expect(engine.filter((file) => runsOf(file) < turns.length)).toEqual([]);
-  for (const turn of slowTurns) expect(turn).toEqual(expect.arrayContaining(engine));
+test('CI adds the long tests that are new or have changed, but not those that have only moved', () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'quorate-ci-'));
+  const git = (...words: string[]) =>
+    execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@invalid', ...words], { cwd });
+  const write = (name: string, from: string, line: string) =>
+    writeFileSync(join(cwd, 'test', name), `import { a } from '${from}';\n${`${line}\n`.repeat(20)}`);
+  const commit = () => [git('add', '.'), git('commit', '--message=commit')];
+  try {
+    git('init', '--quiet');
+    mkdirSync(join(cwd, 'test'));
+    for (const name of ['same', 'changed', 'moved', 'deleted']) write(`${name}.long.test.ts`, './a.ts', name);
+    commit();
+    renameSync(join(cwd, 'test/moved.long.test.ts'), join(cwd, 'test/elsewhere.long.test.ts'));
+    rmSync(join(cwd, 'test/deleted.long.test.ts'));
+    write('elsewhere.long.test.ts', '../a.ts', 'moved');
+    for (const name of ['changed.long.test.ts', 'new.long.test.ts', 'quick.test.ts']) write(name, './a.ts', `${name} now`);
+    commit();
+    expect(execFileSync(resolve('.ci/changed-tests.sh'), ['HEAD~'], { cwd, encoding: 'utf8' })).toBe(
+      'test/changed.long.test.ts\ntest/new.long.test.ts\n',
+    );
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 });

@@ -14,7 +14,6 @@ import { buildProgram } from '../../support/program.ts';
 import type { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
-import { inTurn } from '../../support/turns.ts';
 
 const LIST = `${UNCERTAIN}list`;
 const PUSH_SCRIPT = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
@@ -118,7 +117,7 @@ async function roll(version: string): Promise<void> {
 
 const OLDER = ['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const;
 
-describe.each([...inTurn(OLDER), '0.6.0' as const])('from release %s', (release) => {
+describe.each([...OLDER, '0.6.0' as const])('from release %s', (release) => {
   beforeAll(() => createWith(release));
   afterAll(() => cluster.stop());
 

@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { bundleVolumes } from '../bundle.ts';
 import type { VolumeReport } from './run.ts';
-import { inTurn } from '../../support/turns.ts';
 
 let folder = '';
 let simulator = '';
@@ -36,7 +35,7 @@ test('a seed always leads to the same run', async () => {
   expect(await runSeed(10, { CYCLES: '1' })).toMatchObject({ traceHash, counts });
 });
 
-const SEEDS = inTurn([1, 2, 3, 4, 5, 7, 10, 12], 3);
+const SEEDS = [1, 2, 3, 4, 5, 7, 10, 12];
 
 test.each(SEEDS)('S17: deleting leads out of full volumes, and space comes back (seed %d)', async (seed) => {
   expect((await runSeed(seed)).failure).toBeNull();
