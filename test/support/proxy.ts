@@ -4,9 +4,6 @@ import { createServer, request } from 'node:http';
 import { connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 
-/** Node.js 24.24 drops a new tunnel if the TLS server answers before the client's next tick, which takes loopback and busy cores. */
-const NETWORK_MS = 100;
-
 export interface TestProxy {
   readonly url: string;
   /** The hosts that clients have asked for. */
@@ -35,7 +32,7 @@ export async function startProxy(port: number): Promise<TestProxy> {
     const target = connect(port, '127.0.0.1');
     for (const socket of [client, target]) tunnels.push(socket.on('error', () => socket.destroy()));
     client.write('HTTP/1.1 200 OK\r\n\r\n');
-    setTimeout(() => client.pipe(target).pipe(client), NETWORK_MS);
+    client.pipe(target).pipe(client);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return {
