@@ -8,8 +8,6 @@ import type { Rules } from './rules.ts';
 export const DEFAULT_USER = 'default';
 export const FILE_USERS_MAX = 256;
 
-/** Some editors on Windows begin a file with it. */
-const BYTE_ORDER_MARK = /^\uFEFF/;
 /** Stands for bytes that are not valid UTF-8. */
 const INVALID_BYTES = '\uFFFD';
 
@@ -42,10 +40,7 @@ export function revisionOf(line: string, adminToken: string): string {
 /** The reason names the first invalid line, but never a password. */
 export function parseUsersFile(text: string): Result<readonly DeclaredUser[], string> {
   const users = new Map<string, DeclaredUser>();
-  for (const [at, line] of text
-    .replace(BYTE_ORDER_MARK, '')
-    .split(/\r\n?|\n/)
-    .entries()) {
+  for (const [at, line] of text.split(/\r\n?|\n/).entries()) {
     const [keyword, name, ...words] = wordsOf(line);
     if (keyword === undefined || keyword.startsWith('#')) continue;
     if (keyword !== 'user' || name === undefined) return refuse(`line ${at + 1}: expected \`user NAME on >PASSWORD RULES\``);

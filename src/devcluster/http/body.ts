@@ -3,7 +3,6 @@ import type { IncomingMessage } from 'node:http';
 import { load } from 'js-yaml';
 import { ApiFailure, badRequest } from '../model/failure.ts';
 import { decodeObject, ProtobufError } from './protobuf/decode.ts';
-import { WireError } from './protobuf/wire.ts';
 import { errorMessage } from '../../base/error-message.ts';
 
 export const BODY_LIMITS = {
@@ -47,7 +46,7 @@ function fromProtobuf(bytes: Buffer): unknown {
     if (error instanceof ProtobufError) {
       throw new ApiFailure(415, 'UnsupportedMediaType', `the body of the request cannot be read: ${error.message}`);
     }
-    if (error instanceof WireError || error instanceof SyntaxError) throw unreadable(error);
+    if (error instanceof SyntaxError) throw unreadable(error);
     throw error;
   }
 }

@@ -1,6 +1,7 @@
 /** The checksums of the headers `x-amz-checksum-…`. Node.js lacks CRC-32C, CRC-64/NVME and xxHash. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
+import type * as HashWasm from 'hash-wasm';
 import type { CHECKSUM_ALGORITHMS } from '../../base/checksum-algorithms.ts';
 
 export type Algorithm = (typeof CHECKSUM_ALGORITHMS)[number];
@@ -27,6 +28,7 @@ const POLYNOMIALS: Readonly<Record<CrcAlgorithm, bigint>> = {
 
 export interface Digester {
   update(bytes: Buffer): unknown;
+  /** Call it once, as the last call. */
   digest(): Buffer;
 }
 
@@ -35,77 +37,49 @@ export function isCrc(algorithm: Algorithm): algorithm is CrcAlgorithm {
 }
 
 export async function digesterOf(algorithm: Algorithm): Promise<Digester> {
-  if (algorithm === 'xxhash3' || algorithm === 'xxhash64' || algorithm === 'xxhash128') return xxHash(algorithm);
-  if (!isCrc(algorithm)) return createHash(algorithm);
-  if (algorithm !== 'crc32') return new TableCrc(algorithm);
-  let value = 0;
+  switch (algorithm) {
+    case 'crc32': {
+      let value = 0;
+      return {
+        update: (bytes) => (value = bytes.length === 0 ? value : crc32(bytes, value)),
+        digest: () => bytesOf(BigInt(value), algorithm),
+      };
+    }
+    case 'crc32c':
+      return fromLibrary(algorithm, ({ createCRC32 }) => createCRC32(Number(POLYNOMIALS.crc32c)));
+    case 'crc64nvme':
+      return fromLibrary(algorithm, ({ createCRC64 }) => createCRC64(POLYNOMIALS.crc64nvme.toString(16)));
+    case 'xxhash3':
+      return fromLibrary(algorithm, ({ createXXHash3 }) => createXXHash3());
+    case 'xxhash64':
+      return fromLibrary(algorithm, ({ createXXHash64 }) => createXXHash64());
+    case 'xxhash128':
+      return fromLibrary(algorithm, ({ createXXHash128 }) => createXXHash128());
+    default:
+      return createHash(algorithm);
+  }
+}
+
+/** Creating one takes twenty times as long as a small object, so they are used again. Each holds about 128 KiB. */
+const idleHashers = new Map<Algorithm, HashWasm.IHasher[]>();
+const IDLE_HASHERS_MAX = 8;
+
+/** The library is loaded on first use, because most members never need it. */
+async function fromLibrary(
+  algorithm: Algorithm,
+  create: (library: typeof HashWasm) => Promise<HashWasm.IHasher>,
+): Promise<Digester> {
+  const idle = idleHashers.get(algorithm) ?? [];
+  idleHashers.set(algorithm, idle);
+  const hasher = idle.pop()?.init() ?? (await create(await import('hash-wasm')));
   return {
-    update: (bytes) => (value = bytes.length === 0 ? value : crc32(bytes, value)),
-    digest: () => bytesOf(BigInt(value), algorithm),
+    update: (bytes) => hasher.update(bytes),
+    digest: () => {
+      const digest = Buffer.from(hasher.digest('binary'));
+      if (idle.length < IDLE_HASHERS_MAX) idle.push(hasher);
+      return digest;
+    },
   };
-}
-
-/** Few clients use xxHash, so its library is loaded on first use. */
-async function xxHash(algorithm: Extract<Algorithm, `xx${string}`>): Promise<Digester> {
-  const { createXXHash3, createXXHash64, createXXHash128 } = await import('hash-wasm');
-  const hasher = await { xxhash3: createXXHash3, xxhash64: createXXHash64, xxhash128: createXXHash128 }[algorithm]();
-  return { update: (bytes) => hasher.update(bytes), digest: () => Buffer.from(hasher.digest('binary')) };
-}
-
-const tables = new Map<CrcAlgorithm, Int32Array>();
-
-/** The low and the high half of the CRC of each byte, followed by 0 to 7 zero bytes. */
-function tableOf(algorithm: CrcAlgorithm): Int32Array {
-  const table = new Int32Array(8 * 256 * 2);
-  for (let byte = 0; byte < 256; byte += 1) {
-    let value = BigInt(byte);
-    for (let zeros = 0; zeros < 8; zeros += 1) {
-      for (let bit = 0; bit < 8; bit += 1) value = timesX(value, algorithm);
-      table.set([Number(value & 0xffffffffn), Number(value >> 32n)], (zeros * 256 + byte) * 2);
-    }
-  }
-  tables.set(algorithm, table);
-  return table;
-}
-
-/** Processes eight bytes per step ("slicing by 8"). The high half of a 32-bit CRC stays 0. */
-class TableCrc implements Digester {
-  readonly #algorithm: CrcAlgorithm;
-  readonly #table: Int32Array;
-  #low = -1;
-  #high: number;
-
-  constructor(algorithm: CrcAlgorithm) {
-    this.#algorithm = algorithm;
-    this.#table = tables.get(algorithm) ?? tableOf(algorithm);
-    this.#high = DIGEST_BYTES[algorithm] === 8 ? -1 : 0;
-  }
-
-  update(bytes: Buffer): void {
-    const [table, view] = [this.#table, new DataView(bytes.buffer, bytes.byteOffset, bytes.length)];
-    let [low, high, at] = [this.#low, this.#high, 0];
-    for (; at + 8 <= bytes.length; at += 8) {
-      const first = low ^ view.getInt32(at, true);
-      const second = high ^ view.getInt32(at + 4, true);
-      low = high = 0;
-      for (let byte = 0; byte < 4; byte += 1) {
-        const left = (((7 - byte) << 8) | ((first >>> (8 * byte)) & 0xff)) << 1;
-        const right = (((3 - byte) << 8) | ((second >>> (8 * byte)) & 0xff)) << 1;
-        low ^= (table[left] ?? 0) ^ (table[right] ?? 0);
-        high ^= (table[left + 1] ?? 0) ^ (table[right + 1] ?? 0);
-      }
-    }
-    for (; at < bytes.length; at += 1) {
-      const row = ((low ^ view.getUint8(at)) & 0xff) << 1;
-      low = ((low >>> 8) | (high << 24)) ^ (table[row] ?? 0);
-      high = (high >>> 8) ^ (table[row + 1] ?? 0);
-    }
-    [this.#low, this.#high] = [low, high];
-  }
-
-  digest(): Buffer {
-    return bytesOf((BigInt(~this.#high >>> 0) << 32n) | BigInt(~this.#low >>> 0), this.#algorithm);
-  }
 }
 
 function bytesOf(value: bigint, algorithm: CrcAlgorithm): Buffer {

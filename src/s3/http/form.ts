@@ -1,4 +1,7 @@
 /** Parses an upload from an HTML form (`multipart/form-data`): the fields, and then the file as a stream. Later fields are ignored. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { Busboy } from '@fastify/busboy';
+import type { BusboyInstance } from '@fastify/busboy';
 import { S3Error } from './errors.ts';
 
 /** As in Amazon S3. It also limits what an unauthenticated client can make us hold, because the signature is in the fields. */
@@ -8,7 +11,7 @@ export interface Form {
   /** Names are in lower case. */
   readonly fields: ReadonlyMap<string, string>;
   readonly file: AsyncIterable<Buffer>;
-  /** The length of the body minus that of the fields. */
+  /** The length of the body minus that of the fields' values. */
   readonly fileBytesMax: number;
 }
 
@@ -19,25 +22,14 @@ export async function readForm(headers: ReadonlyMap<string, string>, stream: Asy
     throw new S3Error('PreconditionFailed', 'a POST to a bucket must have the content type multipart/form-data', {
       condition: 'Bucket POST must be of the enclosure-type multipart/form-data',
     });
-  const boundary = parameterOf(type, 'boundary') ?? '';
-  if (boundary.length === 0 || boundary.length > 70) throw malformed();
   if (length === undefined) throw new S3Error('MissingContentLength', 'the request must have a Content-Length header');
-  const [reader, delimiter, fields] = [new PartReader(stream), `\r\n--${boundary}`, new Map<string, string>()];
-  await reader.textUntil(delimiter);
-  for (;;) {
-    const disposition = /^content-disposition:.*/im.exec(await reader.textUntil('\r\n\r\n'))?.[0] ?? '';
-    const name = parameterOf(disposition, 'name')?.toLowerCase() ?? '';
-    if (name === '' || fields.has(name)) throw malformed();
-    if (name !== 'file') {
-      fields.set(name, await reader.textUntil(delimiter));
-      continue;
-    }
-    // Some browsers send the whole path.
-    const fileName = parameterOf(disposition, 'filename')?.split(/[\\/]/).at(-1) ?? '';
-    const key = fields.get('key');
-    if (key !== undefined) fields.set('key', withFileName(key, fileName));
-    return { fields, file: reader.until(delimiter), fileBytesMax: Number(length) - reader.textBytes };
-  }
+  const reader = new FormReader(type, stream);
+  const fileName = await reader.untilFile();
+  const { fields } = reader;
+  const fileBytesMax = Number(length) - [...fields.values()].join('').length;
+  const key = fields.get('key');
+  if (key !== undefined) fields.set('key', withFileName(key, fileName));
+  return { fields, file: reader.file(), fileBytesMax };
 }
 
 /** Checks the length first: a short form could otherwise expand to megabytes before it is authenticated. */
@@ -48,50 +40,72 @@ function withFileName(key: string, fileName: string): string {
   return pieces.join(fileName);
 }
 
-function parameterOf(header: string, name: string): string | undefined {
-  const match = new RegExp(`; *${name}=(?:"([^"]*)"|([^; ]*))`, 'i').exec(header);
-  return match?.[1] ?? match?.[2];
-}
-
 function malformed(): S3Error {
   return new S3Error('MalformedPOSTRequest', 'the body must be multipart/form-data, with unique fields and a field named file');
 }
 
-class PartReader {
-  /** Read by `textUntil`, including the delimiters. */
-  textBytes = -2;
+/** Takes bytes from the client only while its caller waits for more. */
+class FormReader {
+  readonly fields = new Map<string, string>();
   readonly #stream: AsyncIterator<Buffer>;
-  /** Starts with a line break, so that the first boundary looks like the others. */
-  #held: Buffer = Buffer.from('\r\n');
+  readonly #parser: BusboyInstance;
+  readonly #pieces: Buffer[] = [];
+  #unparsed: Buffer = Buffer.alloc(0);
+  #fileName: string | null = null;
+  #isWhole = false;
+  #isMalformed = false;
 
-  constructor(stream: AsyncIterator<Buffer>) {
+  constructor(type: string, stream: AsyncIterator<Buffer>) {
     this.#stream = stream;
+    const fail = (): void => void (this.#isMalformed = true);
+    try {
+      this.#parser = new Busboy({ headers: { 'content-type': type }, isPartAFile: (name) => name?.toLowerCase() === 'file' });
+    } catch {
+      throw malformed();
+    }
+    this.#parser.on('error', fail);
+    this.#parser.on('field', (given: string | undefined, value) => {
+      const name = given?.toLowerCase() ?? '';
+      if (this.#fileName !== null) return;
+      if (name === '' || this.fields.has(name)) fail();
+      this.fields.set(name, value);
+    });
+    this.#parser.on('file', (_name, file, fileName: string | undefined) => {
+      file.on('error', fail).resume();
+      if (this.#fileName !== null) return;
+      this.#fileName = fileName ?? '';
+      file.on('data', (piece: Buffer) => this.#pieces.push(piece)).on('end', () => (this.#isWhole = true));
+    });
   }
 
-  /** Yields the bytes before the delimiter, and skips it. */
-  async *until(delimiter: string): AsyncGenerator<Buffer, void, undefined> {
-    for (;;) {
-      const at = this.#held.indexOf(delimiter, 0, 'latin1');
-      // The last bytes may be the start of the delimiter.
-      const piece = this.#held.subarray(0, at === -1 ? Math.max(0, this.#held.length - delimiter.length + 1) : at);
-      this.#held = this.#held.subarray(at === -1 ? piece.length : at + delimiter.length);
-      if (piece.length > 0) yield piece;
-      if (at !== -1) return;
+  /** Returns the name of the file. */
+  async untilFile(): Promise<string> {
+    for (let leftBytes = FORM_FIELDS_BYTES_MAX; this.#fileName === null; leftBytes -= await this.#parse(leftBytes))
+      if (leftBytes === 0)
+        throw new S3Error('MaxPostPreDataLengthExceededError', `the fields must be at most ${FORM_FIELDS_BYTES_MAX} bytes`);
+    return this.#fileName;
+  }
+
+  async *file(): AsyncGenerator<Buffer, void, undefined> {
+    while (!this.#isWhole || this.#pieces.length > 0) {
+      if (this.#pieces.length === 0) await this.#parse(Infinity);
+      yield* this.#pieces.splice(0);
+    }
+  }
+
+  /** Returns how many bytes it has parsed. */
+  async #parse(bytesMax: number): Promise<number> {
+    if (this.#unparsed.length === 0) {
       const next = await this.#stream.next();
       if (next.done === true) throw malformed();
-      this.#held = Buffer.concat([this.#held, next.value]);
+      this.#unparsed = next.value;
     }
-  }
-
-  async textUntil(delimiter: string): Promise<string> {
-    let latin1 = '';
-    this.textBytes += delimiter.length;
-    for await (const piece of this.until(delimiter)) {
-      this.textBytes += piece.length;
-      if (this.textBytes > FORM_FIELDS_BYTES_MAX)
-        throw new S3Error('MaxPostPreDataLengthExceededError', `the fields must be at most ${FORM_FIELDS_BYTES_MAX} bytes`);
-      latin1 += piece.toString('latin1');
-    }
-    return Buffer.from(latin1, 'latin1').toString();
+    const piece = this.#unparsed.subarray(0, bytesMax);
+    this.#unparsed = this.#unparsed.subarray(piece.length);
+    this.#parser.write(piece);
+    // The parser reports what it has found within this turn.
+    await nextTurn();
+    if (this.#isMalformed) throw malformed();
+    return piece.length;
   }
 }

@@ -36,8 +36,6 @@ describe.each<[string, (text: string) => Buffer | string]>([
   ['CR', (text) => text.replaceAll('\n', '\r')],
   ['UTF-16LE', (text) => Buffer.from(`\uFEFF${text.replaceAll('\n', '\r\n')}`, 'utf16le')],
   ['UTF-16BE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
-  ['UTF-16LE without a mark', (text) => Buffer.from(text, 'utf16le')],
-  ['UTF-16BE without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
 ])('saved with %s,', (form, encode) => {
   test('a configuration has the same settings', () => {
     expect(configFromFile(saved(encode(CONFIG)), new VirtualTime())).toMatchObject({ name: 'a', dataFolder: '/données' });
@@ -68,7 +66,12 @@ describe.each<[string, (text: string) => Buffer | string]>([
 test.each([
   ['Latin-1', Buffer.from('pässword', 'latin1'), 'not valid UTF-8'],
   ['UTF-32', Buffer.from('\uFEFF\0p\0w\0', 'utf16le'), 'UTF-32'],
-  ['UTF-16 with an appended byte', Buffer.concat([Buffer.from('\uFEFFpw', 'utf16le'), Buffer.from('\n')]), 'not valid UTF-16'],
+  [
+    'UTF-16 with an appended byte',
+    Buffer.concat([Buffer.from('\uFEFFpw', 'utf16le'), Buffer.from('\n')]),
+    'not valid UTF-8 or UTF-16',
+  ],
+  ['UTF-16 without a mark', Buffer.from('pw', 'utf16le'), 'without a byte order mark'],
 ])('a password in %s is rejected with the cause', (_name, bytes, cause) => {
   expect(() => readSecret(saved(bytes))).toThrow(cause);
 });

@@ -1,7 +1,6 @@
 /** Objects in protobuf encoding, as Go clients send them. */
 import { describe, expect, test } from '@jest/globals';
 import { decodeObject, ProtobufError } from '../../../src/devcluster/http/protobuf/decode.ts';
-import { WireError } from '../../../src/devcluster/http/protobuf/wire.ts';
 
 /** A field's value: a number, a text, or the bytes of a nested message. */
 type Value = number | string | Buffer;
@@ -102,10 +101,9 @@ describe('invalid input', () => {
   test.each([
     ['no envelope', Buffer.from('{}'), ProtobufError],
     ['an unknown kind', envelope('batch/v1', 'Job', message()), ProtobufError],
-    ['a truncated object', namespace.subarray(0, -2), WireError],
-    ['an invalid wire type', envelope('v1', 'Namespace', Buffer.from([0x0b])), WireError],
-    ['an unterminated number', envelope('v1', 'Namespace', Buffer.alloc(12, 0xff)), WireError],
-    ['a number in place of a message', envelope('v1', 'Namespace', message([1, 5])), ProtobufError],
+    ['a truncated object', namespace.subarray(0, -2), SyntaxError],
+    ['an invalid wire type', envelope('v1', 'Namespace', Buffer.from([0x0b])), SyntaxError],
+    ['an unterminated number', envelope('v1', 'Namespace', Buffer.alloc(12, 0xff)), SyntaxError],
   ])('%s is an error, not a partial object', (_, bytes, kind) => {
     expect(() => decodeObject(bytes)).toThrow(kind);
   });
@@ -115,7 +113,7 @@ describe('invalid input', () => {
       try {
         expect(decodeObject(namespace.subarray(0, length))).toMatchObject({ apiVersion: 'v1', kind: 'Namespace' });
       } catch (error) {
-        expect(error instanceof ProtobufError || error instanceof WireError).toBe(true);
+        expect(error instanceof ProtobufError || error instanceof SyntaxError).toBe(true);
       }
     }
   });

@@ -34,7 +34,7 @@ test.each([
 test.each([
   ['user a on sanitize-payload >p ~a resetchannels alldbs +get', '~a resetchannels +get'],
   ['user a on >p ALLDBS (~b alldbs -@all +get) (alldbs +set) (+del alldbs)', '(~b -@all +get) ( +set) (+del )'],
-  ['\uFEFFuser a on >p ~(alldbs) +get\r\n', '~(alldbs) +get'],
+  ['user a on >p ~(alldbs) +get\r\n', '~(alldbs) +get'],
 ])('%j, from Valkey or an editor on Windows, has rules that release 0.3.0 can read', (file, text) => {
   const rules = parseRules(text);
   expect(parseUsersFile(file)).toMatchObject({ value: [{ name: 'a', rules: rules.ok && { ...rules.value, text } }] });

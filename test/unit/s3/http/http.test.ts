@@ -142,7 +142,11 @@ describe('a form', () => {
 
   test.each([1, 7, 1000])('is parsed from pieces of %i bytes', async (pieceBytes) => {
     const rest = `${part('name="submit"', 'Upload')}--edge--\r\n`;
-    expect(await read(key + file + rest, pieceBytes)).toEqual([[['key', 'ä/a.txt']], content, `${content}\r\n${rest}`.length]);
+    expect(await read(key + file + rest, pieceBytes)).toEqual([
+      [['key', 'ä/a.txt']],
+      content,
+      Buffer.byteLength(key + file + rest) - 'ä/${filename}'.length,
+    ]);
   });
 
   test.each([
