@@ -75,6 +75,10 @@ export function Backups({ place, cluster }: { readonly place: Place; readonly cl
   );
 }
 
+function gapText({ from = '?', to }: { readonly from?: string | undefined; readonly to?: string | undefined }): string {
+  return `You can't restore to a time ${to === undefined ? `after ${from}, until the next backup ends` : `between ${from} and ${to}`}.`;
+}
+
 function Archive({ archive, cluster }: Pick<Views['backups'], 'archive'> & { readonly cluster: ClusterView }) {
   const { stale: isStale, restoreDrill, restoreInPlace } = cluster;
   if (archive === undefined) return <Notes notes={['This cluster reports no archive. Set `spec.backup` to back it up.']} />;
@@ -91,9 +95,7 @@ function Archive({ archive, cluster }: Pick<Views['backups'], 'archive'> & { rea
     <>
       {archive.state !== 'Archiving' && archive.message && <Notes notes={[archive.message]} />}
       <Facts facts={facts} />
-      <Notes
-        notes={archive.gaps?.map(({ from = '?', to = '?' }) => `You can't restore to a time between ${from} and ${to}.`) ?? []}
-      />
+      <Notes notes={[...(archive.warning === undefined ? [] : [archive.warning]), ...(archive.gaps ?? []).map(gapText)]} />
     </>
   );
 }
