@@ -19,6 +19,13 @@ describe('S20: an idle cluster', () => {
     expect(checkRest([lease, lease, look, look], 310_000)).toBeNull();
   });
 
+  test('one comparison of the content may be reported, and excuses no other field', () => {
+    const compared = { type: 'status', fields: ['observedAt', 'contentComparedAt'] };
+    expect(checkRest([compared], 310_000)).toBeNull();
+    expect(checkRest([compared, compared], 310_000)).toMatch(/contentComparedAt is written 2 times/);
+    expect(checkRest([{ ...compared, fields: [...compared.fields, 'ready'] }], 310_000)).toMatch(/^S20: while idle/);
+  });
+
   test('any other write is a violation', () => {
     expect(checkRest([lease, { type: 'status', fields: ['observedAt', 'ready'] }], 310_000)).toMatch(/^S20: while idle/);
     expect(checkRest([{ type: 'apply-stateful-set', fields: [] }], 10_000)).toMatch(/^S20: while idle/);

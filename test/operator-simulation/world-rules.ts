@@ -16,9 +16,18 @@ const LOOK_MS = 240_000;
 const PROGRESS_MS = 5_000;
 /** `status.storage` may be updated a minute after `observedAt`, which is in whole seconds. */
 const USAGE_MS = 59_000;
+/** Members at a high feature level compare their content once in a long rest. */
+const COMPARED = 'contentComparedAt';
 
 /** S20: while the cluster is idle, the operator writes only its Lease, measurements, and `observedAt` about every five minutes. */
-export function checkRest(writes: readonly RestWrite[], durationMs: number): string | null {
+export function checkRest(all: readonly RestWrite[], durationMs: number): string | null {
+  const comparisons = mostOfOneObject(all.filter(({ fields }) => fields.includes(COMPARED)));
+  if (comparisons > 1) return `S20: ${COMPARED} is written ${comparisons} times in ${durationMs / 1000} s of idle time`;
+  const writes = all.flatMap((write) => {
+    if (!write.fields.includes(COMPARED)) return write;
+    const fields = write.fields.filter((name) => name !== COMPARED);
+    return fields.every((name) => name === 'observedAt') ? [] : { ...write, fields };
+  });
   const others = writes.filter((write) => write.type !== 'lease' && !isLook(write) && !isProgress(write) && !isUsage(write));
   const [first] = others;
   if (first !== undefined)
