@@ -1901,10 +1901,10 @@ spec:
                     dataBytesMax:
                       description: >-
                         Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
-                        OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead,
-                        and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With
-                        spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From
-                        version 0.7.0, "0" lets a cache use the whole volume, too.
+                        OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead.
+                        The default is what the volume holds after compression, and a higher value has no effect. Up to version
+                        0.6, it can be at most 40% of the volume. With spec.eviction, the default is what fits into memory: 40% of
+                        512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -3471,8 +3471,9 @@ spec:
                     the memory limit) plus 256Mi, to hold the snapshot, the log and the reserve
                   fieldPath: .storage.size
                 - rule: >-
-                    !(isQuantity(self.storage.size) && isQuantity(self.podTemplate.spec.resources.limits.memory) &&
-                    (!has(self.limits.dataBytesMax) || isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
+                    !has(self.version) || !self.version.matches('^0[.][1-6][.]') || !(isQuantity(self.storage.size) &&
+                    isQuantity(self.podTemplate.spec.resources.limits.memory) && (!has(self.limits.dataBytesMax) ||
+                    isQuantity(self.limits.dataBytesMax)) && (!has(self.limits.maxDataBytes) ||
                     isQuantity(self.limits.maxDataBytes))) || !(has(self.limits.dataBytesMax) && self.limits.dataBytesMax != '0'
                     || has(self.limits.maxDataBytes) && self.limits.maxDataBytes != '0') || (has(self.limits.dataBytesMax) &&
                     self.limits.dataBytesMax != '0' ? quantity(self.limits.dataBytesMax).asApproximateFloat() :
@@ -3480,7 +3481,7 @@ spec:
                     quantity(self.limits.maxDataBytes).asApproximateFloat() :
                     quantity(self.podTemplate.spec.resources.limits.memory).asApproximateFloat() * 0.4) <=
                     quantity(self.storage.size).asApproximateFloat() * 0.4
-                  message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it'
+                  message: 'storage.size is too small for the data: up to version 0.6, limits.dataBytesMax can be at most 40% of it'
                   fieldPath: .storage.size
                 - rule: >-
                     !has(self.limits.dataBytesMax) || self.limits.dataBytesMax != '0' || !has(self.version) ||

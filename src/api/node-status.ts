@@ -55,6 +55,13 @@ const catchUp = z.object({
 });
 export type CatchUpProgress = Readonly<z.output<typeof catchUp>>;
 
+/** The order defines their codes in peer frames. */
+export const WRITE_LIMIT_REASONS = ['memory', 'cooling', 'catch-up'] as const;
+
+/** `member` is short of memory, has data to cool, or is behind. Release 0.6.0 names no reason. */
+const writeLimit = z.object({ member: memberId(), bytesPerSecond: count, reason: z.enum(WRITE_LIMIT_REASONS).optional() });
+export type WriteLimit = DeepReadonly<z.output<typeof writeLimit>>;
+
 const replication = z.object({
   role: z.enum(['follower', 'pre-candidate', 'candidate', 'leader']),
   term: index,
@@ -80,8 +87,8 @@ const replication = z.object({
       catchUp: catchUp.optional(),
     }),
   ),
-  /** Set while the leader limits writes so that this member can catch up. */
-  writeLimit: z.object({ member: memberId(), bytesPerSecond: count }).nullable().optional(),
+  /** Set while writes are slowed, and for ten seconds afterwards. */
+  writeLimit: writeLimit.nullable().optional(),
   /** Elections that this node has started and won since its start. */
   electionsStarted: count,
   leadershipsWon: count,

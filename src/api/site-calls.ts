@@ -42,6 +42,8 @@ export const siteState = z.object({
   dataBytes: count,
   /** What the data takes on disk. Absent below feature level 5. */
   storedBytes: count.optional(),
+  /** A standby that is a cache wouldn't evict this data after a promotion. Absent up to release 0.6.0. */
+  keepsLimit: z.boolean().optional(),
   featureLevel: count,
   /** Why release 0.3.0, or a standby that reads an archive, can't follow it; null if they can. */
   obstacle: printableText.nullable(),
@@ -101,6 +103,8 @@ export const siteAnswer = z.object({
   dataBytesMax: count,
   /** More data fits if its `storedBytes` are below this. Absent up to release 0.5.0. */
   storedBytesMax: count.optional(),
+  /** Set on a cache: its limit for data without `keepsLimit`. */
+  cacheBytesMax: count.optional(),
   /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown, and up to release 0.4.0. */
   diskSpareBytes: z.number().optional(),
   featureLevelMax: count,

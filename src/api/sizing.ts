@@ -122,6 +122,11 @@ export function hasDataLimit({ limits: { dataBytesMax } }: Pick<SizedSpec, 'limi
   return dataBytesMax !== undefined && dataBytesMax !== '0';
 }
 
+/** Whether the spec names a size that its volumes hold however badly the data compresses. A higher one only caps what they hold. */
+export function promisesDataLimit(spec: SizedSpec & { readonly storage: { readonly size: string } }): boolean {
+  return hasDataLimit(spec) && dataBytesMaxOf(spec) <= DATA_VOLUME_FRACTION * bytesOf(spec.storage.size);
+}
+
 /**
  * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the volume or of the memory limit.
  *

@@ -170,8 +170,8 @@ const specRules: readonly ValidationRule[] = [
     fieldPath: '.storage.size',
   },
   {
-    rule: `!(${areQuantities}) || !${hasDataLimit} || ${dataBytes} <= quantity(self.storage.size).asApproximateFloat() * ${DATA_VOLUME_FRACTION}`,
-    message: 'storage.size is too small for the data: limits.dataBytesMax can be at most 40% of it',
+    rule: `!has(self.version) || !self.version.matches('^0[.][1-6][.]') || !(${areQuantities}) || !${hasDataLimit} || ${dataBytes} <= quantity(self.storage.size).asApproximateFloat() * ${DATA_VOLUME_FRACTION}`,
+    message: 'storage.size is too small for the data: up to version 0.6, limits.dataBytesMax can be at most 40% of it',
     fieldPath: '.storage.size',
   },
   {
@@ -323,7 +323,7 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes(true).optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead, and can be at most 40% of the volume. The default is higher: what the volume holds after compression. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.',
+              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead. The default is what the volume holds after compression, and a higher value has no effect. Up to version 0.6, it can be at most 40% of the volume. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),

@@ -1,6 +1,6 @@
 /**
  * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. If that is unset or 0, the limit follows the volume
- * from feature level 4 on, and also the compression from level 5 on.
+ * from feature level 4 on, and also the compression from level 5 on. So does a chosen limit that the volume can't promise, up to its value.
  */
 import {
   DATA_MEMORY_FRACTION,
@@ -14,6 +14,7 @@ import {
   VOLUME_LEVEL,
   volumeBytesMin,
 } from '../api/sizing.ts';
+import type { SiteAnswer } from '../api/site-calls.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { MemoryShares } from '../base/memory/budget.ts';
@@ -56,8 +57,11 @@ export class Capacity {
    * that stores objects keeps the least default, because they would lose three times as much of the volume.
    */
   get baseBytes(): number {
+    return this.#chosenBytes || this.#defaultBaseBytes;
+  }
+
+  get #defaultBaseBytes(): number {
     const { memoryLimitBytes, s3Port, chunkPort } = this.#config;
-    if (this.#chosenBytes > 0) return this.#chosenBytes;
     const leastBytes = Math.floor(DATA_MEMORY_FRACTION * (memoryLimitBytes ?? MEMORY_BYTES_DEFAULT));
     if (!memoryLimitBytes || (s3Port ?? chunkPort) !== undefined) return leastBytes;
     return Math.max(leastBytes, Math.min(mostDataBytesOf(memoryLimitBytes), dataBytesOfVolume(this.#volumeBytes)));
@@ -101,10 +105,9 @@ export class Capacity {
 
   /** The highest `maxmemory`, which is also the limit without eviction. */
   ceilingAt(featureLevel: number): number {
-    const onVolumeBytes = this.#usesVolumeAt(featureLevel)
-      ? Math.max(this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes)
-      : 0;
-    return Math.max(this.baseBytes, onVolumeBytes);
+    if (!this.#usesVolumeAt(featureLevel)) return this.baseBytes;
+    const onVolumeBytes = Math.max(this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes);
+    return Math.min(this.#chosenBytes || Infinity, Math.max(this.#defaultBaseBytes, onVolumeBytes));
   }
 
   /** Like `ceilingAt`, but lower while a cache has to make room on a disk. */
@@ -124,18 +127,24 @@ export class Capacity {
 
   /** Whether a larger volume would raise it. */
   followsVolume({ featureLevel, eviction }: Stored): boolean {
-    const isDefault = eviction.bytesMax === 0 && (!eviction.isEnabled || this.#config.limits.dataBytesMax === 0);
-    return this.#usesVolumeAt(featureLevel) && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
+    const isDefault = eviction.bytesMax === 0 && (!eviction.isEnabled || this.#config.limits.dataBytesMax !== undefined);
+    const isBelowChosen = this.ceilingAt(featureLevel) !== this.#chosenBytes;
+    return this.#usesVolumeAt(featureLevel) && isBelowChosen && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
   }
 
-  /** For data whose settings are not known yet, such as that of another site. It brings its own feature level. A cache would evict what exceeds it. */
+  /** For data whose settings are not known yet. A cache would evict what exceeds it. */
   get incomingBytesMax(): number {
     return this.#isCacheInMemory ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
   }
 
-  /** Compressed data may exceed `incomingBytesMax` if it takes at most this much on disk. 0 if the limit doesn't follow the volume. */
-  get incomingStoredBytesMax(): number {
-    return this.#isCacheInMemory || !this.#usesVolumeAt(LAYERS_LEVEL) ? 0 : Math.floor(STORED_SHARE.incoming * this.#totalBytes);
+  /** What a standby accepts. The data of the primary brings its own settings for eviction, so the link decides whether it is a cache. */
+  get following(): Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax'> {
+    if (this.#chosenBytes > 0) return { dataBytesMax: this.#chosenBytes, storedBytesMax: 0 };
+    return {
+      dataBytesMax: this.ceilingAt(FEATURE_LEVEL_MAX),
+      storedBytesMax: Math.floor(STORED_SHARE.incoming * this.#totalBytes),
+      cacheBytesMax: this.#isCacheInMemory ? this.baseBytes : undefined,
+    };
   }
 
   /** A restore may bring its own `maxmemory`, so it is received up to these limits. `restoredBytesMax` decides in the end. */
@@ -145,7 +154,7 @@ export class Capacity {
 
   /** A cache would evict the rest. */
   restoredBytesMax(state: Stored): number {
-    return this.#isCacheInMemory && !keepsLimit(state) ? this.baseBytes : Infinity;
+    return this.#chosenBytes || (this.#isCacheInMemory && !keepsLimit(state) ? this.baseBytes : Infinity);
   }
 
   /** The free space that objects leave: for the log and the changed pages, and for the data that a chosen limit promises. */
@@ -153,7 +162,7 @@ export class Capacity {
     const { limits } = this.#config;
     if (!state || state.featureLevel < VOLUME_LEVEL) return volumeBytesMin(this.baseBytes);
     const changingBytes = Math.min(state.dataBytes, this.baseBytes, limits.cacheBytesMax);
-    return volumeBytesMin(Math.max(changingBytes, this.#chosenBytes - state.dataBytes));
+    return volumeBytesMin(Math.max(changingBytes, this.#promisedBytes - state.dataBytes));
   }
 
   /** 0 if there is none. */
@@ -161,9 +170,15 @@ export class Capacity {
     return this.#config.limits.dataBytesMax ?? 0;
   }
 
+  /** The chosen limit, if the volume holds that much however badly it compresses; otherwise 0. */
+  get #promisedBytes(): number {
+    const certainBytes = Math.max(this.#defaultBaseBytes, DATA_SHARE_OF_FILE_SYSTEM * (this.#totalBytes || Infinity));
+    return this.#chosenBytes <= certainBytes ? this.#chosenBytes : 0;
+  }
+
   get #isCacheInMemory(): boolean {
     const { eviction, limits } = this.#config;
-    return (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax !== 0;
+    return (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax === undefined;
   }
 
   get #compressedBytes(): number {
@@ -180,6 +195,6 @@ export class Capacity {
   }
 
   #usesVolumeAt(featureLevel: number): boolean {
-    return this.#chosenBytes === 0 && featureLevel >= VOLUME_LEVEL;
+    return this.#promisedBytes === 0 && featureLevel >= VOLUME_LEVEL;
   }
 }

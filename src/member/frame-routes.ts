@@ -16,6 +16,7 @@ import type { StandbyScripts } from './standby-scripts.ts';
 import type { CommandHandler } from './writes/command-handler.ts';
 import type { BlockedPart } from './writes/blocked-part.ts';
 import type { WaiterProbes } from './writes/waiter-probes.ts';
+import type { WriteRate } from './writes/write-rate.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from './memory-keeper.ts';
 import { NO_SNAPSHOT } from './integrity/page-repair.ts';
@@ -42,6 +43,7 @@ export interface FrameTargets {
   readonly scripts: StandbyScripts;
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
+  readonly writeRate: WriteRate;
   readonly volumes: PeerVolumes;
   readonly damage: Damage;
   readonly damageKeeper: DamageKeeper;
@@ -111,6 +113,7 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'memory':
       targets.memory.onReport(from.id, frame);
+      targets.writeRate.onReport(from.id, frame);
       return;
     case 'state-hash':
       targets.hashes.onReport(from, frame);

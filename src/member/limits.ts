@@ -33,6 +33,9 @@ export function defaultLimits(memoryLimitBytes: number | null): NodeLimits {
   };
 }
 
+/** Members repeat their reports on memory and disk space this often, and a report counts for the second time. */
+export const [REPORT_MS, REPORT_AGE_MS_MAX] = [1000, 3000];
+
 /** Interval of the periodic work of a member. */
 export const TICK_MS = 50;
 /** Members that support this feature level answer probes, and number their messages. Neither changes what is stored. */

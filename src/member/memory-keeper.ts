@@ -2,17 +2,19 @@
  * Keeps the memory budget informed of the pages and the log, and tells the other members what this one can take (rule S17). A follower
  * can't refuse an entry, so the leader has to respect the limits of all.
  */
+import type { WriteLimit } from '../api/node-status.ts';
 import type { Clock } from '../base/clock.ts';
 import type { MemberId } from '../base/ids.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
 import type { CoreStatus } from '../consensus/core.ts';
 import type { MemoryFrame } from '../net/peer/frame.ts';
+import { REPORT_AGE_MS_MAX, REPORT_MS } from './limits.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaComponent } from './replica-component.ts';
 import type { SnapshotTaker } from './snapshots/taker.ts';
 
-/** A report is repeated this often, and counts for three times as long. */
-const REPORT_MS = 1000;
+/** Members that support this feature level can read why another one needs slower writes. */
+const CAUSES_LEVEL = 6;
 
 /** The cache stays small for this long after a write has borrowed its memory. By then, the write has run again. */
 const LOAN_MS = 2000;
@@ -42,6 +44,8 @@ export interface MemoryKeeperParts {
 }
 
 export class MemoryKeeper implements ReplicaComponent {
+  /** See `WriteRate`. */
+  writeLimit: WriteLimit | null = null;
   readonly #parts: MemoryKeeperParts;
   readonly #reports = new Map<MemberId, MemoryFrame & { readonly atMs: number }>();
   #told = { writeBytesPerSecondMax: Infinity, isCongested: false, atMs: -Infinity };
@@ -74,35 +78,39 @@ export class MemoryKeeper implements ReplicaComponent {
     this.#reports.set(from, { ...report, atMs: this.#parts.clock.monotonicMs() });
   }
 
-  /** @param bytesPerSecondMax the limit for a member that catches up, or for cooling. The other members hold back their clients, too */
-  onTick(nowMs: number, bytesPerSecondMax = Infinity): void {
-    const { budget, taker, isLimited } = this.#parts;
+  onTick(nowMs: number): void {
+    const { budget, taker, replica } = this.#parts;
     budget.relieve();
     budget.isCacheBorrowed &&= nowMs < this.#loanEndMs || this.#parts.hasPausedWrite();
-    budget.doOthersLend = this.#parts.replica.state.featureLevel >= LENDING_LEVEL;
-    const own = Math.min(bytesPerSecondMax, writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0));
-    budget.writeBytesPerSecondMax = own;
+    budget.doOthersLend = replica.state.featureLevel >= LENDING_LEVEL;
+    const bytesPerSecond = writePaceOf(budget, taker.isRunning ? taker.unreplayableBytes : 0);
+    this.writeLimit = bytesPerSecond < Infinity ? { member: replica.status.id, bytesPerSecond, reason: 'memory' } : null;
     budget.othersSpareBytes = Infinity;
     budget.areOthersCongested = false;
     for (const [id, report] of this.#reports) {
-      if (nowMs - report.atMs > 3 * REPORT_MS) this.#reports.delete(id);
-      budget.writeBytesPerSecondMax = Math.min(budget.writeBytesPerSecondMax, report.writeBytesPerSecondMax);
+      if (nowMs - report.atMs > REPORT_AGE_MS_MAX) this.#reports.delete(id);
       budget.othersSpareBytes = Math.min(budget.othersSpareBytes, report.spareBytes);
       budget.areOthersCongested ||= report.isCongested === true;
     }
-    // Older members can't read this part of a report (rule S16).
-    const isCongested = budget.replies.isCongested && this.#parts.replica.state.featureLevel >= 4;
-    const hasChanged = own !== this.#told.writeBytesPerSecondMax || isCongested !== this.#told.isCongested;
-    const slowsOthers = Math.min(bytesPerSecondMax, this.#told.writeBytesPerSecondMax) < Infinity;
-    const matters = isLimited || slowsOthers || isCongested || this.#told.isCongested;
-    if (matters && (hasChanged || nowMs - this.#told.atMs >= REPORT_MS)) this.#tell(own, isCongested, nowMs);
   }
 
-  #tell(writeBytesPerSecondMax: number, isCongested: boolean, atMs: number): void {
-    const { network, status } = this.#parts.replica;
-    const frame = { type: 'memory', spareBytes: this.#parts.budget.spareBytes, writeBytesPerSecondMax, isCongested } as const;
-    this.#told = { writeBytesPerSecondMax, isCongested, atMs };
-    for (const member of status.configuration.members) if (member.id !== status.id) network.send(member, 'control', frame);
+  /** Called on every tick. @param limit the lowest that this member needs, for any reason. It travels in the same frame */
+  report(nowMs: number, limit: WriteLimit | null): void {
+    const { budget, replica, isLimited } = this.#parts;
+    const [told, writeBytesPerSecondMax] = [this.#told, limit?.bytesPerSecond ?? Infinity];
+    const isCongested = budget.replies.isCongested && replica.state.featureLevel >= 4;
+    const hasChanged = writeBytesPerSecondMax !== told.writeBytesPerSecondMax || isCongested !== told.isCongested;
+    const slowsOthers = (limit !== null && limit.reason !== 'memory') || told.writeBytesPerSecondMax < Infinity;
+    const matters = isLimited || slowsOthers || isCongested || told.isCongested;
+    if (!matters || (!hasChanged && nowMs - told.atMs < REPORT_MS)) return;
+    this.#told = { writeBytesPerSecondMax, isCongested, atMs: nowMs };
+    const { network, status } = replica;
+    const frame = { type: 'memory', spareBytes: budget.spareBytes, writeBytesPerSecondMax, isCongested } as const;
+    const cause = limit?.reason && { member: limit.member, reason: limit.reason };
+    for (const member of status.configuration.members) {
+      const readsCause = (network.supportedLevels(member.id)?.max ?? 0) >= CAUSES_LEVEL;
+      if (member.id !== status.id) network.send(member, 'control', readsCause ? { ...frame, cause } : frame);
+    }
   }
 
   /** The member has closed its data. */
@@ -111,7 +119,6 @@ export class MemoryKeeper implements ReplicaComponent {
     budget.cacheableBytes = budget.cacheBytes = 0;
     budget.othersSpareBytes = Infinity;
     budget.areOthersCongested = budget.isCacheBorrowed = false;
-    budget.writeBytesPerSecondMax = Infinity;
     budget.set('log', 0);
   }
 }

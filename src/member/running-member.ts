@@ -43,6 +43,7 @@ import type { ShardLink, ShardLinkEvents } from '../net/peer/shard-link.ts';
 import { StandbyScripts } from './standby-scripts.ts';
 import { Watchdog } from './watchdog.ts';
 import { Leader } from './writes/leader.ts';
+import { WriteRate } from './writes/write-rate.ts';
 import type { Subscriptions } from './channels/subscriptions.ts';
 import type { CoreInForce } from './core-host.ts';
 import type { Divergence, StateHashEvents } from './integrity/state-hashes.ts';
@@ -72,6 +73,7 @@ import { SnapshotInstaller } from './snapshots/installer.ts';
 import type { Capacity } from './capacity.ts';
 import { VolumeAccount } from './volume/account.ts';
 import { PeerVolumes } from './volume/peer-volumes.ts';
+import type { Space } from './volume/space.ts';
 import { Tidier } from './volume/tidier.ts';
 import { VolumeKeeper } from './volume/volume-keeper.ts';
 import type { Overflow } from './volume/volume-keeper.ts';
@@ -172,6 +174,8 @@ export class RunningMember implements PeerHandler {
   readonly catchUp: CatchUp;
   readonly volume: VolumeAccount;
   readonly volumeKeeper: VolumeKeeper;
+  readonly space: Space;
+  readonly writeRate: WriteRate;
   readonly scrubber: Scrubber;
   readonly giveUp: GiveUp;
   readonly check: ContentCheck;
@@ -252,12 +256,15 @@ export class RunningMember implements PeerHandler {
       segmentBytes,
     });
     this.#peerVolumes = new PeerVolumes(replica, this.volume);
-    this.volumeKeeper = new VolumeKeeper({
+    this.space = this.volumeKeeper = new VolumeKeeper({
       ...{ replica, account: this.volume, peers: this.#peerVolumes, taker: this.#taker, log: opened.log, segmentBytes },
-      overflow: parts.overflow,
+      ...{ overflow: parts.overflow, capacity: parts.capacity, makeRoom: parts.makeRoom, clock },
       report: parts.log,
       endCopies: () => this.#endCopies(),
+      mayChange: () => this.cooler.mayChange(),
     });
+    const sources = () => [this.memory, this.cooler, this.catchUp];
+    this.writeRate = new WriteRate({ sources, claims: memory.claims, clock, log: parts.log });
     this.admin = new AdminHandler(this.replica, numbers);
     const { damage } = parts;
     const walker = new RangeWalker({
@@ -273,7 +280,7 @@ export class RunningMember implements PeerHandler {
         parts.events.needsOtherPages({ reason: damage.text ?? '', needsCopy: source === 'copy' });
       },
     });
-    replica.mayApply = () => !this.damageKeeper.isStopped && this.volumeKeeper.mayApply() && this.cooler.mayChange();
+    replica.mayApply = () => !this.damageKeeper.isStopped && this.volumeKeeper.mayApply();
     const eviction = parts.config.eviction ? new EvictionSettings(parts.config.eviction) : EvictionSettings.none;
     const leaderParts = {
       ...parts,
@@ -282,8 +289,7 @@ export class RunningMember implements PeerHandler {
       limits,
       eviction,
       watchdog: this.watchdog,
-      volume: this.volumeKeeper,
-      cooler: () => this.cooler,
+      space: this.space,
       borrowCache: () => this.memory.borrowCache(),
       damageKeeper: this.damageKeeper,
     };
@@ -301,7 +307,6 @@ export class RunningMember implements PeerHandler {
       leader: this.leader,
       account: this.volume,
       keeper: this.volumeKeeper,
-      peers: this.#peerVolumes,
       ports: parts.ports,
     });
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
@@ -423,6 +428,7 @@ export class RunningMember implements PeerHandler {
       blocked: this.blocked,
       probes: this.leader.probes,
       memory: this.memory,
+      writeRate: this.writeRate,
       volumes: this.#peerVolumes,
       damage,
       damageKeeper: this.damageKeeper,
@@ -432,15 +438,14 @@ export class RunningMember implements PeerHandler {
     };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
     this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
-    const copying = { replica, sender: this.#sender, volume: this.volume, limits, log: parts.log };
+    const copying = { replica, sender: this.#sender, space: this.space, limits, log: parts.log };
     this.#logKeeper = new LogKeeper({ ...copying, kept: opened.log.kept });
     this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });
     this.replica.register(this.catchUp);
     const installer = new SnapshotInstaller({
       ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
       segmentBytes,
-      roomBytes: () => this.volume.pageRoomBytes,
-      makeRoom: parts.makeRoom,
+      roomBytes: () => this.space.roomFor('received-pages'),
       deflate: deflateOf(parts.ports),
       adopt: (state) => this.#adopt(state),
       needsReopening: (discardsData) => parts.events.needsReopening(discardsData),
@@ -643,6 +648,7 @@ export class RunningMember implements PeerHandler {
     await this.#log.close();
     await this.#pages.close();
     this.memory.stop();
+    this.writeRate.stop();
   }
 
   /** Writes come first (rule S17). */
@@ -682,14 +688,16 @@ export class RunningMember implements PeerHandler {
     this.replica.onTick();
     this.#taker.checkMemory();
     this.cooler.onTick(nowMs);
-    this.memory.onTick(nowMs, Math.min(this.cooler.writeBytesPerSecondMax, this.catchUp.writeLimit?.bytesPerSecond ?? Infinity));
+    this.memory.onTick(nowMs);
+    this.writeRate.onTick(nowMs);
+    this.memory.report(nowMs, this.writeRate.own);
     this.pageKeeper.onTick();
     this.volumeKeeper.onTick(nowMs);
     this.#peerVolumes.onTick(nowMs);
     this.#tidier.onTick();
     this.#logKeeper.onTick(nowMs);
     this.catchUp.onTick(nowMs);
-    this.leader.expire(nowMs, this.#parts.memory.writeBytesPerSecondMax);
+    this.leader.expire(nowMs, this.writeRate);
     this.commands.expire(nowMs);
     this.blocked.expire();
     this.channels.expire(nowMs);

@@ -140,7 +140,7 @@ export class StorageNode {
 
   /** Why this member can't write at all; null if it can. */
   get stopReason(): string | null {
-    return this.#serving?.volumeKeeper.stopReason ?? (this.#lacksSpace ? 'its volume has no room to open its data' : null);
+    return this.#serving?.space.stopReason ?? (this.#lacksSpace ? 'its volume has no room to open its data' : null);
   }
 
   get halt(): Halt | null {

@@ -308,10 +308,9 @@ export class NodeHttpBackend implements HttpBackend {
   }
 
   async site(request: SiteRequest | FollowRequest): Promise<AdminOutcome> {
-    const { incomingBytesMax: dataBytesMax, incomingStoredBytesMax: storedBytesMax } = this.#parts.node.capacity;
     if (request.type === 'read' && request.complete) this.#completeness = request.complete;
     return this.#ask(
-      (serving) => answerSiteCall(serving, request, { dataBytesMax, storedBytesMax }),
+      (serving) => answerSiteCall(serving, request, this.#parts.node.capacity.following),
       (answer) => answer,
     );
   }

@@ -36,9 +36,9 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_raft_uncommitted_bytes: { kind: 'gauge', help: 'Bytes proposed and not yet committed.',
     check: 'near `limits.uncommittedBytesMax`: writes wait', read: ({ replica }) => replica.status.uncommittedBytes },
   quorate_raft_write_limit_bytes: { kind: 'gauge',
-    help: 'Limit for client writes in bytes per second while a slower member catches up; 0 if there is no limit.',
-    check: 'above 0 repeatedly: a member is too slow for what clients write',
-    read: ({ catchUp }) => catchUp.writeLimit?.bytesPerSecond ?? 0 },
+    help: 'Limit for client writes in bytes per second while a member catches up, cools data or is short of memory; 0 if there is no limit.',
+    check: 'above 0 repeatedly: a member is too slow for what clients write. `replication.writeLimit` in `/status` says why',
+    read: ({ writeRate }) => writeRate.shown?.bytesPerSecond ?? 0 },
   quorate_raft_elections_started: { kind: 'counter', help: 'Elections started by this member since its last restart.',
     check: 'it rises', read: (serving) => serving.electionsStarted },
   quorate_raft_leaderships_won: { kind: 'counter', help: 'Elections won by this member since its last restart.',
@@ -68,7 +68,7 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_key_misses_total: { kind: 'counter', help: 'Keys that reads on this member did not find.',
     check: 'rising together with evictions: the cache is too small', read: ({ replica }) => replica.state.counts.misses },
   quorate_data_bytes_max: { kind: 'gauge', help: 'Size of the data from which writes that add data are rejected.',
-    read: ({ commands }) => commands.dataBytesMax },
+    read: ({ space }) => space.dataBytesMax },
   quorate_cache_bytes: { kind: 'gauge', help: 'Memory that holds pages of the data.', read: ({ pageKeeper }) => pageKeeper.report.bytes },
   quorate_cache_bytes_max: { kind: 'gauge', help: 'Size that the cache of pages may have now.',
     read: ({ pageKeeper }) => pageKeeper.report.bytesMax },
@@ -126,9 +126,9 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
   quorate_healing: { kind: 'gauge', help: '1 while the member copies entries that a damaged disk lost, else 0.',
     check: '1: check the disk', read: ({ replica }) => (replica.status.healing ? 1 : 0) },
   quorate_full: { kind: 'gauge', help: '1 while writes that add data are rejected, else 0.', check: '1',
-    read: ({ commands }) => (commands.fullness === 'no' ? 0 : 1) },
+    read: ({ space }) => (space.fullness === 'no' ? 0 : 1) },
   quorate_writes_stopped: { kind: 'gauge', help: '1 while the member cannot write to its volume at all, else 0.', check: '1',
-    read: ({ volumeKeeper }) => (volumeKeeper.stopReason === null ? 0 : 1) },
+    read: ({ space }) => (space.stopReason === null ? 0 : 1) },
 };
 
 // prettier-ignore

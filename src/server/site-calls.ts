@@ -19,7 +19,7 @@ type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
 export async function answerSiteCall(
   member: RunningMember,
   request: SiteRequest | FollowRequest,
-  limits: Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax'>,
+  limits: Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax'>,
 ): Promise<Result<SiteAnswer, Refusal>> {
   const { replica, admin } = member;
   if (replica.status.role !== 'leader') return refuse('not-leader');
@@ -67,7 +67,10 @@ async function logAfter({ tail, shards }: RunningMember, wanted: number): Promis
   return {
     after,
     stateHash: hashBefore.toString(),
-    entries: entries.map((each) => ({ ...loggedEntry(each), dependencies: each.effects && dependenciesOf(each.effects, shards.number) })),
+    entries: entries.map((each) => ({
+      ...loggedEntry(each),
+      dependencies: each.effects && dependenciesOf(each.effects, shards.number),
+    })),
     lastIndex: tail.lastIndex,
   };
 }
@@ -88,7 +91,7 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
     if (!state.isStandby || state.stateHash !== request.stateHash || !payloads.every(holdsChanges)) return 'site-changed';
     if (request.voters && !isDeepStrictEqual(request.voters, votersOf(member))) return 'site-changed';
     // These entries can't be told apart or reordered, so all of them wait, including deletes (rule S17).
-    if (member.volumeKeeper.fullReason !== null) return 'disk-full';
+    if (member.space.fullReason !== null) return 'disk-full';
     return new Promise((resolve) => leader.follow(payloads, () => resolve(null)));
   }
   const { record, expected } = request;

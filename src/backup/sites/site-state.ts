@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type { SiteState } from '../../api/site-calls.ts';
 import type { Generation } from '../../base/ids.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
+import { keepsLimit } from '../../member/capacity.ts';
 import { dataSizeOf } from '../../member/compressed-limit.ts';
 
 const LEVEL_TOO_LOW = 'it has feature level 1; finish its upgrade first (spec.update.featureLevel)';
@@ -15,7 +16,18 @@ export function describeSite(
   const { primarySite: record, stateHash, timeMs, dataBytes, featureLevel } = state;
   const cluster = { id: origin.clusterId, generation: `${origin.generation.number}-${origin.generation.id}` };
   const [{ link }, isEmpty] = [state.drafts.committed, dataBytes + state.scriptBytes === 0];
-  return { cluster, record, stateHash, link, timeMs, isEmpty, ...dataSizeOf(state), featureLevel, obstacle: obstacleIn(state) };
+  return {
+    cluster,
+    record,
+    stateHash,
+    link,
+    timeMs,
+    isEmpty,
+    ...dataSizeOf(state),
+    keepsLimit: keepsLimit(state),
+    featureLevel,
+    obstacle: obstacleIn(state),
+  };
 }
 
 export function layoutOf({ shard, spaces }: StateMachine): NonNullable<SiteState['layout']> {

@@ -65,8 +65,6 @@ export class MemoryBudget implements MemoryShares {
   doOthersLend = false;
   /** Whether another member has no room for the replies of woken clients. */
   areOthersCongested = false;
-  /** How fast clients may write until all members have enough memory again. */
-  writeBytesPerSecondMax = Infinity;
   /** The requests that are running. Ending their connections would free none of that. */
   runningBytes = 0;
   readonly #parts: Record<MemoryPart, number> = { log: 0, requests: 0, replies: 0, connections: 0, reserved: 0 };

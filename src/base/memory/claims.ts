@@ -46,6 +46,8 @@ export class Claim {
 export class Claims {
   /** Since the start of the process. */
   refused = 0;
+  /** While writes are slowed, long requests are read no faster (member/writes/write-rate.ts). */
+  bytesPerSecondMax = Infinity;
   readonly #budget: MemoryBudget;
   readonly #clock: Clock;
   /** Those that may still grow, oldest first. */
@@ -138,7 +140,7 @@ export class Claims {
     if (!fits) return false;
     if (isNew) this.#begunAtMs = this.#clock.monotonicMs();
     this.#count(claim, bytes);
-    if (claim.mayGrow && budget.writeBytesPerSecondMax < Infinity)
+    if (claim.mayGrow && this.bytesPerSecondMax < Infinity)
       this.#ahead = { bytes: aheadBytes + bytes, atMs: this.#clock.monotonicMs() };
     return true;
   }
@@ -148,10 +150,10 @@ export class Claims {
   }
 
   #aheadBytes(): number {
-    const { writeBytesPerSecondMax } = this.#budget;
-    if (writeBytesPerSecondMax === Infinity) this.#ahead.bytes = 0;
+    const { bytesPerSecondMax } = this;
+    if (bytesPerSecondMax === Infinity) this.#ahead.bytes = 0;
     if (this.#ahead.bytes === 0) return 0;
-    return Math.max(0, this.#ahead.bytes - (writeBytesPerSecondMax * (this.#clock.monotonicMs() - this.#ahead.atMs)) / 1000);
+    return Math.max(0, this.#ahead.bytes - (bytesPerSecondMax * (this.#clock.monotonicMs() - this.#ahead.atMs)) / 1000);
   }
 
   /** A short request may pass a long one. */

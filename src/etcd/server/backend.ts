@@ -45,7 +45,7 @@ export class Backend {
 
   /** Whether puts are rejected (rule S17). */
   get isFull(): boolean {
-    return (this.node.serving?.commands.fullness ?? 'no') !== 'no';
+    return (this.node.serving?.space.fullness ?? 'no') !== 'no';
   }
 
   header(revision: number): Header {

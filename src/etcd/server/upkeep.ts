@@ -75,11 +75,11 @@ export class Upkeep {
     return deadlineMs <= replica.timeMs() || leadership !== store.number('leadership') ? { expire: { leadership } } : null;
   }
 
-  #compaction({ replica, commands }: RunningMember, store: StoreView): Draft<Operation> | null {
+  #compaction({ replica, space }: RunningMember, store: StoreView): Draft<Operation> | null {
     if (store.isCompacting) return { continueCompaction: {} };
     const revision = this.#history.old;
     const isUseful = revision > Math.max(1, store.compactRevision) && revision <= store.revision;
-    if (!isUseful || replica.state.dataBytes - replica.state.evictableBytes < COMPACTION_FULLNESS * commands.dataBytesMax)
+    if (!isUseful || replica.state.dataBytes - replica.state.evictableBytes < COMPACTION_FULLNESS * space.dataBytesMax)
       return null;
     this.#log.warn({ event: 'history-compacted', revision }, 'memory is almost full; compacting the history of the etcd API');
     return { compact: { revision } };

@@ -148,7 +148,7 @@ export class NodeService implements RequestTarget, LocalNode {
       databases: state.databases,
       dataBytes: state.dataBytes,
       evictableBytes: state.evictableBytes,
-      dataBytesMax: serving.commands.dataBytesMax,
+      dataBytesMax: serving.space.dataBytesMax,
       memberDataBytesMax: this.#node.capacity.ceilingAt(state.featureLevel),
       evictionBytes: this.#node.capacity.baseBytes,
       evictionPolicy: state.eviction.policy,

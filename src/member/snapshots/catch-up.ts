@@ -6,18 +6,18 @@
  * a nearly full volume lowers that rate, once a snapshot has failed. Otherwise the member would need a new one again and again.
  */
 import type { NodeLimits } from '../../api/node-settings.ts';
-import type { CatchUpProgress } from '../../api/node-status.ts';
+import type { CatchUpProgress, WriteLimit } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Entry } from '../../consensus/core.ts';
 import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
-import type { Log } from '../log.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { LogKeeper } from './log-keeper.ts';
 import { LogSizes } from './log-sizes.ts';
 import type { SnapshotSender } from './sender.ts';
-import type { VolumeAccount } from '../volume/account.ts';
+import type { BackgroundSpace } from '../volume/space.ts';
+import { lowestOf } from '../writes/write-rate.ts';
 
 const SAMPLE_MS = 1000;
 /** Rates are averages over this many samples. */
@@ -29,19 +29,12 @@ const INSTALL_SECONDS = 1;
 /** A member that is this close gets the rest from memory. */
 const CLOSE_SHARE_OF_MEMORY = 1 / 8;
 
-/** Shown to users. */
-export interface WriteLimit {
-  readonly member: MemberId;
-  readonly bytesPerSecond: number;
-}
-
 export interface CatchUpParts {
   readonly replica: Replica;
   readonly sender: SnapshotSender;
   readonly keeper: LogKeeper;
-  readonly volume: VolumeAccount;
+  readonly space: BackgroundSpace;
   readonly limits: NodeLimits;
-  readonly log: Log;
 }
 
 interface Sample {
@@ -62,6 +55,7 @@ interface Laggard {
 }
 
 export class CatchUp implements ReplicaComponent {
+  /** See `WriteRate`. */
   writeLimit: WriteLimit | null = null;
   readonly #parts: CatchUpParts;
   readonly #sizes: LogSizes;
@@ -96,7 +90,10 @@ export class CatchUp implements ReplicaComponent {
     this.#laggards = laggards;
     for (const id of this.#firstSnapshots.keys())
       if (!status.progress.some((each) => each.id === id && !each.caughtUp)) this.#firstSnapshots.delete(id);
-    this.#limitWrites();
+    const limits = [...laggards].flatMap(([member, { bytesPerSecondMax: bytesPerSecond }]): WriteLimit[] =>
+      bytesPerSecond < Infinity ? [{ member, bytesPerSecond, reason: 'catch-up' }] : [],
+    );
+    this.writeLimit = status.role === 'leader' ? lowestOf(limits) : null;
   }
 
   #observe(id: MemberId, before: Laggard | undefined, atMs: number): Laggard | undefined {
@@ -150,14 +147,13 @@ export class CatchUp implements ReplicaComponent {
   }
 
   #paceDuringSnapshot(samples: readonly Sample[], index: number, leftBytes: number, paceMin: number): number {
-    const { volume } = this.#parts;
     // The member's speed isn't known yet.
     if (samples.length === 1) return paceMin;
     const seconds = INSTALL_SECONDS + leftBytes / perSecond(samples, 'offset');
     const forLog = (this.#usableLogBytes - this.#sizes.bytesAfter(index)) / seconds;
     // A short write can replace a whole page. That slows down as fewer old pages are left, so this estimate is never a reason to give up.
     const pagesPerByte = perSecond(samples, 'pageBytes') / perSecond(samples, 'writtenBytes');
-    const roomBytes = volume.growthBytes + volume.reserveBytes / 2 - volume.copiesBytes;
+    const roomBytes = this.#parts.space.roomFor('replaced-pages');
     const forPages = pagesPerByte > 0 ? (PACE_SHARE * roomBytes) / pagesPerByte / seconds : Infinity;
     const fitsTwice = roomBytes > (samples.at(-1)?.pageBytes ?? 0);
     return Math.min(forLog, fitsTwice ? Infinity : Math.max(forPages, paceMin));
@@ -178,18 +174,6 @@ export class CatchUp implements ReplicaComponent {
     if (peer.matchIndex === 0 && peer.state === 'probe') return null;
     const bytes = this.#sizes.bytesAfter(peer.matchIndex);
     return bytes > CLOSE_SHARE_OF_MEMORY * limits.logMemoryBytesMax ? bytes : null;
-  }
-
-  #limitWrites(): void {
-    const { log, replica } = this.#parts;
-    const before = this.writeLimit;
-    let limit: WriteLimit | null = null;
-    for (const [member, { bytesPerSecondMax }] of replica.status.role === 'leader' ? this.#laggards : [])
-      if (bytesPerSecondMax < (limit?.bytesPerSecond ?? Infinity)) limit = { member, bytesPerSecond: bytesPerSecondMax };
-    this.writeLimit = limit;
-    if (limit?.member === before?.member) return;
-    if (limit) log.warn({ event: 'writes-slowed', ...limit }, 'slowing writers down so that a member can catch up');
-    else log.info({ event: 'writes-unlimited' }, 'no longer slowing writers down');
   }
 }
 

@@ -10,15 +10,14 @@ import type { DurableSnapshot, IncomingParts, IncomingSnapshot } from './incomin
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 import { restoreState } from './state.ts';
 import type { SnapshotTaker } from './taker.ts';
-import type { VolumeAccount } from '../volume/account.ts';
+import type { BackgroundSpace } from '../volume/space.ts';
 
 export interface InstallerParts extends IncomingParts {
   readonly replica: Replica;
-  readonly volume: VolumeAccount;
+  readonly space: BackgroundSpace;
   readonly taker: SnapshotTaker;
   readonly segmentBytes: number;
   readonly log: Log;
-  readonly makeRoom: (spareBytes: number) => Promise<void>;
   readonly adopt: (state: StateMachine) => void;
   /** @param discardsData the member has yet to get the snapshot */
   readonly needsReopening: (discardsData: boolean) => void;
@@ -77,9 +76,8 @@ export class SnapshotInstaller {
 
   /** The disk space that further pages lack beside the current ones; 0 if those are too few to matter. */
   async #missingBytes(pageBytes: number): Promise<number> {
-    const { volume, pages, segmentBytes, makeRoom } = this.#parts;
-    await makeRoom(volume.growthBytes - pageBytes);
-    await volume.measure();
-    return pages.store.usedBytes > segmentBytes ? pageBytes + segmentBytes - volume.pageRoomBytes : 0;
+    const { space, pages, segmentBytes } = this.#parts;
+    await space.prepareFor(pageBytes);
+    return pages.store.usedBytes > segmentBytes ? pageBytes + segmentBytes - space.roomFor('received-pages') : 0;
   }
 }

@@ -7,11 +7,8 @@ import type { WriteAheadLog } from '../../disk/types.ts';
 import type { Log } from '../log.ts';
 import type { Replica } from '../replica.ts';
 import type { SnapshotSender } from './sender.ts';
-import type { VolumeAccount } from '../volume/account.ts';
+import type { BackgroundSpace } from '../volume/space.ts';
 
-/** The kept log may take this share of the space for all log, and of the whole volume. */
-const SHARE_OF_LOG_SPACE = 2 / 3;
-const SHARE_OF_VOLUME = 1 / 8;
 /** Beyond this many segments and twice the data, a snapshot is faster. */
 const WORTHWHILE_SEGMENTS = 64;
 /** A follower doesn't know when a member that was away has caught up, but may become its leader. */
@@ -21,7 +18,7 @@ export interface LogKeeperParts {
   readonly replica: Replica;
   readonly kept: WriteAheadLog['kept'];
   readonly sender: SnapshotSender;
-  readonly volume: VolumeAccount;
+  readonly space: BackgroundSpace;
   readonly limits: NodeLimits;
   readonly log: Log;
 }
@@ -37,7 +34,7 @@ export class LogKeeper {
   }
 
   get bytesMax(): number {
-    return Math.min(this.wantedBytesMax, this.#roomBytes);
+    return Math.min(this.wantedBytesMax, this.#parts.space.roomFor('kept-log'));
   }
 
   /** What it would keep if the volume had enough free space. */
@@ -47,8 +44,8 @@ export class LogKeeper {
   }
 
   get #allowedBytes(): number {
-    const { limits, volume } = this.#parts;
-    return Math.min(limits.keptLogBytesMax, SHARE_OF_VOLUME * (volume.totalBytes ?? Infinity));
+    const { limits, space } = this.#parts;
+    return Math.min(limits.keptLogBytesMax, space.roomFor('kept-log-at-most'));
   }
 
   /** The entries after this index are in memory or on disk. */
@@ -57,14 +54,8 @@ export class LogKeeper {
     return Math.min(replica.status.firstIndex - 1, limits.keptLogBytesMax > 0 ? kept.floor : Infinity);
   }
 
-  get #roomBytes(): number {
-    const { volume, kept } = this.#parts;
-    const unneededBytes = volume.logRoomBytes + volume.appliedLogBytes + kept.bytes - volume.reserveBytes / 2;
-    return Math.max(0, SHARE_OF_LOG_SPACE * unneededBytes);
-  }
-
   onTick(nowMs: number): void {
-    const { replica, kept, limits, sender } = this.#parts;
+    const { replica, kept, limits, sender, space } = this.#parts;
     if (limits.keptLogBytesMax > 0) replica.enqueue({ type: 'log-kept', after: kept.floor });
     this.#noteAbsences(nowMs);
     const { firstIndex, progress } = replica.status;
@@ -78,7 +69,7 @@ export class LogKeeper {
     const after = Math.min(firstIndex - 1, ...needs.filter((index) => index >= this.floor));
     // No snapshot replaces the log in an archive, so a hold is worthwhile however small the data is.
     void kept
-      .keep(after, this.bytesMax, Math.min(this.#allowedBytes, this.#roomBytes))
+      .keep(after, this.bytesMax, Math.min(this.#allowedBytes, space.roomFor('kept-log')))
       .catch((error: unknown) => this.#report(error))
       .finally(() => (this.#isTrimming = false));
   }

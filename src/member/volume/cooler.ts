@@ -1,4 +1,5 @@
 /** Runs the hand (layers/hand.ts) for a member's data in the background, and slows or holds up the changes that outrun it (rule S17). */
+import type { WriteLimit } from '../../api/node-status.ts';
 import type { Room } from '../../layers/policy.ts';
 import type { Replica } from '../replica.ts';
 import { deflateOf } from '../ports.ts';
@@ -13,7 +14,6 @@ import { nextWork, warmBytesMaxOf } from '../../layers/policy.ts';
 import { Hand } from '../../layers/hand.ts';
 import type { HandParts } from '../../layers/hand.ts';
 import type { VolumeAccount } from './account.ts';
-import type { PeerVolumes } from './peer-volumes.ts';
 import { BLOCK_BYTES } from '../../layers/block.ts';
 import { isPageError } from '../../pages/page-file.ts';
 
@@ -22,8 +22,6 @@ const SLOWED_FILL = 1.1;
 const SLOWEST_FILL = 1.35;
 const COPYING_FILL_MAX = 1.7;
 const WRITE_BYTES_PER_SECOND_MIN = 256 * 1024;
-/** The share of the reserve that only cooling and deletes may use. */
-const KEPT_RESERVE_SHARE = 1 / 4;
 /** After whole laps that have gained nothing, for example because of damage. */
 const REST_MS = 2000;
 /**
@@ -41,13 +39,12 @@ export interface CoolerParts {
   readonly leader: Pick<Leader, 'whenDrained'>;
   readonly account: VolumeAccount;
   readonly keeper: VolumeKeeper;
-  readonly peers: Pick<PeerVolumes, 'spareBytes'>;
   readonly ports: Pick<NodePorts, 'clock' | 'deflate'>;
 }
 
 export class Cooler {
-  /** For the throttle of writes. */
-  writeBytesPerSecondMax = Infinity;
+  /** See `WriteRate`. */
+  writeLimit: WriteLimit | null = null;
   readonly #parts: CoolerParts;
   #current: { readonly state: StateMachine; readonly hand: Hand } | null = null;
   #isRunning = false;
@@ -65,12 +62,6 @@ export class Cooler {
   /** Of the member's data. */
   get totals(): Hand['totals'] {
     return this.#hand.totals;
-  }
-
-  /** See `EntryRoom.isExhausted`. */
-  get isExhausted(): boolean {
-    const { account, peers } = this.#parts;
-    return Math.min(account.spareBytes, peers.spareBytes) < KEPT_RESERVE_SHARE * account.reserveBytes;
   }
 
   /**
@@ -107,7 +98,7 @@ export class Cooler {
 
   onTick(nowMs: number): void {
     const { state } = this.#parts.replica;
-    this.writeBytesPerSecondMax = Infinity;
+    this.writeLimit = null;
     if (state.featureLevel < LAYERS_LEVEL) return;
     const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
     this.#parts.replica.applyingMs += REPLAYED_COLD_CHANGE_MS * warmth.coldChanges;
@@ -122,9 +113,10 @@ export class Cooler {
     this.#maybeRun(nowMs);
     if (!this.#isRunning || fill <= SLOWED_FILL || this.#recent.bytes === 0) return;
     const share = Math.max(1 / 5, (SLOWEST_FILL - fill) / (SLOWEST_FILL - SLOWED_FILL));
-    this.writeBytesPerSecondMax = Math.round(
+    const bytesPerSecond = Math.round(
       Math.max(WRITE_BYTES_PER_SECOND_MIN, (1000 * share * this.#recent.bytes) / this.#recent.ms),
     );
+    this.writeLimit = { member: this.#parts.replica.status.id, bytesPerSecond, reason: 'cooling' };
   }
 
   /** Copies must neither make the volume full, nor take the room that entries and checkpoints need (rule S17). */

@@ -1,6 +1,7 @@
 /** Members tell each other how much disk space they have left. A follower can't refuse an entry, and its pages differ from the leader's (rule S17). */
 import type { MemberId } from '../../base/ids.ts';
 import type { VolumeFrame } from '../../net/peer/frame.ts';
+import { REPORT_AGE_MS_MAX, REPORT_MS } from '../limits.ts';
 import type { Replica } from '../replica.ts';
 import type { VolumeAccount } from './account.ts';
 import type { Fullness } from './fullness.ts';
@@ -9,8 +10,7 @@ import type { Fullness } from './fullness.ts';
 const REPORTS_LEVEL = 5;
 /** The same for what they say about refused writes. */
 const REFUSALS_LEVEL = 6;
-/** A report is repeated this often, and counts for three times as long. A change by this share is reported at once. */
-const REPORT_MS = 1000;
+/** A change by this share is reported at once. */
 const CHANGED_SHARE = 1 / 8;
 /** A member reports nothing while its spare space exceeds its pages this many times, with this many reserves. */
 const ROOMY_FACTOR = 3;
@@ -53,7 +53,7 @@ export class PeerVolumes {
 
   onTick(nowMs: number): void {
     this.#nowMs = nowMs;
-    for (const [id, { atMs }] of this.#reports) if (nowMs - atMs > 3 * REPORT_MS) this.#reports.delete(id);
+    for (const [id, { atMs }] of this.#reports) if (nowMs - atMs > REPORT_AGE_MS_MAX) this.#reports.delete(id);
     this.#sumUp();
     const { isFull, liveBytes, reserveBytes } = this.#account;
     const spareBytes = Math.max(0, this.#account.spareBytes);

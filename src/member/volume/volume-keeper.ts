@@ -2,19 +2,28 @@
  * Decides by the account whether the next entry may run or be applied, and frees space while it may not (rule S17). An entry takes at most a
  * third of the spare space, and is applied while about half of that is free. So it fits on every member, and again in a replay.
  */
+import { assertNever } from '../../base/assert.ts';
+import type { Clock } from '../../base/clock.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import type { EntryRoom } from '../../store/entry-space.ts';
+import type { Capacity } from '../capacity.ts';
 import type { Log } from '../log.ts';
 import type { Replica } from '../replica.ts';
 import type { SnapshotTaker } from '../snapshots/taker.ts';
 import { PAGES_SHARE } from './account.ts';
 import type { VolumeAccount } from './account.ts';
 import { CrowdedCache } from './crowded-cache.ts';
-import type { Room } from './fullness.ts';
+import { FullnessWatch } from './fullness.ts';
+import type { Fullness, Room } from './fullness.ts';
 import type { PeerVolumes } from './peer-volumes.ts';
+import type { BackgroundWork, Relief, Space } from './space.ts';
 
 const ENTRY_SHARE = 1 / 3;
+/** The share of the reserve that only cooling and deletes may use. */
+const KEPT_RESERVE_SHARE = 1 / 4;
+/** The kept log may take this share of the space for all log, and of the whole volume. */
+const KEPT_LOG_SHARE = { ofLogSpace: 2 / 3, ofVolume: 1 / 8 } as const;
 /** Nothing waits for less than this share of the room that there is. */
 const WORTHWHILE_SHARE = 1 / 8;
 /** A batch isn't divided between segments, so the log needs up to this many times its bytes. */
@@ -26,9 +35,6 @@ const STOPPED_MS = 3000;
 const SAVING_STOPPED_MS = 30_000;
 const OVERFLOW_RETRY_MS = 30_000;
 
-/** What to free for an operation that didn't fit: the old log and pages, or also what copies hold. */
-export type Relief = 'checkpoint' | 'copies';
-
 /** An entry whose pages fitted neither the disk nor the cache. It is tried again with more room, or after a while, because the fault may have passed. */
 export interface Overflow {
   readonly index: number;
@@ -39,6 +45,8 @@ export interface VolumeKeeperParts {
   readonly replica: Replica;
   readonly account: VolumeAccount;
   readonly peers: PeerVolumes;
+  readonly capacity: Capacity;
+  readonly clock: Clock;
   readonly taker: SnapshotTaker;
   readonly log: WriteAheadLog;
   readonly segmentBytes: number;
@@ -46,15 +54,19 @@ export interface VolumeKeeperParts {
   readonly report: Log;
   /** Ends the backups, the copies for others and the long replies that hold replaced pages. */
   readonly endCopies: () => void;
+  /** See `Cooler.mayChange`. */
+  readonly mayChange: () => boolean;
+  /** Frees what else is on the volume, if it has only this much to spare. It never rejects. */
+  readonly makeRoom: (spareBytes: number) => Promise<void>;
 }
 
-export class VolumeKeeper {
-  /** Why this member can't write at all; null if it can. */
+export class VolumeKeeper implements Space {
   stopReason: string | null = null;
   /** The room that there was before the last entry was applied. */
   roomBeforeBytes = 0;
   readonly crowded: CrowdedCache;
   readonly #parts: VolumeKeeperParts;
+  readonly #fullness = new FullnessWatch();
   #waitingSinceMs: number | null = null;
   /** An entry has had to wait since the last tick. */
   #hasDenied = false;
@@ -76,7 +88,21 @@ export class VolumeKeeper {
     return this.#parts.account.isFull && !this.crowded.paysForWrites;
   }
 
-  /** Why the leader refuses writes that add data; null if it doesn't. */
+  get dataBytesMax(): number {
+    return this.#parts.capacity.limitOf(this.#parts.replica.state);
+  }
+
+  get fullness(): Fullness {
+    const own = this.#ownFullness(this.#parts.clock.monotonicMs());
+    return own === 'no' ? this.#parts.peers.leaderRefuses : own;
+  }
+
+  #ownFullness(nowMs: number): Fullness {
+    const { dataBytes, evictableBytes, drafts } = this.#parts.replica.state;
+    const data = { limitBytes: this.dataBytesMax, keptBytes: dataBytes - evictableBytes };
+    return this.#fullness.at(nowMs, { ...data, lastShortage: drafts.evictor.lastShortage, disk: this.#diskRoom });
+  }
+
   get fullReason(): string | null {
     const { peers } = this.#parts;
     if (this.#refusesData) return "the leader's disk is full";
@@ -84,40 +110,44 @@ export class VolumeKeeper {
   }
 
   /** Of this member, and on the leader also of those that it has to respect. */
-  get diskRoom(): Room['disk'] {
+  get #diskRoom(): Room['disk'] {
     const { account, peers, replica } = this.#parts;
     const isLeader = replica.status.role === 'leader';
     if (this.isFull || (isLeader && peers.fullMember !== null)) return 'full';
     return Math.min(account.spareBytes, isLeader ? peers.spareBytes : Infinity) < 2 * account.reserveBytes ? 'tight' : 'roomy';
   }
 
-  get peers(): PeerVolumes {
-    return this.#parts.peers;
+  get entryLimits(): Space['entryLimits'] {
+    const { capacity, replica } = this.#parts;
+    const { featureLevel } = replica.state;
+    const evictionBytes = capacity.evictionBytesAt(featureLevel);
+    return { dataBytesMax: capacity.allowedAt(featureLevel), evictionBytes, room: this.#entryRoom };
   }
 
-  /** For the leader's next entry. */
-  get entryRoom(): EntryRoom {
+  get #entryRoom(): EntryRoom {
     const { account, peers, replica, log, segmentBytes } = this.#parts;
     const { logRoomBytes, stepBytes } = account;
     const { undoBytes, loggedBytes } = replica.state.drafts.uncommitted;
     const leastBytes = OVERDRAFT_STEPS * stepBytes;
     const roomBytes = Math.max(account.pageRoomBytes, account.isOverdrawn ? leastBytes / ENTRY_SHARE : 0);
+    const spareBytes = Math.min(account.spareBytes, peers.spareBytes);
     const mayAddSegment = logRoomBytes >= 0 || log.coldSegments.length === 0;
     const logBytes = log.tailBytes + (mayAddSegment ? Math.max(segmentBytes, logRoomBytes) : 0);
     return {
-      entryBytesMax: Math.max(leastBytes, ENTRY_SHARE * Math.min(account.spareBytes, peers.spareBytes)),
+      entryBytesMax: Math.max(leastBytes, ENTRY_SHARE * spareBytes),
       leftBytes: roomBytes - undoBytes - loggedBytes,
       logBytes: Math.min(logBytes, account.overwriteBytesMax) / LOG_FACTOR - Math.max(loggedBytes, log.pendingBytes),
       isFull: this.fullReason !== null,
+      isExhausted: spareBytes < KEPT_RESERVE_SHARE * account.reserveBytes,
     };
   }
 
-  /** Whether the leader may begin an entry. It knows what that needs, so copies can keep their pages for longer than on a follower. */
+  /** The leader knows what its entry needs, so copies can keep their pages for longer than on a follower. */
   mayRun(): boolean {
     const { account, segmentBytes } = this.#parts;
-    const { leftBytes, logBytes } = this.entryRoom;
+    const { leftBytes, logBytes } = this.#entryRoom;
     const hasRoom = leftBytes >= account.stepBytes && logBytes >= segmentBytes / 8;
-    return this.#allow(this.#relief === null && hasRoom && !this.#isShort(false));
+    return this.#allow(this.#relief === null && hasRoom && !this.#isShort(false)) && this.#parts.mayChange();
   }
 
   /** Whether the entry after the last applied one may be applied. */
@@ -129,7 +159,7 @@ export class VolumeKeeper {
       overflow?.index === replica.appliedIndex + 1 && this.roomBeforeBytes < overflow.roomBytes + account.reserveBytes;
     const mayApply = this.#allow(!wouldOverflow && !this.#isShort(true));
     if (!mayApply && account.copiesBytes > (wouldOverflow ? 0 : account.spareBytes * ENTRY_SHARE)) this.#parts.endCopies();
-    return mayApply;
+    return mayApply && this.#parts.mayChange();
   }
 
   /** Whether a step of the tidier fits. It ends no copy. */
@@ -140,7 +170,30 @@ export class VolumeKeeper {
     return false;
   }
 
-  /** The leader begins no entry until that is done. It must have no drafts. */
+  roomFor(work: BackgroundWork): number {
+    const { account, log } = this.#parts;
+    switch (work) {
+      case 'kept-log': {
+        const unneededBytes = account.logRoomBytes + account.appliedLogBytes + log.kept.bytes - account.reserveBytes / 2;
+        return Math.max(0, KEPT_LOG_SHARE.ofLogSpace * unneededBytes);
+      }
+      case 'kept-log-at-most':
+        return KEPT_LOG_SHARE.ofVolume * (account.totalBytes ?? Infinity);
+      case 'replaced-pages':
+        return account.growthBytes + account.reserveBytes / 2 - account.copiesBytes;
+      case 'received-pages':
+        return account.pageRoomBytes;
+      default:
+        return assertNever(work);
+    }
+  }
+
+  async prepareFor(pageBytes: number): Promise<void> {
+    const { account, makeRoom } = this.#parts;
+    await makeRoom(account.growthBytes - pageBytes);
+    await account.measure();
+  }
+
   relieve(relief: Relief): void {
     const { taker, account, replica } = this.#parts;
     this.#relief = relief;
@@ -169,7 +222,7 @@ export class VolumeKeeper {
   }
 
   onTick(nowMs: number): void {
-    const { account, endCopies, taker } = this.#parts;
+    const { account, endCopies, taker, peers, replica } = this.#parts;
     account.cannotSave = !taker.mayRetry;
     const { pageRoomBytes, logRoomBytes, appliedLogBytes, copiesBytes, reserveBytes, stepBytes } = account;
     // In time, so that nothing has to wait for it.
@@ -178,6 +231,8 @@ export class VolumeKeeper {
     if (copiesBytes > 0 && attainableBytes < Math.max(2 * stepBytes, Math.min(copiesBytes, reserveBytes / 2))) endCopies();
     this.#watch(nowMs);
     this.crowded.onTick();
+    const fullness = this.#ownFullness(nowMs);
+    peers.refuses = replica.status.role === 'leader' ? fullness : 'no';
   }
 
   get #savableBytes(): number {

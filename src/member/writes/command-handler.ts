@@ -24,11 +24,8 @@ import type { ReplicaComponent } from '../replica-component.ts';
 import type { Leader, LeaderParts } from './leader.ts';
 import type { TimeAhead } from '../../store/early-deadlines.ts';
 import { withoutRun } from '../runs/sent-run.ts';
-import type { Capacity } from '../capacity.ts';
 import { shortFirst } from './short-first.ts';
-import { FullnessWatch } from '../volume/fullness.ts';
-import type { Fullness } from '../volume/fullness.ts';
-import type { VolumeKeeper } from '../volume/volume-keeper.ts';
+import type { DataSpace } from '../volume/space.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { Reply } from '../../base/reply.ts';
 import { errorReply } from '../../base/reply.ts';
@@ -49,7 +46,6 @@ export class CommandHandler implements ReplicaComponent {
   readonly #freeze: Freeze;
   readonly #votersWait: VotersWait;
   readonly #watchdog: Watchdog;
-  readonly #capacity: Capacity;
   readonly #firstFeatureLevel: number;
   /** Writes of local clients that were not sent yet: forwarded to the leader, or moved to `#writes` if this member leads. */
   #arrived: WaitingOperation[] = [];
@@ -61,15 +57,14 @@ export class CommandHandler implements ReplicaComponent {
   readonly #cold: ColdRequests<WaitingOperation>;
   readonly #forwarded: ForwardedWrites;
   readonly #ticks: UpkeepTicks;
-  readonly #volume: VolumeKeeper;
-  readonly #fullness = new FullnessWatch();
+  readonly #space: DataSpace;
   readonly #damageKeeper: DamageKeeper;
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
 
   /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
   constructor(leader: Leader, parts: LeaderParts, firstFeatureLevel: number) {
-    const { replica, ports, freeze, capacity, volume, damageKeeper } = parts;
+    const { replica, ports, freeze, space, damageKeeper } = parts;
     this.forwarder = new Forwarder(parts);
     this.#forwarded = new ForwardedWrites(parts);
     this.#ticks = new UpkeepTicks(leader, parts, this);
@@ -79,8 +74,7 @@ export class CommandHandler implements ReplicaComponent {
     this.#freeze = freeze;
     this.#votersWait = parts.votersWait;
     this.#watchdog = parts.watchdog;
-    this.#capacity = capacity;
-    this.#volume = volume;
+    this.#space = space;
     this.#damageKeeper = damageKeeper;
     this.#clock = ports.clock;
     this.#firstFeatureLevel = firstFeatureLevel;
@@ -108,22 +102,6 @@ export class CommandHandler implements ReplicaComponent {
   keepOrder(): void {
     this.#mayOvertake = false;
     this.#replica.wake();
-  }
-
-  /** Why writes that need more space are rejected (rule S17). */
-  get fullness(): Fullness {
-    const own = this.#ownFullness(this.#clock.monotonicMs());
-    return own === 'no' ? this.#volume.peers.leaderRefuses : own;
-  }
-
-  #ownFullness(nowMs: number): Fullness {
-    const { dataBytes, evictableBytes, drafts } = this.#replica.state;
-    const data = { limitBytes: this.dataBytesMax, keptBytes: dataBytes - evictableBytes };
-    return this.#fullness.at(nowMs, { ...data, lastShortage: drafts.evictor.lastShortage, disk: this.#volume.diskRoom });
-  }
-
-  get dataBytesMax(): number {
-    return this.#capacity.limitOf(this.#replica.state);
   }
 
   write(operation: OrderedOperation, done: OutcomeCallback, ticket?: Ticket): void {
@@ -161,9 +139,7 @@ export class CommandHandler implements ReplicaComponent {
   expire(nowMs: number): void {
     this.forwarder.expire(nowMs);
     this.#refuseLate(nowMs);
-    const fullness = this.#ownFullness(nowMs);
-    this.#volume.peers.refuses = this.#replica.status.role === 'leader' ? fullness : 'no';
-    const { stopReason } = this.#volume;
+    const { stopReason } = this.#space;
     if (stopReason !== null && this.#replica.status.role === 'leader')
       this.#refuseUnsent(`the leader cannot write, because ${stopReason}`, 'OOM');
     this.#forwarded.retry(nowMs);
@@ -212,7 +188,7 @@ export class CommandHandler implements ReplicaComponent {
     const ahead = this.#replica.timeAhead();
     const writeError = this.#writeError;
     const isComplete = this.#writes.length + this.#arrived.length === 0 || this.#runAll(ahead, writeError);
-    this.#mayOvertake = isComplete && !ahead && !writeError && this.#volume.fullReason === null && this.#arrived.length === 0;
+    this.#mayOvertake = isComplete && !ahead && !writeError && this.#space.fullReason === null && this.#arrived.length === 0;
   }
 
   get #writeError(): Reply | null {
@@ -223,7 +199,7 @@ export class CommandHandler implements ReplicaComponent {
 
   /** False if some writes have to wait for a later turn. */
   #runAll(ahead: TimeAhead | null, writeError: Reply | null): boolean {
-    const mayReject = writeError !== null || ahead !== null || this.#volume.fullReason !== null;
+    const mayReject = writeError !== null || ahead !== null || this.#space.fullReason !== null;
     const waiting = shortFirst(this.#arrived.length === 0 ? this.#writes : [...this.#writes, ...this.#arrived]);
     const writes = mayReject ? waiting.flatMap(singlesOf) : waiting;
     this.#writes = [];
@@ -271,7 +247,7 @@ export class CommandHandler implements ReplicaComponent {
     const operation = single.type === 'run' ? withoutRun(single.run) : single;
     const reply = writeError && isClientWrite(operation) ? writeError : ahead && earlyDeadlineError(operation, ahead);
     if (reply) return { type: 'replied', reply };
-    const message = this.#volume.fullReason;
+    const message = this.#space.fullReason;
     return message !== null && addsData(operation, this.#replica.state) ? { type: 'refused', code: 'OOM', message } : null;
   }
 

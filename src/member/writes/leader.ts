@@ -33,6 +33,7 @@ import type { Failure } from './rounds.ts';
 import { hasElement, WaiterProbes } from './waiter-probes.ts';
 import type { Consent } from './waiter-probes.ts';
 import { WriteThrottler } from './write-pace.ts';
+import type { WriteRate } from './write-rate.ts';
 import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
@@ -42,10 +43,8 @@ import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED, TOO_MANY_CHANGES } from '.
 import type { Run } from '../../store/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
-import type { Capacity } from '../capacity.ts';
 import { NoMemoryForEntry, NoSpaceForEntry } from '../../store/entry-space.ts';
-import type { Relief, VolumeKeeper } from '../volume/volume-keeper.ts';
-import type { Cooler } from '../volume/cooler.ts';
+import type { DataSpace, EntrySpace, Relief } from '../volume/space.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import { WaiterMetDamage } from '../../store/executor.ts';
 import { Attempts } from '../../pages/attempts.ts';
@@ -62,9 +61,7 @@ export interface LeaderParts {
   readonly memory: MemoryBudget;
   readonly freeze: Freeze;
   readonly votersWait: VotersWait;
-  readonly capacity: Capacity;
-  readonly volume: VolumeKeeper;
-  readonly cooler: () => Pick<Cooler, 'mayChange' | 'isExhausted'>;
+  readonly space: DataSpace & EntrySpace;
   /** See `MemoryKeeper.borrowCache`. */
   readonly borrowCache: () => void;
   readonly damageKeeper: DamageKeeper;
@@ -170,7 +167,7 @@ export class Leader implements ReplicaComponent {
     const { state } = this.#replica;
     const { eviction, dataBytes } = state;
     if (eviction.origin !== this.#parts.eviction.origin) return state.featureLevel > 1;
-    return eviction.isEnabled && dataBytes > this.#parts.capacity.limitOf(state) && state.evictableBytes > 0;
+    return eviction.isEnabled && dataBytes > this.#parts.space.dataBytesMax && state.evictableBytes > 0;
   }
 
   /** A script has paused halfway, so nothing may read the keys. */
@@ -505,8 +502,7 @@ export class Leader implements ReplicaComponent {
   #begin(hasTick: boolean): void {
     const { state, lastIndex } = this.#replica;
     const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
-    const dataBytesMax = this.#parts.capacity.allowedAt(state.featureLevel);
-    const evictionBytes = this.#parts.capacity.evictionBytesAt(state.featureLevel);
+    const { dataBytesMax, evictionBytes, room } = this.#parts.space.entryLimits;
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
     this.#timedAtMs = this.#clock.monotonicMs();
@@ -520,7 +516,7 @@ export class Leader implements ReplicaComponent {
       hasTick,
       eviction,
       evictionBytes,
-      room: { ...this.#parts.volume.entryRoom, isExhausted: this.#parts.cooler().isExhausted },
+      room,
     });
     this.#isBeginning = false;
   }
@@ -604,14 +600,10 @@ export class Leader implements ReplicaComponent {
     round.entry = drafts.seal(this.#parts.limits.entryBytesMax);
     const bytes = round.entry.payloads.reduce((sum, { length }) => sum + length, 0);
     this.#throttle.proposed(bytes, round.entry.changedBytes);
-    this.#roomBytes = this.#hasSpace() ? this.#roomBytes - bytes : 0;
+    this.#roomBytes = this.#parts.space.mayRun() ? this.#roomBytes - bytes : 0;
     this.#closed.push(round);
     this.#current = null;
     if (round.takers.length > 0) round.consent = this.probes.ask(round.takers);
-  }
-
-  #hasSpace(): boolean {
-    return this.#parts.volume.mayRun() && this.#parts.cooler().mayChange();
   }
 
   /** Call this in each turn before operations run, and before entries are applied. */
@@ -623,16 +615,14 @@ export class Leader implements ReplicaComponent {
     // During a leadership transfer, writes wait, because the transfer may fail. After a switch of protocols, they go to the next leader.
     this.#isAccepting = isLeader && status.transferTarget === null && !this.#replica.isSwitchingProtocol;
     this.#continueIfDrained();
-    const { limits, memory } = this.#parts;
+    const { limits, memory, space } = this.#parts;
     // Operations continue behind an entry that waits for its probes, so that those of several entries overlap.
     const unproposed = this.#closed.find(({ entry, index }) => entry && index === 0);
     const isHeld = unproposed !== undefined && !awaitsConsent(unproposed);
     const isWaiting = this.#unfit !== null || this.#onDrained.length > 0 || isHeld;
     const forReplies = REPLIES_SHARE * memory.poolBytes - this.#replyBytes;
     this.#roomBytes =
-      isWaiting || !isLeader || !this.#hasSpace()
-        ? 0
-        : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
+      isWaiting || !isLeader || !space.mayRun() ? 0 : Math.min(limits.uncommittedBytesMax - status.uncommittedBytes, forReplies);
     this.#readTimeMs = null;
     if (this.#replica.state.drafts.isOpen) this.catchUp(this.#clock.monotonicMs());
   }
@@ -650,7 +640,7 @@ export class Leader implements ReplicaComponent {
     const unfit = this.#unfit;
     if (!unfit || this.#closed.length > 0) return;
     this.#unfit = null;
-    if (unfit.relief) this.#parts.volume.relieve(unfit.relief);
+    if (unfit.relief) this.#parts.space.relieve(unfit.relief);
     unfit.round.end(UNDONE);
   }
 
@@ -810,11 +800,11 @@ export class Leader implements ReplicaComponent {
     this.#orphans.covered(index);
   }
 
-  /** Called on every tick. @param bytesPerSecondMax what the memory of all members allows */
-  expire(nowMs: number, bytesPerSecondMax: number): void {
-    this.#throttle.tick(bytesPerSecondMax, nowMs - this.#tickedAtMs);
+  /** Called on every tick. */
+  expire(nowMs: number, { bytesPerSecond, isShortOfMemory }: WriteRate): void {
+    this.#throttle.tick(bytesPerSecond, nowMs - this.#tickedAtMs);
     this.#tickedAtMs = nowMs;
-    this.#grants.tick(nowMs);
+    this.#grants.tick(nowMs, isShortOfMemory);
     this.probes.onTick();
     if (!this.#orphans.isEmpty) this.#orphans.expire(nowMs);
   }

@@ -24,10 +24,10 @@ export class ReplyGrants {
     this.#memory = memory;
   }
 
-  tick(nowMs: number): void {
-    const { poolBytes, replies, areOthersCongested, writeBytesPerSecondMax } = this.#memory;
-    // The log gets many of these replies, too. While it is slowed, short writes would wait behind them.
-    const isClosed = replies.isCongested || areOthersCongested || writeBytesPerSecondMax < Infinity;
+  /** @param isSlowedForMemory the log gets many of these replies too, and a member already lacks the memory for it */
+  tick(nowMs: number, isSlowedForMemory: boolean): void {
+    const { poolBytes, replies, areOthersCongested } = this.#memory;
+    const isClosed = replies.isCongested || areOthersCongested || isSlowedForMemory;
     const bytes = UNASKED_SHARE * poolBytes;
     this.#unaskedBytes = Math.min(this.#unaskedBytes + bytes, isClosed ? 0 : bytes);
     this.#nowMs = nowMs;

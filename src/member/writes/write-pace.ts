@@ -1,7 +1,4 @@
-/**
- * Slows writers down so that a member can catch up (snapshots/catch-up.ts) or cool (volume/cooler.ts), or to save memory (memory-keeper.ts). The leader delays the
- * writes, and every member leaves the rest of a pipeline in its connection.
- */
+/** Enforces the rate of write-rate.ts. The leader delays the writes, and every member leaves the rest of a pipeline in its connection. */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { Admission } from './admission.ts';
 import { HOLD_MS, TICK_MS } from '../limits.ts';

@@ -10,7 +10,8 @@ import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import { parseMemberId } from '../../base/ids.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { CatchUpProgress } from '../../api/node-status.ts';
+import { WRITE_LIMIT_REASONS } from '../../api/node-status.ts';
+import type { CatchUpProgress, WriteLimit } from '../../api/node-status.ts';
 
 /** The largest frame at feature level 1: one entry (a transaction of up to 16 MiB) and its envelope. Release 0.2.0 accepts no more. */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
@@ -221,16 +222,15 @@ export type PeerFrame =
   /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
   | { readonly type: 'busy'; readonly forMs: number };
 
-/**
- * What a member can take (src/member/memory-keeper.ts). It is encoded as the answer to a channel call that was never made, which releases
- * before 0.4.0 ignore.
- */
+/** What a member can take (src/member/memory-keeper.ts). It is encoded as the answer to a channel call that was never made. */
 export interface MemoryFrame {
   readonly type: 'memory';
   readonly spareBytes: number;
   /** Infinity unless the member needs writes to be slowed. */
   readonly writeBytesPerSecondMax: number;
-  /** Its clients have too many unread replies to be woken. Only from feature level 4 on. */
+  /** Why it needs that. Only for members that support feature level 6. */
+  readonly cause?: { readonly member: MemberId; readonly reason: NonNullable<WriteLimit['reason']> } | undefined;
+  /** Its clients have too many unread replies to be woken. */
   readonly isCongested?: boolean;
 }
 
@@ -360,7 +360,8 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'memory':
       writer.uint53(NO_REQUEST).float64(frame.spareBytes).float64(frame.writeBytesPerSecondMax);
-      if (frame.isCongested === true) writer.uint8(1);
+      if (frame.isCongested === true || frame.cause) writer.boolean(frame.isCongested === true);
+      if (frame.cause) writer.uint8(WRITE_LIMIT_REASONS.indexOf(frame.cause.reason)).text(frame.cause.member);
       return;
     case 'snapshot-chunk':
       writer.uint53(frame.transfer).uint53(frame.offset).raw(frame.bytes);
@@ -583,9 +584,11 @@ function readDigest(reader: ByteReader): DigestFrame {
 
 function readMemory(reader: ByteReader): MemoryFrame {
   const frame = { type: 'memory', spareBytes: readAmount(reader), writeBytesPerSecondMax: readAmount(reader) } as const;
-  if (reader.remaining === 0) return frame;
-  if (reader.uint8() !== 1) throw new MalformedBytesError('unknown flag in a report of memory');
-  return { ...frame, isCongested: true };
+  const congestion = reader.remaining > 0 && reader.boolean() && { isCongested: true };
+  if (reader.remaining === 0) return { ...frame, ...congestion };
+  const [reason, member] = [WRITE_LIMIT_REASONS[reader.uint8()], parseMemberId(reader.text())];
+  if (!reason || !member) throw new MalformedBytesError('a limit for writes has an unknown cause');
+  return { ...frame, ...congestion, cause: { member, reason } };
 }
 
 function readSnapshotOffer(reader: ByteReader): SnapshotOffer {

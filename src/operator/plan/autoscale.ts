@@ -12,6 +12,7 @@ import {
   objectFreeBytes,
   volumeFilledBy,
   hasDataLimit,
+  promisesDataLimit,
 } from '../../api/sizing.ts';
 import {
   DATA_MEMORY_FRACTION,
@@ -133,6 +134,9 @@ function planRestore(
   }
   const countedBytes = countedBytesOf(misfit);
   if (countedBytes <= limit) return null;
+  const neededBytes = sizesFor(spec, misfit).volumeBytes;
+  const isBelowChosen = hasDataLimit(spec) && misfit.dataBytes <= dataBytesMaxOf(spec);
+  if (isBelowChosen && size < Math.min(neededBytes, sizeMax)) return volumes(neededBytes / FILL_MAX);
   if (!hasDataLimit(spec)) {
     const { volumeBytes, memoryBytes } = sizesFor(spec, misfit);
     if (size < Math.min(volumeBytes, sizeMax)) return volumes(volumeBytes / FILL_MAX);
@@ -229,7 +233,7 @@ function planData(
   // After a rollback, the members don't get the memory that was decided.
   const reported = reports.flat().map(({ dataBytesMax }) => dataBytesMax);
   const inMemory = isRolledBack ? Math.min(dataBytesMaxOf(spec), ...reported) : dataBytesMaxOf(spec, reports.flat());
-  const isOnVolume = !hasDataLimit(spec) && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
+  const isOnVolume = !promisesDataLimit(spec) && reports.flat().some(({ isLimitedByVolume }) => isLimitedByVolume);
   const size = bytesOf(spec.storage.size);
   const chosen = !hasDataLimit(spec) ? reports.flat().find(exceedsMemory)?.dataBytesMax : inMemory;
   const limit = isOnVolume ? size * DATA_VOLUME_FRACTION : (chosen ?? inMemory);

@@ -7,6 +7,7 @@ import {
   dataBytesMaxOfMemory,
   dataBytesOfVolume,
   hasDataLimit,
+  promisesDataLimit,
   STORED_SHARE,
   VOLUME_BYTES_FIXED,
   VOLUME_LEVEL,
@@ -36,14 +37,18 @@ function fileSystemBytesOf(members: NewMembers): number {
 }
 
 function isLimitedByMemory({ eviction, limits }: StorageCluster['spec'], keepsLimit: boolean): boolean {
-  return !keepsLimit && (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax !== '0';
+  return !keepsLimit && (eviction?.policy ?? 'noeviction') !== 'noeviction' && limits.dataBytesMax === undefined;
+}
+
+function chosenBytesOf(spec: StorageCluster['spec']): number {
+  return hasDataLimit(spec) ? dataBytesMaxOf(spec) : Infinity;
 }
 
 /** What an empty member accepts. @param keepsLimit as in `CheckResult` */
 export function restorableBytesOf(members: NewMembers, keepsLimit = false): number {
   const [{ cluster, oldMembers }, volumeBytes] = [members, volumeBytesOf(members)];
   const { spec, status } = cluster;
-  if (hasDataLimit(spec)) return dataBytesMaxOf(spec);
+  if (promisesDataLimit(spec)) return dataBytesMaxOf(spec);
   if (isLimitedByMemory(spec, keepsLimit) || (status?.featureLevel ?? 0) < VOLUME_LEVEL) {
     const limits = oldMembers.map(({ dataBytesMax }) => ({ dataBytesMax }));
     const leastBytes = dataBytesMaxOfMemory(spec.podTemplate.spec.resources.limits.memory);
@@ -51,7 +56,7 @@ export function restorableBytesOf(members: NewMembers, keepsLimit = false): numb
   }
   // Their limit may reflect how well their data compresses, which says nothing about the archive.
   const plainBytes = Math.min(dataBytesMaxOf(spec, oldMembers), DATA_SHARE_OF_FILE_SYSTEM * fileSystemBytesOf(members));
-  return Math.floor(Math.max(plainBytes, DATA_VOLUME_FRACTION * volumeBytes));
+  return Math.min(chosenBytesOf(spec), Math.floor(Math.max(plainBytes, DATA_VOLUME_FRACTION * volumeBytes)));
 }
 
 /** Null if it fits. */
@@ -60,7 +65,7 @@ export function misfitOf(members: NewMembers, check: CheckResult): string | null
   const { spec } = members.cluster;
   const [dataBytesMax, isCache] = [restorableBytesOf(members, keepsLimit), isLimitedByMemory(spec, keepsLimit)];
   // Compressed data may exceed the limit, as long as it takes less than this on disk.
-  const storableBytes = isCache || hasDataLimit(spec) ? 0 : STORED_SHARE.tolerated * volumeBytesOf(members);
+  const storableBytes = isCache || dataBytes > chosenBytesOf(spec) ? 0 : STORED_SHARE.tolerated * volumeBytesOf(members);
   if (dataBytes > dataBytesMax && storedBytes + contentBytes >= storableBytes)
     return `a member would get ${dataBytes} bytes of data, but holds ${dataBytesMax}; raise ${isCache ? 'the memory limit' : 'spec.storage.size'} or spec.limits.dataBytesMax`;
   if (objects > 0 && !interfacesOf(spec).includes('s3')) return 'the data has S3 objects; set spec.interfaces.s3.enabled';

@@ -1,5 +1,12 @@
 /** What a cluster needs for an archive that its empty members have refused as too large. */
-import { DATA_MEMORY_FRACTION, memoryBytesFor, volumeBytesMin, volumeFilledBy, hasDataLimit } from '../../api/sizing.ts';
+import {
+  DATA_MEMORY_FRACTION,
+  dataBytesMaxOf,
+  memoryBytesFor,
+  volumeBytesMin,
+  volumeFilledBy,
+  hasDataLimit,
+} from '../../api/sizing.ts';
 import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
 import { misfitIn } from './old-releases.ts';
 import { roundedUp } from './volume-size.ts';
@@ -14,7 +21,7 @@ export function sizesFor(
   size: DataSize,
 ): { readonly volumeBytes: number; readonly memoryBytes: number } {
   const bytes = size.dataBytes * MARGIN;
-  if ((spec.eviction?.policy ?? 'noeviction') === 'noeviction')
+  if ((spec.eviction?.policy ?? 'noeviction') === 'noeviction' || spec.limits.dataBytesMax !== undefined)
     return { volumeBytes: MARGIN * volumeFilledBy(size), memoryBytes: 0 };
   const memoryBytes = spec.interfaces?.s3?.enabled === true ? bytes / DATA_MEMORY_FRACTION : memoryBytesFor(bytes);
   return { volumeBytes: MARGIN * volumeBytesMin(bytes), memoryBytes };
@@ -27,8 +34,9 @@ export function withNeededSize(spec: StorageClusterSpec, problem: string): strin
   if (misfit === 'objects') return `${problem}; raise spec.storage.size (${spec.storage.size})`;
   const { volumeBytes, memoryBytes } = sizesFor(spec, misfit);
   const memory = memoryBytes === 0 ? '' : ` and the memory limit to ${roundedUp(memoryBytes)}`;
-  const raised = !hasDataLimit(spec)
-    ? `spec.storage.size to at least ${roundedUp(volumeBytes)}${memory}`
-    : `spec.limits.dataBytesMax to at least ${roundedUp(misfit.dataBytes * MARGIN)}`;
+  const raised =
+    !hasDataLimit(spec) || misfit.dataBytes <= dataBytesMaxOf(spec)
+      ? `spec.storage.size to at least ${roundedUp(volumeBytes)}${memory}`
+      : `spec.limits.dataBytesMax to at least ${roundedUp(misfit.dataBytes * MARGIN)}`;
   return `the data has ${misfit.dataBytes} bytes, but limits.dataBytesMax is ${misfit.dataBytesMax}; raise ${raised}`;
 }

@@ -11,6 +11,11 @@ import { catchUpText } from '../../api/catch-up-text.ts';
 import { damageOf, damagesFound } from '../plan/disk-damage.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
+const SLOWED_UNTIL = {
+  memory: 'all members have enough memory',
+  cooling: 'the compression of data has caught up',
+  'catch-up': 'a member has caught up',
+} as const;
 
 /** Members that have a pod, are desired, or are listed. A leftover claim alone is not a member. */
 export function memberStatuses(facts: Facts): readonly MemberStatus[] {
@@ -97,6 +102,8 @@ function messageOf(facts: Facts, member: MemberObservation): string | null {
   if (catchUp) return catchUpText(catchUp);
   if (status.full !== 'no')
     return `${status.isLimitedByVolume === true ? 'disk' : status.full} full: writes that add data are rejected`;
+  const { role, writeLimit } = status.replication ?? {};
+  if (role === 'leader' && writeLimit?.reason) return `writes are slowed until ${SLOWED_UNTIL[writeLimit.reason]}`;
   if (status.asideFolder !== null) return `an older data folder is kept on its volume: ${status.asideFolder}`;
   return null;
 }

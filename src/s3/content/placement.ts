@@ -26,8 +26,8 @@ export function isStoredInline({ node, shards }: ChunkCopies, size: number): boo
   if (size <= ALWAYS_INLINE_BYTES_MAX) return true;
   // Shard 0 has all rows, and must not get all content, too.
   if (size > INLINE_BYTES_MAX || !node.serving || shards.directory.length > 1) return false;
-  const { replica, commands } = node.serving;
-  return replica.state.featureLevel >= INLINE_LEVEL && replica.state.dataBytes < INLINE_SHARE_MAX * commands.dataBytesMax;
+  const { replica, space } = node.serving;
+  return replica.state.featureLevel >= INLINE_LEVEL && replica.state.dataBytes < INLINE_SHARE_MAX * space.dataBytesMax;
 }
 
 /** @throws ObjectsError, or the error of the body */

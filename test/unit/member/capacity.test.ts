@@ -2,6 +2,9 @@
 import { crc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { restoreRequest } from '../../../src/api/admin-calls.ts';
+import { misfitOf } from '../../../src/backup/sites/decide.ts';
+import { describeSite } from '../../../src/backup/sites/site-state.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
 import { NodeHttpBackend } from '../../../src/server/http-backend.ts';
 import { NodeMetrics } from '../../../src/server/metrics.ts';
 import { keyspaceChunks } from '../../../src/store/snapshot/writer.ts';
@@ -10,6 +13,7 @@ import { present } from '../../../src/base/assert.ts';
 import { Capacity } from '../../../src/member/capacity.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
 import { EvictionSettings, UNLIMITED_BYTES } from '../../../src/store/eviction/settings.ts';
+import { PAGE_BYTES } from '../../../src/pages/layout.ts';
 import { MemberClient } from '../../support/member-client.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import { CompressedLimit } from '../../../src/member/compressed-limit.ts';
@@ -88,13 +92,13 @@ test.each([
 test('with maxmemory 0, the limit of a cache follows its volume, also after a restart', async () => {
   const { group, member, client, write } = await start(6);
   await client.send('CONFIG SET maxmemory 0 maxmemory-policy allkeys-lru');
-  const before = group.servingOf(member).commands.dataBytesMax;
+  const before = group.servingOf(member).space.dataBytesMax;
   await group.stop(member);
   member.disk = member.disk.fork({ capacityBytes: 1024 * MIB });
   await group.start(member);
   await group.time.advance(3000);
   await write(0);
-  expect(group.servingOf(member).commands.dataBytesMax).toBeGreaterThan(80 * before);
+  expect(group.servingOf(member).space.dataBytesMax).toBeGreaterThan(80 * before);
 });
 
 test('a configured limit of 0 lets a cache use the volume', async () => {
@@ -112,6 +116,20 @@ test('objects and keys share the volume', () => {
   expect(capacity.reserveBytes(state)).toBe(256 * MIB);
   capacity.measured(9.7 * GIB, 1.5 * GIB, 0);
   expect(capacity.limitOf(state) / GIB).toBeCloseTo(1, 1);
+});
+
+test.each([
+  [4, 4, false, 12.25],
+  [15, 15, false, 0.25],
+  [100, 26, true, 0.25],
+])('on 10Gi, a chosen limit of %i GiB gives %i GiB to data that compresses', (chosen, expected, followsVolume, reserve) => {
+  const capacity = new Capacity({ limits: { ...defaultLimits(null), dataBytesMax: chosen * GIB } } as never, 10 * GIB);
+  const state = new Driver(stateAt(5)).state;
+  expect(capacity.reserveBytes(state) / GIB).toBe(reserve);
+  Object.defineProperty(state, 'dataBytes', { value: 7.5 * GIB });
+  Object.defineProperty(state.pages, 'counts', { value: { own: (2 * GIB) / PAGE_BYTES } });
+  capacity.watch(() => state);
+  expect([Math.round(capacity.limitOf(state) / GIB), capacity.followsVolume(state)]).toEqual([expected, followsVolume]);
 });
 
 test('used_memory reaches maxmemory when writes begin to fail', async () => {
@@ -163,12 +181,13 @@ test.each<[string, EvictionSettings, boolean]>([
   ['its own maxmemory', new EvictionSettings({ policy: 'allkeys-lru' }, { bytesMax: 4 * MIB }), true],
   ['no eviction yet', EvictionSettings.none, true],
   ['the default limit of a cache', new EvictionSettings({ policy: 'allkeys-lru' }), false],
-])('an empty cache accepts a restore that exceeds its memory, with %s: %s', async (_name, eviction, isAccepted) => {
+])('a cache accepts a restore or a primary above its memory, with %s: %s', async (_name, eviction, isAccepted) => {
   const group = new NodeGroup(1, { dataBytesMax: undefined }, () => ({ capacityBytes: 64 * MIB }));
   group.eviction = { policy: 'allkeys-lru' };
   const member = present(group.members[0], 'a member');
   await group.start(member);
   const node = present(member.node, 'it runs');
+  node.capacity.measured(64 * MIB, 64 * MIB, 0);
   Object.assign(node.config, { memoryLimitBytes: 2.5 * MIB });
   const backend = new NodeHttpBackend({
     node,
@@ -181,6 +200,9 @@ test.each<[string, EvictionSettings, boolean]>([
   for (let key = 0; key < 64; key += 1) driver.run('SET', `key${key}`, VALUE);
   const keyspace = Object.assign(driver.state.fork(), { eviction });
   const bytes = Buffer.concat(Array.from(keyspaceChunks(keyspace, true), (chunk) => Buffer.from(chunk)));
+  const source = describeSite(new StateMachine(keyspace), { clusterId: 'east', generation: { number: 1, id: '0' } });
+  const standby = { state: source, featureLevelMax: 6, confirmed: { index: 0, timeMs: 0 }, ...node.capacity.following };
+  expect(misfitOf(standby, source) ?? 'fits').toMatch(isAccepted ? 'fits' : 'raise the memory limit');
   const memberId = group.idOf(member);
   expect(await backend.restoreState({ memberId, dataBytes: keyspace.dataBytes, offset: 0 }, bytes)).toMatchObject({ ok: true });
   const outcomes: object[] = [];

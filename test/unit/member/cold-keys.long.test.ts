@@ -281,10 +281,10 @@ test('writers that outrun cooling are slowed, and only until it has caught up', 
   const writeLater = file.writeLater.bind(file);
   file.writeLater = (...write) => writeLater(...write).then(() => new Promise((resolve) => group.time.schedule(300, resolve)));
   await run(some(KEYS, (key) => strings(KEYS + key)).slice(0, 400));
-  expect(cooler.writeBytesPerSecondMax).toBeLessThan(Infinity);
+  expect(cooler.writeLimit?.reason).toBe('cooling');
   file.writeLater = writeLater;
   await group.time.advance(5000);
-  expect(cooler.writeBytesPerSecondMax).toBe(Infinity);
+  expect(cooler.writeLimit).toBeNull();
 });
 
 test('the reads of a pipeline on a large collection wait for the disk together', async () => {

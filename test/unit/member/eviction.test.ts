@@ -45,7 +45,7 @@ test('reads on a follower protect keys, also after a failover, and all members e
   for (const member of group.running()) {
     expect(await group.run(member, 'EXISTS', ...keys('read'))).toBe('10');
     expect(await group.run(member, 'EXISTS', ...keys('unread'))).toBe('0');
-    expect(group.servingOf(member).commands.fullness).toBe('no');
+    expect(group.servingOf(member).space.fullness).toBe('no');
   }
   expect(new Set(group.running().map((member) => group.servingOf(member).replica.state.counts.evictedKeys)).size).toBe(1);
 });
@@ -56,10 +56,10 @@ test('CONFIG SET survives a restart, and ends when the configuration changes', a
   group.connect(present(group.followers()[0], 'a follower')).write({ type: 'eviction', text }, () => undefined);
   await group.until('all members have the policy', () => policies(group).join() === 'volatile-lfu');
   await restartWith(group, undefined);
-  expect([policies(group), group.servingOf(leaderOf(group)).commands.dataBytesMax]).toEqual([['volatile-lfu'], 50_000]);
+  expect([policies(group), group.servingOf(leaderOf(group)).space.dataBytesMax]).toEqual([['volatile-lfu'], 50_000]);
   await restartWith(group, { policy: 'allkeys-lru' });
   expect(policies(group)).toEqual(['allkeys-lru']);
-  expect(group.servingOf(leaderOf(group)).commands.dataBytesMax).toBeGreaterThan(50_000);
+  expect(group.servingOf(leaderOf(group)).space.dataBytesMax).toBeGreaterThan(50_000);
   await restartWith(group, undefined);
   expect(policies(group)).toEqual(['noeviction']);
 });

@@ -104,7 +104,7 @@ describe('S17: long requests', () => {
 
   test('keep to the pace of slowed writes, however long that takes', async () => {
     const { time, budget, decided, ask } = fullMember();
-    budget.writeBytesPerSecondMax = MIB;
+    budget.claims.bytesPerSecondMax = MIB;
     budget.claims.release(ask('first', 20).claim);
     expect(ask('second', 1).verdict).toBe('wait');
     await time.advance(19_000);

@@ -18,7 +18,7 @@ async function filled(valueBytes: number) {
   const add = (bytes = valueBytes): Promise<string> => group.run(leader, 'SET', `key${(count += 1)}`, 'v'.repeat(bytes));
   const said = async (afterMs = 200): Promise<string[]> => {
     await group.time.advance(afterMs);
-    return [...new Set(group.members.map((member) => group.servingOf(member).commands.fullness))];
+    return [...new Set(group.members.map((member) => group.servingOf(member).space.fullness))];
   };
   while ((await add()) === 'OK') expect(await said(0)).toEqual(['no']);
   expect(group.servingOf(leader).replica.state.dataBytes).toBeLessThan(MIB);
@@ -56,7 +56,7 @@ test('all members say that the disks of the followers stop writes, until those h
   const group = await NodeGroup.create(3, {}, (at) => present(volumes[at], 'of three'));
   const leader = present(group.leader(), 'a leader');
   const others = volumes.filter((_, at) => group.members[at] !== leader);
-  const allSay = (fullness: string) => () => group.members.every((each) => group.servingOf(each).commands.fullness === fullness);
+  const allSay = (fullness: string) => () => group.members.every((each) => group.servingOf(each).space.fullness === fullness);
   for (const volume of others) volume.capacityBytes = MIB;
   await group.until('all say so', allSay('disk'));
   expect(group.leader()).toBe(leader);
@@ -75,5 +75,5 @@ test('a cache evicts instead of refusing when its limit is more than its disk ho
     await group.time.advance(20);
   }
   expect(group.servingOf(member).replica.state.dataBytes).toBeGreaterThan(4 * MIB);
-  expect(group.servingOf(member).commands.fullness).toBe('no');
+  expect(group.servingOf(member).space.fullness).toBe('no');
 });

@@ -8,7 +8,7 @@ import { plain } from '../../../../src/inspect/view/paint.ts';
 import { statusTree } from '../../../../src/inspect/view/status-tree.ts';
 import { planAutoscale } from '../../../../src/operator/plan/autoscale.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
-import { restorableBytesOf } from '../../../../src/operator/plan/restore-fit.ts';
+import { misfitOf, restorableBytesOf } from '../../../../src/operator/plan/restore-fit.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
@@ -136,4 +136,25 @@ test('no member of 0.4.0 restarts into a later release until all have room for p
   });
   for (const fits of [upgrading('0.6.0', 1700), upgrading('0.4.0', 870)])
     expect(stepsOf(fits)).toEqual([expect.stringContaining('evict-pod')]);
+});
+
+test.each([
+  ['3Gi', 3, 9, /limits.dataBytesMax/],
+  ['30Gi', 4, 7, /^fits/],
+  ['30Gi', 4, 8, /raise spec.storage.size/],
+  ['15Gi', 4, 7, /limits.dataBytesMax/],
+])('on 10Gi, a limit of %s promises %i GiB; 20 GiB that take %i GiB on disk: %s', (dataBytesMax, promised, stored, expected) => {
+  const { cluster } = observed({}, { limits: { dataBytesMax }, storage: { size: '10Gi' } }).shard;
+  const members = { cluster: { ...cluster, status: { featureLevel: 6 } }, volumeSize: '10Gi', oldMembers: [] };
+  expect(restorableBytesOf(members)).toBe(promised * GIB);
+  expect(
+    misfitOf(members, {
+      id: 'drill',
+      problem: null,
+      startedTime: '',
+      durationMs: 0,
+      dataBytes: 20 * GIB,
+      storedBytes: stored * GIB,
+    }) ?? 'fits',
+  ).toMatch(expected);
 });
