@@ -57,7 +57,7 @@ export class Watches {
   watch(type: ResourceType, namespace: string | null, name: string | null, query: Query, sink: WatchSink): () => void {
     const selection = selectionOf(type, query);
     const text = query['resourceVersion'] ?? '';
-    const from = text === '' || text === '0' ? null : revisionOf(text);
+    const from = text === '' || text === '0' || query['sendInitialEvents'] === 'true' ? null : revisionOf(text);
     const past = from === null ? null : this.#store.changesAfter(from);
     if (from !== null && past === null) {
       sink.event({ type: 'ERROR', object: expired(tooOld(from, this.#store)).status });

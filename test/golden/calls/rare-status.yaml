@@ -51,6 +51,31 @@
   unseen: true
 - until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   holds: { status.networkPolicyWarning: closed, status.volumeWarning: shared, status.autoscale.attributesClass: gold }
+# The same for what a restore records.
+- PATCH: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders/status?fieldManager=quorate-operator
+  as: merge
+  body:
+    status:
+      backup: { archive: a, warning: tight }
+      restore: { state: Refused, clusterId: earlier, origin: b, surveyed: c }
+      restoreInPlace: { state: Deleting, request: d, confirm: g, point: {}, kept: { volumeSize: 3Gi, template: e, podSpec: f } }
+  unseen: true
+- until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
+  holds: { status.backup.archive: a, status.restore.surveyed: c, status.restoreInPlace.kept.volumeSize: 3Gi }
+- POST: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters
+  body:
+    apiVersion: quorate.io/v1alpha1
+    kind: StorageCluster
+    metadata: { name: rebuilt }
+    spec:
+      version: 0.7.0
+      restoreFrom:
+        cluster: orders
+        replaces: earlier
+        storage: { s3: { bucket: backups, region: eu-central-1, endpoint: 'http://bucket:9000', credentialsSecret: s3 } }
+  unseen: true
+- until: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/rebuilt
+  holds: { spec.restoreFrom.replaces: earlier, spec.restoreFrom.storage.s3.bucket: backups }
 # Only cleans up.
 - DELETE: /apis/quorate.io/v1alpha1/namespaces/$ns/storageclusters/orders
   unseen: true

@@ -43,7 +43,10 @@ function plain(value: unknown): unknown {
   if (Array.isArray(value)) return value.map((item: unknown) => plain(item));
   if (typeof value === 'string') return value.replace(DIFFERENCE, '');
   if (typeof value !== 'object' || value === null) return value;
-  const pairs = Object.entries(value).sort(([left], [right]) => (left < right ? -1 : 1));
+  // A bookmark of the API server also has the empty fields of its kind, which no client reads.
+  const isBookmark = JSON.stringify(Reflect.get(value, 'metadata') ?? '').includes('k8s.io/initial-events-end');
+  const kept = Object.entries(value).filter(([name]) => !isBookmark || ['apiVersion', 'kind', 'metadata'].includes(name));
+  const pairs = kept.sort(([left], [right]) => (left < right ? -1 : 1));
   return Object.fromEntries(
     pairs.map(([name, item]) => {
       const by = VALUES[name];
