@@ -3,14 +3,8 @@ import { revisionJumpOperation } from '../etcd/store/revision-jump.ts';
 import { StoreView } from '../etcd/store/store.ts';
 import { ownersOf, removalOf } from '../s3/objects/contents.ts';
 import type { BlobOwner } from '../s3/objects/contents.ts';
-import type { Operation, SpaceOperation } from '../store/operation.ts';
+import type { SpaceOperation } from '../store/operation.ts';
 import type { StateMachine } from '../store/state-machine.ts';
-
-/** No log stores these operations, so they need no encoding, and have no limit. */
-export function applyOffline(state: StateMachine, index: number, operations: readonly Operation[]): void {
-  if (operations.length > 0)
-    state.applyOffline(index, { timeMs: state.timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, operations });
-}
 
 /** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
 export function revisionJumpOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {

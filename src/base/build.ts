@@ -14,7 +14,10 @@ export const BUILD_VERSION: string = typeof __QUORATE_VERSION__ === 'string' ? _
  */
 export const FEATURE_LEVEL_MAX: number = typeof __QUORATE_FEATURE_LEVEL__ === 'number' ? __QUORATE_FEATURE_LEVEL__ : 6;
 
+/** The lowest level of a stored file, and of a frame: an empty member of release 0.6.0 sends it. */
 export const FEATURE_LEVEL_MIN: number = 1;
+/** No state has a lower level. One that was stored or logged with a lower level gets this one (src/old-data). */
+export const ACTIVE_LEVEL_MIN: number = 5;
 /** Rule S16 says what each level adds. */
 export const NEW_CLUSTER_FEATURE_LEVEL: number = Math.min(6, FEATURE_LEVEL_MAX);
 

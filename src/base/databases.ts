@@ -1,6 +1,6 @@
 /** How many Redis databases there are. */
 
-/** By default, and always at feature level 1. The hashes and entries of format 2 depend on this number. */
+/** By default. The hashes and entries of format 2 depend on this number. */
 export const DATABASES_MIN = 16;
 
 /** A snapshot counts its databases and spaces in one byte. */

@@ -58,7 +58,7 @@ export interface SpaceWriter extends SpaceView {
   hasRoom(bytes: number): boolean;
   /** Whether the directory lists this shard, and it isn't being removed. */
   isShardOpen(shard: number): boolean;
-  /** False if nobody reads the reply, as on most followers at feature level 1. It may save work, but must never affect the tables. */
+  /** False if nobody reads the reply, as in most replays of old entries. It may save work, but must never affect the tables. */
   readonly isAnswered: boolean;
 }
 
@@ -92,7 +92,7 @@ export interface WatchedRow {
 export interface SpaceMachine {
   /** Their rows refer to files or to other shards, so the link of a site has to know which entries add and remove them (rule S28). */
   readonly watchedTables?: ReadonlySet<string>;
-  /** Returns the reply. Must be bounded, never throw, and be deterministic for feature level 1. `payload` is only valid during the call. */
+  /** Returns the reply. Must be bounded, never throw, and be deterministic for entries of format 2. `payload` is only valid during the call. */
   apply(space: SpaceCopier, payload: Buffer): Buffer;
   /** Whether a leader with a full disk should reject the operation (rule S17). */
   addsData(payload: Buffer): boolean;

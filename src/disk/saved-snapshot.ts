@@ -41,7 +41,7 @@ export interface SavedSnapshot {
   readonly origin: SavedOrigin;
   readonly header: SnapshotHeader;
   readonly fileBytes: number;
-  /** Release 0.1.0 wrote the file. Only src/backup/recovery/format-1 can read its state. */
+  /** Release 0.1.0 wrote the file. Only src/old-data/format-1 can read its state. */
   readonly isFormat1: boolean;
   /**
    * The state. Each chunk is verified before it is returned, and the end of the file after the last one. @throws

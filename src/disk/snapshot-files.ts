@@ -25,8 +25,6 @@ const SUFFIX = '.snapshot';
 const SPARE_MARK = '.again';
 /** Small chunks are combined into writes of this size. */
 const WRITE_BYTES = 256 * 1024;
-/** While nothing else needs the thread or the disk. */
-const LONG_WRITE_BYTES = 4 * 1024 * 1024;
 /** Long files are synced in parts of this size. Otherwise, a sync of the log would have to wait for the whole file. */
 const SYNC_BYTES = 1024 * 1024;
 
@@ -128,11 +126,6 @@ export class SnapshotFiles {
     return stored;
   }
 
-  /** Like `write`, as fast as possible: for a member that has no log and no clients yet. */
-  async writeFirst(header: SnapshotHeader, chunks: Iterable<Uint8Array>): Promise<StoredSnapshot> {
-    return this.#write(header, (file) => writeOverlapping(file, encodeSnapshot(header, chunks)));
-  }
-
   /** @param fill returns the size of the file */
   async #write(header: SnapshotHeader, fill: (file: DiskFile) => Promise<number>, mark = ''): Promise<StoredSnapshot> {
     const temporaryName = this.#temporaryName();
@@ -153,6 +146,21 @@ export class SnapshotFiles {
   /** Returns the newest valid snapshot. Each process verifies a file completely, but only once. @throws DiskError */
   async newest(): Promise<StoredSnapshot | null> {
     return this.#newestOf(await this.#names());
+  }
+
+  /** The newest header that is valid. The rest of its file isn't read. @throws DiskError */
+  async newestHeader(): Promise<SnapshotHeader | null> {
+    for (const name of (await this.#names()).reverse()) {
+      const file = await this.#disk.open(pathIn(this.#folder, name));
+      try {
+        return await readHeader(await openChecksummedReader(file));
+      } catch (error) {
+        if (!(error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError)) throw error;
+      } finally {
+        await file.close();
+      }
+    }
+    return null;
   }
 
   /** Damaged ones count, too. @throws DiskError */
@@ -394,38 +402,6 @@ async function writeAll(
     }
   }
   await flush();
-  return offset;
-}
-
-/** Fills one buffer while the disk writes and syncs the other. */
-async function writeOverlapping(file: DiskFile, pieces: AsyncIterable<Uint8Array>): Promise<number> {
-  let [gathered, spare] = [Buffer.allocUnsafeSlow(LONG_WRITE_BYTES), Buffer.allocUnsafeSlow(LONG_WRITE_BYTES)];
-  let gatheredBytes = 0;
-  let offset = 0;
-  let writing = Promise.resolve();
-  const flush = async (): Promise<void> => {
-    await writing;
-    writing = writePart(file, offset, gathered.subarray(0, gatheredBytes));
-    // The next flush reports a failure.
-    writing.catch(() => undefined);
-    [gathered, spare] = [spare, gathered];
-    offset += gatheredBytes;
-    gatheredBytes = 0;
-  };
-  try {
-    for await (const piece of pieces) {
-      for (let at = 0; at < piece.length;) {
-        if (gatheredBytes === gathered.length) await flush();
-        const part = piece.subarray(at, at + gathered.length - gatheredBytes);
-        gathered.set(part, gatheredBytes);
-        gatheredBytes += part.length;
-        at += part.length;
-      }
-    }
-    await flush();
-  } finally {
-    await writing;
-  }
   return offset;
 }
 

@@ -36,7 +36,7 @@ export interface Identity {
   readonly protocol: ProtocolName | null;
   /** The index of the entry that switched to this protocol, or absent if the cluster was created with it (rule S23). */
   readonly protocolSince?: number;
-  /** Set if release 0.1.0 wrote the folder. Only src/backup/recovery/format-1 can read its snapshots and entries. */
+  /** Set if release 0.1.0 wrote the folder. Only src/old-data/format-1 can read its snapshots and entries. */
   readonly isFormat1?: true;
 }
 

@@ -234,7 +234,7 @@ function planFirst(
     sequence: last?.header.sequence ?? 1,
     follows,
     originIndex: last?.header.originIndex ?? base.index,
-    featureLevel: last?.header.featureLevel ?? newLevel,
+    featureLevel: Math.max(last?.header.featureLevel ?? 0, newLevel),
     batch: { sequence: follows + 1, syncedThrough: follows, hardState },
     records,
   };

@@ -1,4 +1,4 @@
-/** What a checkpoint stores of a table beside the root of its top, from feature level 5 on. */
+/** What a checkpoint stores of a table beside the root of its top. */
 import type { ByteReader, ByteWriter } from '../base/bytes.ts';
 import type { TableRoot } from './table.ts';
 import { BUCKETS } from './table.ts';

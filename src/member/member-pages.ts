@@ -79,11 +79,7 @@ export class MemberPages {
   static async open(parts: MemberPagesParts): Promise<OpenedState> {
     const { disk, clock, catalog, saved } = parts;
     const { source, isCheckpoint } = await saved.newest();
-    // The log still has what came after a snapshot: it is only compacted once the snapshot has made way for a checkpoint.
-    if (source && !isCheckpoint) {
-      await saved.checkpoints.removeThrough(Infinity);
-      await disk.remove(PAGES_FILE);
-    }
+    if (source && !isCheckpoint) await removeOutdatedPages(disk, saved);
     const path = isCheckpoint ? PAGES_FILE : UNSAVED_PAGES_FILE;
     const pages = new MemberPages(parts, await disk.openPages(path), path);
     try {
@@ -211,6 +207,12 @@ export class MemberPages {
     await this.store.close();
     await this.#file.close();
   }
+}
+
+/** For a folder whose newest state is a snapshot. The log still has what came after that: it is only compacted for a checkpoint. */
+export async function removeOutdatedPages(disk: Disk, saved: SavedStates): Promise<void> {
+  await saved.checkpoints.removeThrough(Infinity);
+  await disk.remove(PAGES_FILE);
 }
 
 function* trimming(store: PageStore): Steps<void> {

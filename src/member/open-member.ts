@@ -2,7 +2,6 @@
  * Opens a data folder and starts the member: opens the newest checkpoint or snapshot, reads the log after it, and creates the core from
  * both.
  */
-import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
 import type { LogBase } from '../consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../consensus/options.ts';
 import type { CoreOptions } from '../consensus/options.ts';
@@ -12,8 +11,9 @@ import { present } from '../base/assert.ts';
 import type { MemberId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
+import { initialBase } from '../disk/first-log.ts';
 import { SavedStates } from '../disk/saved-states.ts';
-import type { LogDamage, Membership } from '../disk/types.ts';
+import type { LogDamage } from '../disk/types.ts';
 import { openLog } from '../disk/write-ahead-log.ts';
 import { RunningMember } from './running-member.ts';
 import type { RunningMemberParts } from './running-member.ts';
@@ -143,11 +143,4 @@ function coreFactory({ config, identity, ports }: RunningMemberParts, isStart: b
 /** A member that joined later has no peers configured yet, but was added by one. */
 function hasPeers({ configuration: { members } }: LogBase, id: MemberId): boolean {
   return members.length === 0 || members.some((member) => member.role === 'voter' && member.id !== id);
-}
-
-/**
- * Initial members start with identical state (rule S6). Members that join later start with an empty log and no configuration.
- */
-function initialBase(membership: Membership): LogBase {
-  return { index: 0, term: 0, configuration: membership.bootstrap?.configuration ?? EMPTY_CONFIGURATION };
 }

@@ -28,7 +28,7 @@ export const REFERENCES_MAX = 3;
 
 /** The flags of a slot: the number of references in the payload, and these bits. */
 export const LONG_KEY = 4;
-/** The owner of the tree has the same record elsewhere. Storing the record again clears it. From feature level 5 on. */
+/** The owner of the tree has the same record elsewhere. Storing the record again clears it. */
 export const COPY = 8;
 
 function wordOf({ base }: Page, at: number): number {

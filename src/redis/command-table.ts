@@ -41,17 +41,9 @@ import { streamReadCommands } from './commands/stream-reads.ts';
 import { streamReferenceCommands } from './commands/stream-references.ts';
 import { stringCommands } from './commands/strings.ts';
 import { jsonCommands } from './json/commands.ts';
-import { Command, commandBytes, fitsArity, invalid, mayWait } from '../store/command.ts';
+import { Command, fitsArity, invalid, mayWait } from '../store/command.ts';
 import type { CommandArguments, CommandDefinition, InvalidAction } from '../store/command.ts';
-import {
-  ARGUMENT_TOO_LONG,
-  DATABASE_OUT_OF_RANGE,
-  NEEDS_FEATURE_LEVEL,
-  unknownCommand,
-  wrongNumberOfArguments,
-} from '../store/errors.ts';
-import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG } from '../store/format-2/limits.ts';
-import { resultError, sizeError } from '../store/format-2/sizes.ts';
+import { ARGUMENT_TOO_LONG, NEEDS_FEATURE_LEVEL, unknownCommand, wrongNumberOfArguments } from '../store/errors.ts';
 import { VALUE_BYTES_MAX } from '../store/limits.ts';
 import type { Permissions } from '../users/permissions.ts';
 import { RESTRICTED_OPCODES, restrictedArguments, restrictedDefinitions } from './restricted-scripts.ts';
@@ -157,7 +149,7 @@ export function commandByOpcode(opcode: number): CommandDefinition | undefined {
   return byOpcode[opcode];
 }
 
-function definitionOf(words: CommandArguments, featureLevel: number): CommandDefinition | undefined {
+export function definitionOf(words: CommandArguments, featureLevel: number): CommandDefinition | undefined {
   const definition = words[0] && commandTable.get(commandNameOf(words[0]));
   return definition && definition.sinceFeatureLevel <= featureLevel ? definition : undefined;
 }
@@ -175,37 +167,20 @@ export type RefusedCommand =
  * @param featureLevel the active feature level (rule S16)
  * @param database the number of the selected database
  */
-export function prepareCommand(
-  words: CommandArguments,
-  featureLevel: number,
-  database = 0,
-  isInScript = false,
-): Command | RefusedCommand {
+export function prepareCommand(words: CommandArguments, featureLevel: number, database = 0): Command | RefusedCommand {
   const definition = definitionOf(words, featureLevel);
   if (!definition) return { type: 'unknown', reply: definitionOf(words, Infinity) ? NEEDS_FEATURE_LEVEL : unknownCommand(words) };
   if (!fitsArity(definition.arity, words.length)) return { type: 'wrong-arity', reply: wrongNumberOfArguments(definition.name) };
-  const tooLong = featureLevel === 1 && sizeError(definition, words);
-  if (tooLong) return invalid(tooLong);
   if (words.some(({ length }) => length > VALUE_BYTES_MAX)) return invalid(ARGUMENT_TOO_LONG);
   const command = Command.arrived(definition, words, database);
-  const older = featureLevel === 1 ? definition.parseAtLevel1?.(words, command.keys, database) : null;
-  if (older?.type === 'invalid') {
-    // Members of release 0.2.0 run the same scripts, which must get the same errors there. More databases also need a setting.
-    const keepsError = isInScript || command.action.type === 'invalid' || older.reply === DATABASE_OUT_OF_RANGE;
-    return keepsError ? older : invalid(NEEDS_FEATURE_LEVEL);
-  }
-  if (command.action.type === 'invalid') return command.action;
-  const tooLarge = featureLevel === 1 && resultError(command);
-  return tooLarge ? invalid(tooLarge) : command;
+  return command.action.type === 'invalid' ? command.action : command;
 }
 
 /** Returns a script that can only call what the permissions allow. Other commands stay as they are. */
-export function restrictScript(command: Command, featureLevel: number, permissions: Permissions): Command | RefusedCommand {
+export function restrictScript(command: Command, featureLevel: number, permissions: Permissions): Command {
   const definition = byOpcode[RESTRICTED_OPCODES.get(command.definition.name) ?? 0];
   if (!definition) return command;
-  const isNewer = (name: string): boolean => (commandTable.get(name)?.sinceFeatureLevel ?? 1) > 1;
-  const words = restrictedArguments(command.arguments, featureLevel, permissions, isNewer);
-  if (featureLevel === 1 && commandBytes(words) > COMMAND_BYTES_MAX) return invalid(COMMAND_TOO_LONG);
+  const words = restrictedArguments(command.arguments, featureLevel, permissions);
   return new Command(definition, words, command.keys, command.database);
 }
 
@@ -225,7 +200,7 @@ export function prepareForScript(
   isReadOnly: boolean,
   featureLevel: number,
 ): Command | Reply {
-  const prepared = prepareCommand(words, featureLevel, database, true);
+  const prepared = prepareCommand(words, featureLevel, database);
   if (prepared.type === 'unknown') return UNKNOWN_IN_SCRIPT;
   if (prepared.type === 'wrong-arity') return WRONG_ARITY;
   if (prepared.type === 'invalid') return prepared.reply;

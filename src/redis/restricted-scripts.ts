@@ -21,8 +21,6 @@ export const RESTRICTED_OPCODES: ReadonlyMap<string, number> = new Map([
   ['fcall_ro', 405],
 ]);
 const ADDED_ARGUMENTS = 2;
-/** What rules can name since release 0.3.0, besides the data commands of feature level 2. */
-const NEWER_NAMES = /^(@json|(client\|capa|cluster\|myshardid|script\|show)$|(clusterscan|commandlog|waitaof)(\||$))/;
 
 export interface ScriptCaller {
   readonly permissions: Permissions;
@@ -30,18 +28,8 @@ export interface ScriptCaller {
   readonly find: (words: CommandArguments) => CommandDefinition | undefined;
 }
 
-/** @param isNewer whether a data command needs feature level 2 */
-export function restrictedArguments(
-  words: CommandArguments,
-  featureLevel: number,
-  { source }: Permissions,
-  isNewer: (name: string) => boolean,
-): CommandArguments {
-  // Members of release 0.2.0 would reject a rule that they don't know, and with it the script. At level 1, such rules make no difference.
-  const ifKnown = (rule: string, name: string): string =>
-    NEWER_NAMES.test(name.toLowerCase()) || isNewer(name.toLowerCase().split('|')[0] ?? '') ? '' : rule;
-  const rules = featureLevel === 1 ? Buffer.from(source.toString().replaceAll(/(?<=(?:^| )\(?)[-+]([^ )]+)/g, ifKnown)) : source;
-  return [...words, Buffer.from(String(featureLevel)), rules];
+export function restrictedArguments(words: CommandArguments, featureLevel: number, { source }: Permissions): CommandArguments {
+  return [...words, Buffer.from(String(featureLevel)), source];
 }
 
 /** The command as the client sent it. */

@@ -11,7 +11,6 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { Ballast } from '../disk/ballast.ts';
 import { withBallast } from '../disk/ballasted-disk.ts';
-import { openDataFolder } from '../disk/data-folder.ts';
 import { lockFolder } from '../disk/folder-lock.ts';
 import { openNodeDisk } from '../disk/node-disk.ts';
 import { NodeHttpServer } from './http-server.ts';
@@ -20,7 +19,7 @@ import { openTcpNetwork } from '../net/peer/tcp-transport.ts';
 import { NodeHttpBackend } from './http-backend.ts';
 import type { Log } from '../member/log.ts';
 import { NodeMetrics } from './metrics.ts';
-import { migrateWhileProbed } from './migration.ts';
+import { openAnyFolder } from '../old-data/open-folder.ts';
 import { withinMachine, followingMemory } from '../member/node-config.ts';
 import type { NodeConfig } from '../member/node-config.ts';
 import type { NodePorts, PeerHandler, ResolvePeer } from '../member/ports.ts';
@@ -103,11 +102,11 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   const charged = memoryLimitBytes ? new ChargedMemory(memoryLimitBytes) : null;
   const meter = charged && new MemoryMeter(charged, heap, systemClock);
   const httpAddress = addresses({ host: config.host, port: config.httpPort });
-  let opened = await openDataFolder(disk, systemRandom);
-  if (opened.ok && opened.value.identity.isFormat1) {
-    log.info({ event: 'data-folder-migrating' }, 'migrating the data folder of release 0.1.0');
-    opened = await migrateWhileProbed(disk, opened.value.identity, httpAddress);
-  }
+  const fitted = charged ? followingMemory(config, charged) : withinMachine(config, machineMemoryBytes());
+  const { cacheBytesMax, segmentBytes } = fitted.limits;
+  const machine = { disk, clock: systemClock, random: systemRandom, deflate: deflateInPool };
+  const conversion = { ...machine, catalog: CATALOG, cache: { bytesMax: cacheBytesMax }, segmentBytes };
+  const opened = await openAnyFolder(conversion, httpAddress, log);
   if (!opened.ok) {
     meter?.stop();
     await lock.value.release();
@@ -116,11 +115,8 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
   let standIn: StandIn | null = null;
   let network: MemberNetwork | null = null;
   const ports: NodePorts = {
-    disk,
-    clock: systemClock,
-    random: systemRandom,
+    ...machine,
     announcedGeneration: (clusterId) => readAnnouncedGeneration(config, clusterId),
-    deflate: deflateInPool,
     whileBlocked: (blockedMs) => standIn?.whileBlocked(blockedMs),
     openNetwork: async (handler) => (network = await openNetwork(parts, addresses, tls.members, handler)),
   };
@@ -130,7 +126,6 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
       { event: 'volume-too-large', totalBytes },
       'keys and values can use only 16 TiB of this volume; add shards for more',
     );
-  const fitted = charged ? followingMemory(config, charged) : withinMachine(config, machineMemoryBytes());
   const node = new StorageNode({
     config: fitted,
     catalog: CATALOG,

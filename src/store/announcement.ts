@@ -29,7 +29,7 @@ export type Announcement =
   | { readonly type: 'slots' }
   /** An operation has changed rows of a space, which may concern its watchers. */
   | { readonly type: 'space'; readonly space: SpaceName }
-  /** See content/check-note.ts. From feature level 5 on. */
+  /** See content/check-note.ts. */
   | { readonly type: 'check'; readonly text: string }
   /** A stream has changed, and may have entries that XREAD is waiting for. Null: any stream of the database, after SWAPDB. */
   | { readonly type: 'stream'; readonly database: number; readonly key: Buffer | null };

@@ -39,7 +39,7 @@ const SPACE = 9;
 const FORGET_HISTORY = 10;
 const PRIMARY_SITE = 13;
 const EVICTION = 14;
-/** Followed by the number of a database that doesn't fit into an opcode, and by the command. Only from feature level 2 on. */
+/** Followed by the number of a database that doesn't fit into an opcode, and by the command. */
 const IN_DATABASE = 15;
 
 /** The upper four bits of a command's opcode are the number of its database. */

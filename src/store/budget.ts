@@ -26,7 +26,7 @@ export interface Program {
   start(host: ScriptHost, options: RunOptions): PausableRun;
 }
 
-/** The methods that refuse work instead of memory only do so in entries of format 2 (format-2/budget.ts). */
+/** The methods that refuse work instead of memory only do so in entries of format 2 (src/old-data/format-2). */
 export interface Budget {
   /** Every member runs this command, so its result must be that of release 0.2.0. */
   readonly isFormat2: boolean;
@@ -151,8 +151,7 @@ export class CommandBudget implements Budget {
 
   #limitReply(bytesMax: number): void {
     this.#replyBytesMax = null;
-    // Members of release 0.2.0 can't receive longer replies.
-    const isFixed = bytesMax < REPLY_BYTES_MAX || this.#keyspace.featureLevel === 1;
+    const isFixed = bytesMax < REPLY_BYTES_MAX;
     // It is copied once more while it is encoded.
     this.#reply.reset(this.collectedItemsMax, Math.min(this.workingBytes / 2, isFixed ? bytesMax : LONG_REPLY_BYTES_MAX));
   }

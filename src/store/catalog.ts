@@ -4,7 +4,15 @@ import type { Reply } from '../base/reply.ts';
 import type { SpaceName, SpaceMachine } from '../base/space.ts';
 import type { Words } from '../base/words.ts';
 import type { DirectDefinition } from './direct.ts';
+import type { Keyspace } from './keyspace.ts';
+import type { ForwardedOutcome } from './operation.ts';
 import type { RunSyntax } from './run.ts';
+
+export interface AppliedCommands {
+  /** One for each operation. */
+  readonly replies: Reply[];
+  readonly outcomes: readonly ForwardedOutcome[];
+}
 
 export interface Catalog {
   /** Logs and other members name a command by its opcode. */
@@ -15,6 +23,8 @@ export interface Catalog {
   directDefinitionOf(words: Words): DirectDefinition | null;
   /** False unless the script certainly writes nothing. */
   onlyReads(script: Buffer): boolean;
+  /** Applies an entry that holds commands instead of changes. Only earlier releases log those. @throws MalformedBytesError */
+  applyOldEntry(keyspace: Keyspace, index: number, payload: Uint8Array, isAnswered: boolean): AppliedCommands;
   readonly runs: RunSyntax;
   readonly spaces: Readonly<Record<SpaceName, SpaceMachine>>;
 }

@@ -16,18 +16,17 @@ import type { Catalog } from './catalog.ts';
 import type { DatabaseRoots } from './database.ts';
 import { Keyspace } from './keyspace.ts';
 import { SNAPSHOT_CHUNK_BYTES } from './limits.ts';
-import { decodeHeader, decodeLink, encodeHead } from './snapshot/head.ts';
+import { decodeHeader, decodeLink, encodeHead, LEVEL_OFFSET } from './snapshot/head.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Steps } from '../base/steps.ts';
 import { runAtOnce } from '../base/steps.ts';
 import { cachedPages, warmUp } from '../pages/warm-up.ts';
 import type { Table } from '../layers/table.ts';
 import { BUCKET_BYTES, readLayers, writeLayers } from '../layers/table-codec.ts';
-import { assert } from '../base/assert.ts';
 import { rootWithoutLayers } from '../layers/table.ts';
 
 const CHECKPOINT_VERSION = 1;
-/** From this feature level on, keys cool into layers. A checkpoint then also has the looseness of its pages, and those that were cached. */
+/** A checkpoint that was stored below this feature level lacks the layers, the looseness of its pages, and those that were cached. */
 export const LAYERS_LEVEL = 5;
 const SLOT_BYTES = 10 + BUCKET_BYTES;
 /** For the garbage, the blocked commands, and the file system's own needs. */
@@ -41,7 +40,7 @@ export class Checkpoint {
   readonly #head: Buffer;
   readonly #parts: readonly Buffer[];
   readonly #roots: Buffer;
-  readonly #cached: Bitmap | null;
+  readonly #cached: Bitmap;
   /** That of the last entry that took effect. It is only known once that entry is committed. */
   index: number;
 
@@ -56,7 +55,7 @@ export class Checkpoint {
     // Any parts belong to one of these entries.
     this.#parts = journals.length > 0 ? [] : [...keyspace.parts];
     this.#roots = encodeRoots(keyspace);
-    this.#cached = keyspace.featureLevel >= LAYERS_LEVEL ? cachedPages(keyspace.pages.cache, this.#image.used) : null;
+    this.#cached = cachedPages(keyspace.pages.cache, this.#image.used);
   }
 
   /** Whether this page has to be on disk. */
@@ -67,7 +66,7 @@ export class Checkpoint {
   *chunks(): Generator<Uint8Array, void, undefined> {
     const { stamp, used, garbage } = this.#image;
     const start = [new ByteWriter().uint8(CHECKPOINT_VERSION).uint53(stamp).view(), ...piecesOf(used)];
-    const end = this.#cached ? piecesOf(this.#cached) : [];
+    const end = piecesOf(this.#cached);
     const image = new ByteWriter().uint32(garbage.length);
     for (const reference of garbage) writeReference(image, reference);
     const parts = this.#parts.flatMap((part) => [new ByteWriter(4).uint32(part.length).view(), part]);
@@ -102,21 +101,23 @@ export function* openingCheckpoint(catalog: Catalog, store: PageStore, bytes: Bu
   const garbage = Array.from({ length: reader.uint32() }, () => readReference(reader));
   const { pages, pin } = yield* Pages.open(store, { stamp, used, garbage });
   const [keyspace, index] = [new Keyspace(catalog, pages), reader.uint53()];
+  const headAt = reader.offset;
   decodeHeader(reader, keyspace);
+  const hasLayers = bytes.readUInt32LE(headAt + LEVEL_OFFSET) >= LAYERS_LEVEL;
   keyspace.index = index;
-  if (keyspace.featureLevel > 1)
-    keyspace.parts = Array.from({ length: decodeLink(reader, keyspace) }, () => Buffer.from(reader.bytes()));
-  for (let left = reader.uint32(); left > 0; left -= 1) keyspace.openDatabase(reader.uint8(), readDatabase(reader, keyspace));
+  keyspace.parts = Array.from({ length: decodeLink(reader, keyspace) }, () => Buffer.from(reader.bytes()));
+  for (let left = reader.uint32(); left > 0; left -= 1)
+    keyspace.openDatabase(reader.uint8(), readDatabase(reader, keyspace, hasLayers));
   for (let left = reader.uint32(); left > 0; left -= 1) {
     const space = SPACE_NAMES[reader.uint8()];
     if (!space) throw new MalformedBytesError('the checkpoint contains an unsupported space');
     keyspace.spaces.open(space, reader.text(), readRoot(reader));
   }
   const excessBytes = Math.max(0, used.count * PAGE_BYTES - keyspace.dataBytes);
-  pages.looseness.slackBytes = keyspace.featureLevel >= LAYERS_LEVEL ? reader.float64() : excessBytes;
-  pages.looseness.releasedBytes = keyspace.featureLevel >= LAYERS_LEVEL ? reader.float64() : excessBytes;
+  pages.looseness.slackBytes = hasLayers ? reader.float64() : excessBytes;
+  pages.looseness.releasedBytes = hasLayers ? reader.float64() : excessBytes;
   const fitting = used.count * PAGE_BYTES <= store.cache.bytesMax ? used.clone() : new Bitmap();
-  const cached = keyspace.featureLevel >= LAYERS_LEVEL ? yield* Bitmap.decode(reader.bytes()) : fitting;
+  const cached = hasLayers ? yield* Bitmap.decode(reader.bytes()) : fitting;
   reader.end();
   return { keyspace, pin, warmUp: () => warmUp(pages, cached, stamp) };
 }
@@ -137,42 +138,38 @@ export function checkpointBytesMaxOf({ pages, scripts, allDatabases }: Keyspace)
 }
 
 function encodeRoots(keyspace: Keyspace): Buffer {
-  const { databases, spaces, pages, featureLevel } = keyspace;
+  const { databases, spaces, pages } = keyspace;
   const writer = new ByteWriter().uint32(databases.length);
   for (const { number, roots } of databases) writeDatabase(writer.uint8(number), roots, keyspace);
   const tables = spaces.stored();
   writer.uint32(tables.length);
   for (const { space, name, tree } of tables) writeRoot(writer.uint8(SPACE_NAMES.indexOf(space)).text(name), tree.records);
-  if (featureLevel >= LAYERS_LEVEL) writer.float64(pages.looseness.slackBytes).float64(pages.looseness.releasedBytes);
-  return writer.view();
+  return writer.float64(pages.looseness.slackBytes).float64(pages.looseness.releasedBytes).view();
 }
 
 function writeDatabase(
   writer: ByteWriter,
   { records, deadlines, fieldDeadlines, tombstones, slotBytes, matching }: DatabaseRoots,
-  { featureLevel, eviction }: Keyspace,
+  { eviction }: Keyspace,
 ): void {
   for (const root of [records.top, deadlines, fieldDeadlines, tombstones.young, tombstones.old]) writeRoot(writer, root);
   writer.uint53(tombstones.floor).uint32(slotBytes?.reduce((count, bytes) => count + Number(bytes > 0), 0) ?? 0);
   slotBytes?.forEach((bytes, slot) => {
     if (bytes > 0) writer.uint16(slot).uint53(bytes);
   });
-  assert(featureLevel >= LAYERS_LEVEL || records.directory.size === 0, 'earlier releases can open the checkpoint');
-  if (featureLevel < LAYERS_LEVEL) return;
   writeLayers(writer, records);
   const counted = matching?.filter.text === eviction.filter.text ? matching : { end: 0, bytes: 0 };
   writer.uint53(counted.end).float64(counted.bytes);
 }
 
-function readDatabase(reader: ByteReader, { featureLevel, eviction }: Keyspace): DatabaseRoots {
+function readDatabase(reader: ByteReader, { eviction }: Keyspace, hasLayers: boolean): DatabaseRoots {
   const [top, deadlines, fieldDeadlines] = [readRoot(reader), readRoot(reader), readRoot(reader)];
   const tombstones = { young: readRoot(reader), old: readRoot(reader), floor: reader.uint53() };
   const slotBytes = new Float64Array(SLOTS);
   for (let left = reader.uint32(); left > 0; left -= 1) slotBytes[reader.uint16()] = reader.uint53();
   const dataBytes = slotBytes.reduce((sum, bytes) => sum + bytes, 0);
-  const records = featureLevel < LAYERS_LEVEL ? rootWithoutLayers(top) : readLayers(reader, top);
-  const matching =
-    featureLevel < LAYERS_LEVEL ? null : { filter: eviction.filter, end: reader.uint53(), bytes: reader.float64() };
+  const records = hasLayers ? readLayers(reader, top) : rootWithoutLayers(top);
+  const matching = hasLayers ? { filter: eviction.filter, end: reader.uint53(), bytes: reader.float64() } : null;
   return { records, deadlines, fieldDeadlines, tombstones, dataBytes, slotBytes, matching };
 }
 

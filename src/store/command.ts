@@ -241,7 +241,7 @@ export interface CommandDefinition extends CommandInformation {
    * @param database the number of the selected database
    */
   readonly parse: (command: CommandArguments, keys: readonly Key[], database: number) => Action;
-  /** For a command with options that feature level 1 lacks: `parse` without them (rule S16). */
+  /** For a command with options that feature level 1 lacked: `parse` without them, for the scripts in old entries (rule S16). */
   readonly parseAtLevel1: CommandDefinition['parse'] | null;
 }
 

@@ -10,6 +10,7 @@ import type { Announcement } from './announcement.ts';
 import type { ChangedKeys } from './changed-keys.ts';
 import { sealEntry } from './changes/entry.ts';
 import type { ChainLink } from './changes/entry.ts';
+import { CHANGE } from './changes/kinds.ts';
 import { ChangeRecorder, encodedReply } from './changes/recorder.ts';
 import { UndoLog } from './changes/undo-log.ts';
 import type { Command } from './command.ts';
@@ -17,8 +18,6 @@ import { DISK_FULL, REPLY_UNWANTED } from './errors.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
 import { LeaderExecutor } from './executor.ts';
 import type { PausedScript } from './executor.ts';
-import { CommandsDraft } from './format-2/draft.ts';
-import type { Format2Executor } from './format-2/executor.ts';
 import type { Keyspace } from './keyspace.ts';
 import { UNLOGGED_REPLY_BYTES_MIN } from './limits.ts';
 import type { NotifiedEvents } from './notifications.ts';
@@ -98,11 +97,10 @@ interface Draft extends Uncommitted {
 export class Drafts {
   readonly #keyspace: Keyspace;
   readonly #executor: LeaderExecutor;
-  readonly #format2: Format2Executor;
   readonly #recorder = new ChangeRecorder();
   /** Oldest first. */
   readonly #sealed: Draft[] = [];
-  #open: { readonly undo: UndoLog; readonly term: number; readonly commands: CommandsDraft | null } | null = null;
+  #open: { readonly undo: UndoLog; readonly term: number } | null = null;
   #committed: EntryFacts | null = null;
   #spareUndo: UndoLog | null = null;
   /** The size of the changes of all entries before the open one. */
@@ -110,10 +108,9 @@ export class Drafts {
   readonly #warmth: Warmth;
   #changedBytesBefore = 0;
 
-  constructor(keyspace: Keyspace, calls: ScriptCalls, format2: Format2Executor) {
+  constructor(keyspace: Keyspace, calls: ScriptCalls) {
     this.#keyspace = keyspace;
     this.#executor = new LeaderExecutor(keyspace, calls);
-    this.#format2 = format2;
     this.#warmth = Warmth.of(keyspace.pages);
   }
 
@@ -135,13 +132,13 @@ export class Drafts {
 
   /** Whether the open entry has recorded nothing yet. */
   get isBlank(): boolean {
-    return this.#open?.commands === null && this.#recorder.out.length === 0;
+    return this.#open !== null && this.#recorder.out.length === 0;
   }
 
   /** The memory that the open entry and its inverse need. */
   get openBytes(): number {
     const open = this.#open;
-    return open ? (open.commands?.bytes ?? this.#recorder.out.length) + (open.undo.bytes >>> 2) : 0;
+    return open ? this.#recorder.out.length + (open.undo.bytes >>> 2) : 0;
   }
 
   /** Whether the open entry has used so much of its disk space that the next operation should get a new one. */
@@ -185,12 +182,12 @@ export class Drafts {
     const undo = this.#spareUndo ?? new UndoLog();
     this.#spareUndo = null;
     this.#changedBytesBefore = this.#warmth.changedBytes;
-    // Until the feature level rises, members may go back to release 0.2.0, so the log must hold commands (rule S16).
-    const logsCommands = keyspace.featureLevel === 1;
-    keyspace.beginRecording(undo, logsCommands ? null : this.#recorder);
+    keyspace.beginRecording(undo, this.#recorder);
     keyspace.entrySpace.begin(start.room ?? ANY_ROOM);
-    this.#open = { undo, term: start.term, commands: logsCommands ? new CommandsDraft(keyspace, this.#format2, start) : null };
-    if (!logsCommands) this.#executor.beginEntry(start);
+    this.#open = { undo, term: start.term };
+    // A member of release 0.6.0 has level 1 while it is empty, so a leader's first entry says at which level it writes (rule S16).
+    if (keyspace.link.term !== start.term) this.#recorder.record(CHANGE.featureLevel, keyspace.featureLevel);
+    this.#executor.beginEntry(start);
     // Expiry and the other upkeep limit themselves.
     keyspace.pages.checkSpace = keyspace.entrySpace.check;
   }
@@ -199,11 +196,10 @@ export class Drafts {
    * Runs an operation as part of the open entry.
    *
    * @param origin who forwarded it, and has to learn its outcome from the log
-   * @param isWanted if false, the operation is undone, and the result is REPLY_UNWANTED. It isn't asked at feature level 1
+   * @param isWanted if false, the operation is undone, and the result is REPLY_UNWANTED
    */
   run(operation: Operation, origin?: Origin, isWanted?: (reply: Reply) => boolean): Reply {
-    const { commands } = present(this.#open, 'operations run in an open entry');
-    if (commands) return commands.run(operation, origin);
+    assert(this.#open !== null, 'operations run in an open entry');
     const lengthBefore = this.recordedBytes;
     const sizes = this.#sizesBefore(operation);
     const reply = this.#executor.run(operation, isWanted);
@@ -212,10 +208,10 @@ export class Drafts {
 
   /** Like `run`, for a direct write (direct.ts). */
   runDirect(call: DirectCall, out: ReplySink): boolean {
-    return this.#open?.commands === null && this.#executor.runDirect(call, out);
+    return this.#open !== null && this.#executor.runDirect(call, out);
   }
 
-  /** Like `run`, for a script that takes long. Only at feature level 2 and above. */
+  /** Like `run`, for a script that takes long. */
   start(script: Command, origin?: Origin): PausedScript {
     const lengthBefore = this.recordedBytes;
     const sizes = this.#sizesBefore(script);
@@ -257,11 +253,11 @@ export class Drafts {
 
   seal(payloadBytesMax: number): SealedEntry {
     const keyspace = this.#keyspace;
-    const { undo, term, commands } = present(this.#open, 'only an open entry is sealed');
+    const { undo, term } = present(this.#open, 'only an open entry is sealed');
     const spaces = keyspace.spacesBefore;
     if (keyspace.primarySite) this.#beginBranch(keyspace.primarySite, term);
     keyspace.endRecording();
-    const payloads = commands ? [commands.seal()] : sealEntry(keyspace, term, this.#recorder.out, payloadBytesMax);
+    const payloads = sealEntry(keyspace, term, this.#recorder.out, payloadBytesMax);
     this.#earlierBytes = this.recordedBytes;
     this.#recorder.out.clear();
     this.#open = null;
@@ -277,7 +273,7 @@ export class Drafts {
     });
     return {
       payloads,
-      index: commands && keyspace.index,
+      index: null,
       hash: facts.hash,
       changedBytes: this.#warmth.changedBytes - this.#changedBytesBefore,
     };

@@ -27,7 +27,7 @@ export const EXPIRE_OPTIONS_CLASH = errorReply('ERR NX and XX, GT or LT options 
 export const GREATER_AND_LESS_CLASH = errorReply('ERR GT and LT options at the same time are not compatible');
 
 export const NEEDS_FEATURE_LEVEL = errorReply(
-  'ERR this command or option needs feature level 2; finish the upgrade of all members, and raise the feature level',
+  'ERR this command or option needs a higher feature level; finish the upgrade of all members, and raise the feature level',
 );
 export const READ_ONLY = errorReply("READONLY You can't write against a read only replica. This site is not the primary.");
 export const COPYING = errorReply('LOADING this standby is copying the data of the primary site');

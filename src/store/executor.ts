@@ -1,4 +1,5 @@
 /** Runs operations against a keyspace: commands, transactions, scripts, blocked commands, and the steps of shards and spaces. */
+import { crc32 } from 'node:zlib';
 import type { PausableRun } from '../lua/engine.ts';
 import { primarySiteFrom } from '../base/primary-site.ts';
 import { arrayReply, errorReply, integerReply, NULL_ARRAY, OK, releaseReply } from '../base/reply.ts';
@@ -29,7 +30,14 @@ import type { EvictionSettings } from './eviction/settings.ts';
 import type { Key } from './key.ts';
 import type { Keyspace, Savepoint } from './keyspace.ts';
 import { NotifiedEvents } from './notifications.ts';
-import type { Operation, PrimarySiteOperation, ShardOperation, StopWaitingOperation, TransactionOperation } from './operation.ts';
+import type {
+  OfflineOperation,
+  Operation,
+  PrimarySiteOperation,
+  ShardOperation,
+  StopWaitingOperation,
+  TransactionOperation,
+} from './operation.ts';
 import { ReadView } from './read-view.ts';
 import type { ScriptCalls } from './script-calls.ts';
 import { commandRefusal } from './shard/refusals.ts';
@@ -56,12 +64,12 @@ const LAST_DEADLINE_MS = Number.MAX_SAFE_INTEGER - 1;
 /** Runs a script for a while. Returns its reply once it has ended. */
 export type PausedScript = () => Reply | null;
 
-/** What is the same in both formats of the log. They differ in their limits, and in what happens when one is reached. */
+/** What the leader has in common with the replay of old entries (src/old-data/format-2). They differ in their limits, and in what happens when one is reached. */
 export abstract class Executor {
   protected readonly keyspace: Keyspace;
   protected readonly calls: ScriptCalls;
   protected abstract readonly budget: Budget;
-  /** False if nobody waits for the replies, as on most followers at feature level 1. */
+  /** False if nobody waits for the replies, as in most replays. */
   protected isAnswered = true;
 
   constructor(keyspace: Keyspace, calls: ScriptCalls) {
@@ -152,7 +160,6 @@ export abstract class Executor {
         return OK;
       case 'raise-feature-level':
         keyspace.featureLevel = Math.max(keyspace.featureLevel, operation.level);
-        if (keyspace.hashesChanges) keyspace.hash.add(keyspace.featureLevel);
         return integerReply(keyspace.featureLevel);
       case 'blocking':
         return this.#runBlocking(operation.command, operation.waiter);
@@ -302,7 +309,7 @@ export abstract class Executor {
 }
 
 /**
- * Runs the operations of the leader at feature level 2 and above. A script or transaction that reaches a limit is undone. As in Redis,
+ * Runs the operations of the leader. A script or transaction that reaches a limit is undone. As in Redis,
  * other errors don't undo anything.
  */
 export class LeaderExecutor extends Executor {
@@ -366,6 +373,19 @@ export class LeaderExecutor extends Executor {
     const reply = this.evictor.around(() => super.run(operation, isWanted), neededBytes);
     this.serveWaiters();
     return reply;
+  }
+
+  /** Runs operations without recording them, and without limits or upkeep. The state gets a hash that no other history has. */
+  runOffline(index: number, operations: readonly OfflineOperation[]): void {
+    const { keyspace } = this;
+    keyspace.beginChanges();
+    keyspace.index = index;
+    keyspace.hash.add(index);
+    this.attach();
+    for (const operation of operations) {
+      keyspace.hash.add(crc32(operation.payload));
+      super.run(operation);
+    }
   }
 
   /** Like `run`, for a direct write. */

@@ -206,7 +206,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   /** How many databases clients can select. That includes all with keys, so that a lower setting hides nothing. */
   get databaseCount(): number {
-    if (this.featureLevel === 1) return DATABASES_MIN;
+    if (this.budget.isFormat2) return DATABASES_MIN;
     return Math.max(this.configuredDatabases, this.#databases.all.findLastIndex(({ records }) => records.size > 0) + 1);
   }
 
@@ -276,7 +276,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   }
 
   /** Begins an entry of the leader. @param changes null if the entry holds commands */
-  beginRecording(undo: UndoLog, changes: ChangeRecorder | null): void {
+  beginRecording(undo: UndoLog, changes: ChangeRecorder): void {
     this.settle();
     this.beginChanges();
     this.#undo = undo;
@@ -465,7 +465,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   }
 
   changeable<Kind extends Collection>(collection: Kind): Kind {
-    if (this.changes && !collection.hasUnstoredChanges) collection.trackEdits(this.changes.editFormatAt(this.featureLevel));
+    if (this.changes && !collection.hasUnstoredChanges) collection.trackEdits(this.changes.editFormat);
     return collection;
   }
 
@@ -480,9 +480,15 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     }
   }
 
-  /** The position of a random key, chosen by `draw`; 0 if there are no keys. Below feature level 5, it is the same on all members. */
-  positionBy(database: number, draw: number): number {
-    return randomOrder(this.databaseAt(database).records, draw);
+  /** The position of a random key, chosen by `draw`; 0 if there are no keys. */
+  positionBy(number: number, draw: number): number {
+    const database = this.databaseAt(number);
+    const { records } = database;
+    if (!this.budget.isFormat2 || records.directory.isEmpty) return randomOrder(records, draw);
+    // Every member runs an entry of format 2, and must choose the same key, whichever of its keys have cooled.
+    let left = draw % records.size;
+    for (const { order } of database.recordsFrom(0)) if (left-- === 0) return order;
+    return 0;
   }
 
   /** The revision that last changed a key, whether or not the key exists. */
@@ -588,7 +594,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
 
   #storeAny(key: Key, value: Value, deadlineMs: number | null): boolean {
     const before = this.held(key);
-    this.#recorder()?.put(key, before, value, deadlineMs, this.featureLevel);
+    this.#recorder()?.put(key, before, value, deadlineMs);
     // If this operation has stored the collection, the inverse of that already restores the key.
     const hasInverse = before?.revision === this.revision && before.type !== 'string' && value instanceof Collection;
     if (!hasInverse) this.#undo?.addRecord(key, before);

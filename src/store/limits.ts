@@ -1,4 +1,4 @@
-/** The limits of the keyspace. At feature level 1, those of format-2/limits.ts apply too, and that format uses some of these. */
+/** The limits of the keyspace. The replay of old entries uses some of them (src/old-data/format-2). */
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

@@ -1,5 +1,5 @@
 /** Cools the keys of a keyspace while it is being loaded, so that data beyond the cache goes to the disk once, compressed and in long pieces. */
-import { LAYERS_LEVEL, tablesOf } from './checkpoint.ts';
+import { tablesOf } from './checkpoint.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { Deflate } from '../layers/block.ts';
 import type { Keyspace } from './keyspace.ts';
@@ -22,7 +22,7 @@ export class LoadCooler {
 
   /** Call this after each chunk or entry. Nothing may use the keyspace meanwhile. @throws the errors of pages */
   async cool(keyspace: Keyspace | null): Promise<void> {
-    if (!keyspace || keyspace.featureLevel < LAYERS_LEVEL) return;
+    if (!keyspace) return;
     const { pages } = keyspace;
     if (this.#current?.keyspace !== keyspace) {
       const hand = new Hand({

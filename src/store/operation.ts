@@ -40,7 +40,7 @@ export interface SpaceOperation {
   readonly payload: Buffer;
 }
 
-/** Changes the role of this site (rule S28). Since feature level 2. */
+/** Changes the role of this site (rule S28). */
 export interface PrimarySiteOperation {
   readonly type: 'primary-site';
   /** The record, as JSON. */
@@ -61,12 +61,12 @@ export type Operation =
   | { readonly type: 'forget-waiters'; readonly member: string; readonly currentProcess: number }
   /** CONFIG SET notify-keyspace-events */
   | { readonly type: 'notify-events'; readonly flags: string }
-  /** CONFIG SET maxmemory and maxmemory-policy; see `EvictionSettings.with`. Since feature level 2. */
+  /** CONFIG SET maxmemory and maxmemory-policy; see `EvictionSettings.with`. */
   | { readonly type: 'eviction'; readonly text: string }
   | ShardOperation
   | SpaceOperation
   | PrimarySiteOperation
-  /** Only in entries that were migrated from data format 1 (src/backup/recovery/format-1). */
+  /** Only in entries that were migrated from data format 1 (src/old-data/format-1). */
   | { readonly type: 'forget-history' }
   /** Only advances log time, so that keys expire (rule S13). */
   | {
@@ -104,3 +104,6 @@ export function commandsOf(operation: Operation): Iterable<Command> {
   if (operation.type === 'transaction') return operation.commands;
   return operation.type === 'blocking' ? [operation.command] : [];
 }
+
+/** What restores and recoveries apply to a state that no member runs. */
+export type OfflineOperation = SpaceOperation | PrimarySiteOperation;

@@ -1,4 +1,5 @@
 /** The single values of the replicated state: its position in the log, its time, and the settings that entries can change. */
+import { ACTIVE_LEVEL_MIN } from '../base/build.ts';
 import type { PrimarySite } from '../base/primary-site.ts';
 import { NO_LINK } from './changes/entry.ts';
 import { CHANGE } from './changes/kinds.ts';
@@ -26,16 +27,17 @@ export class ReplicatedSettings {
   #notifiedEvents = NotifiedEvents.none;
   #eviction = EvictionSettings.none;
   #shard: ShardState | null = null;
-  #featureLevel = 1;
+  #featureLevel = ACTIVE_LEVEL_MIN;
   #primarySite: PrimarySite | null = null;
 
   get featureLevel(): number {
     return this.#featureLevel;
   }
 
+  /** The states and entries of earlier releases name lower levels, which have no effect (rule S16). */
   set featureLevel(level: number) {
-    this.changes?.record(CHANGE.featureLevel, level);
-    this.#featureLevel = level;
+    this.#featureLevel = Math.max(ACTIVE_LEVEL_MIN, level);
+    this.changes?.record(CHANGE.featureLevel, this.#featureLevel);
   }
 
   /** Null unless the cluster is one of two sites. */

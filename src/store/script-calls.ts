@@ -41,8 +41,8 @@ export class ScriptCalls {
 
   /** Like `prepare`, for the direct path; null if the command has to take the general one. Call `ranDirectly` if it runs. */
   prepareDirect(words: Words, script: ScriptAccess): DirectCall | null {
-    const { catalog, featureLevel, shard } = this.#keyspace;
-    const definition = featureLevel === 1 ? null : catalog.directDefinitionOf(words);
+    const { catalog, shard } = this.#keyspace;
+    const definition = catalog.directDefinitionOf(words);
     if (!definition || (definition.direct.isWrite && script.isReadOnly)) return null;
     const call = this.#direct?.words === words ? this.#direct : (this.#direct = new DirectCall(words));
     if (!call.prepare(definition.direct, script.database) || !script.allowsKey(definition.name, words)) return null;

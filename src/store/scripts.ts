@@ -10,7 +10,7 @@ import { EVALUATED_SCRIPTS_MAX, SCRIPT_BYTES_MAX } from './limits.ts';
 import { CHANGE } from './changes/kinds.ts';
 import type { ChangeRecorder } from './changes/recorder.ts';
 import type { UndoLog } from './changes/undo-log.ts';
-import { SCRIPT_LIMITS } from './format-2/limits.ts';
+import { SCRIPT_LIMITS } from './old-limits.ts';
 
 /** A stored library was loaded once already, so it gets more room than any version has given a new one. */
 const RELOADING_LIMITS = { stepsMax: 10 * SCRIPT_LIMITS.stepsMax, bytesMax: 10 * SCRIPT_LIMITS.bytesMax };

@@ -9,7 +9,6 @@ import { arrayReply, NULL_ARRAY } from '../base/reply.ts';
 import type { Reply } from '../base/reply.ts';
 import type { SlotRange } from '../base/slots.ts';
 import type { Announcement, WaiterId } from './announcement.ts';
-import { decodeBatch, originsIn } from './batch-codec.ts';
 import { ChangedKeys } from './changed-keys.ts';
 import { applyEntry, holdsChanges, isPart, joinParts, withPart } from './changes/entry.ts';
 import type { Command } from './command.ts';
@@ -17,12 +16,12 @@ import { Drafts } from './drafts.ts';
 import { READ_ONLY } from './errors.ts';
 import type { KeyUsage } from './eviction/key-usage.ts';
 import type { EvictionSettings } from './eviction/settings.ts';
+import { LeaderExecutor } from './executor.ts';
 import type { PausedScript } from './executor.ts';
-import { Format2Executor } from './format-2/executor.ts';
 import type { Key } from './key.ts';
 import { Keyspace } from './keyspace.ts';
 import type { NotifiedEvents } from './notifications.ts';
-import type { Batch, ForwardedOutcome, Operation } from './operation.ts';
+import type { ForwardedOutcome, OfflineOperation, Operation } from './operation.ts';
 import type { Supervisor } from './pace.ts';
 import type { ReadAhead } from './read-ahead.ts';
 import { Reader } from './reader.ts';
@@ -72,7 +71,6 @@ export class StateMachine {
   readonly #keyspace: Keyspace;
   readonly #calls: ScriptCalls;
   readonly #reader: Reader;
-  readonly #format2: Format2Executor;
 
   constructor(keyspace: Keyspace) {
     this.catalog = keyspace.catalog;
@@ -83,8 +81,7 @@ export class StateMachine {
     this.readAhead.tryRead = (command) => trial.tryRead(command);
     this.#calls = new ScriptCalls(keyspace);
     this.#reader = new Reader(keyspace, new ScriptCalls(keyspace));
-    this.#format2 = new Format2Executor(keyspace, this.#calls);
-    this.drafts = new Drafts(keyspace, this.#calls, this.#format2);
+    this.drafts = new Drafts(keyspace, this.#calls);
     this.spaces = new CommittedSpaces(() => this.drafts.committedSpaces);
   }
 
@@ -156,11 +153,8 @@ export class StateMachine {
       this.outcomes = outcomes;
       return [];
     }
-    const replies = this.#format2.apply(index, payload, decodeBatch(payload, this.catalog), isAnswered);
-    this.outcomes = (isAnswered ? originsIn(payload) : []).flatMap(({ position, ...origin }) => {
-      const reply = replies[position];
-      return reply ? [{ ...origin, reply: () => reply }] : [];
-    });
+    const { replies, outcomes } = this.catalog.applyOldEntry(keyspace, index, payload, isAnswered);
+    this.outcomes = outcomes;
     return replies;
   }
 
@@ -170,8 +164,8 @@ export class StateMachine {
   }
 
   /** Applies operations that no log stores, to a state that no member runs. */
-  applyOffline(index: number, batch: Required<Batch>): void {
-    this.#format2.apply(index, Buffer.of(0), batch, false);
+  applyOffline(index: number, operations: readonly OfflineOperation[]): void {
+    if (operations.length > 0) new LeaderExecutor(this.offlineKeyspace, this.#calls).runOffline(index, operations);
   }
 
   /** See `Reader.read`. */
@@ -463,7 +457,7 @@ export class StateMachine {
   /** For a new leader, which can't know whether the last one has postponed blocked commands. The next tick runs those whose keys exist. */
   recheckWaiters(): void {
     const { waiters } = this.#keyspace;
-    for (const { command } of this.featureLevel > 1 ? waiters.all() : [])
+    for (const { command } of waiters.all())
       for (const key of command.keys) if (unlessDamaged(undefined, () => this.#keyspace.find(key))) waiters.postpone(key, 0);
   }
 

@@ -5,12 +5,9 @@ import type { Keyspace } from './keyspace.ts';
 import { SWEPT_PER_TICK } from './limits.ts';
 import { SortedSetValue } from './values/sorted-set.ts';
 
-/** A set from another shard can arrive before the level is raised here. */
-const SWEEPS_LEVEL = 4;
-
 /** The set that the next tick sweeps; null if none needs it. */
-export function nextToSweep({ allDatabases, pages, featureLevel }: Keyspace): Key | null {
-  for (const { number, fieldDeadlines } of featureLevel < SWEEPS_LEVEL ? [] : allDatabases) {
+export function nextToSweep({ allDatabases, pages }: Keyspace): Key | null {
+  for (const { number, fieldDeadlines } of allDatabases) {
     const last = fieldDeadlines.size > 0 ? fieldDeadlines.tree.locateRank(fieldDeadlines.size - 1) : null;
     if (last?.order === SWEEP_LISTED_MS) return new Key(last.key(pages), number);
   }

@@ -4,9 +4,9 @@ import type * as build from './build.ts';
 export type Build = typeof build;
 
 export interface Builds {
-  /** The first build of a cluster, limited to feature level 2, so that upgrades cross a real change of format. */
+  /** The first build of a cluster, limited to feature level 5, so that upgrades cross a real change of format. */
   readonly first: Build;
-  /** The next build, which also supports the later feature levels. */
+  /** The next build, which also supports the next feature level. */
   readonly second: Build;
 }
 

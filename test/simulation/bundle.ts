@@ -54,14 +54,13 @@ export async function bundleVersions(
   folder: string,
   edits: readonly Edit[],
   options: BuildOptions,
-  secondLevel = 3,
 ): Promise<readonly string[]> {
   const version = (name: string, release: string, level: number): Promise<readonly string[]> =>
     bundle(entry, `${folder}/${name}.mjs`, edits, {
       ...options,
       define: { __QUORATE_VERSION__: JSON.stringify(release), __QUORATE_FEATURE_LEVEL__: String(level) },
     });
-  return (await Promise.all([version('first', '0.1.0', 2), version('second', '0.2.0', secondLevel)])).flat();
+  return (await Promise.all([version('first', '0.1.0', 5), version('second', '0.2.0', 6)])).flat();
 }
 
 /**
@@ -71,7 +70,7 @@ export async function bundleVersions(
 export async function bundleSimulation(folder: string, edits: readonly Edit[] = []): Promise<string> {
   const editsIn = (top: string): readonly Edit[] => edits.filter(({ file }) => file.startsWith(top));
   const inputs = await Promise.all([
-    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}, 6),
+    bundleVersions('test/simulation/build.ts', folder, editsIn('src/'), {}),
     bundle('test/simulation/run.ts', `${folder}/run.mjs`, editsIn('test/'), {}),
   ]);
   await writeFile(`${folder}/inputs.json`, JSON.stringify([...new Set(inputs.flat()), 'test/simulation/bundle.ts'].sort()));

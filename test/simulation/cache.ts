@@ -59,7 +59,6 @@ export class Cache {
     for (let number = 0; !this.#isStopped; number += 1) {
       await network.scheduler.sleep(this.#random.fraction() * THINK_MS);
       const machine = this.#anyMachine();
-      // Eviction needs feature level 2.
       if (machine?.node?.serving?.replica.state.eviction.isEnabled !== true) continue;
       const connection = new ClientConnection(network, endpoint, machine.name, TIMEOUT_MS);
       if (!(await connection.opened)) continue;

@@ -260,9 +260,7 @@ export class Operator {
 
   async #raiseLevel(leader: Machine, serving: Serving): Promise<void> {
     const level = serving.replica.state.featureLevel;
-    const { builds, plan, nowMs } = this.#world;
-    const unforced = nowMs >= (plan.levelOneShare ?? Infinity) * plan.faultsMs ? builds.first.FEATURE_LEVEL_MAX : 1;
-    if (level >= (this.raisesLevel ? builds.second.FEATURE_LEVEL_MAX : unforced)) return;
+    if (!this.raisesLevel || level >= this.#world.builds.second.FEATURE_LEVEL_MAX) return;
     const result = await this.#ask(leader, (node) => node.raiseFeatureLevel(level + 1));
     if (result?.ok === true) this.#world.counters.count(`verb: raise feature level to ${level + 1}`);
   }

@@ -39,12 +39,7 @@ export interface Plan {
   readonly protocol?: ProtocolName;
   /** When the cluster switches to other protocols. Missing in most plans. */
   readonly switches?: readonly ProtocolSwitchTime[];
-  /**
-   * The cluster is created at feature level 1, where the log holds commands, and is raised to level 2 after this share of `faultsMs`. With
-   * 0, it is created at level 2. Missing in plans that were stored before level 2 existed; they stay at level 1.
-   */
-  readonly levelOneShare?: number;
-  /** All machines run the second build, and the cluster is created at its level, with checkpoints. */
+  /** All machines run the second build, and the cluster is created at its level. */
   readonly isLatest?: boolean;
   /** Longer entries of changes are split into parts. */
   readonly entryBytesMax?: number;
@@ -165,7 +160,6 @@ export function drawPlan(seed: number): Plan {
     seed,
     protocol: protocolOf(seed),
     ...drawSwitches(seed, faultsMs),
-    levelOneShare: seed % 4 === 1 ? 0.2 + 0.6 * new SeededRandom(seed ^ 0x1e7e1).fraction() : 0,
     isLatest: seed % 2 === 0,
     ...coldOf(seed),
     copies: { keptLogBytesMax: 16 * 1024 * ((seed % 17) % 3) ** 4, snapshotBytesPerSecond: 1024 * (seed % 19 < 8 ? 4 : 256) },

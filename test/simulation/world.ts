@@ -479,7 +479,7 @@ export class World implements MachineWorld {
       id: present(machine.memberId, 'a node shows its id'),
       name: machine.name,
     }));
-    const featureLevel = this.plan.levelOneShare === 0 ? this.builds.first.FEATURE_LEVEL_MAX : 1;
+    const featureLevel = this.builds.first.FEATURE_LEVEL_MAX;
     const request = { clusterId: CLUSTER_ID, generation: FIRST_GENERATION, epoch: 1, members, featureLevel };
     for (const machine of this.machines) {
       this.bootstrap.add(machine);

@@ -21,7 +21,7 @@ export async function observeShards(cluster: LocalCluster): Promise<readonly Loc
   return [...new Set(cluster.members.map(({ shard }) => shard))].map((number) => {
     const at = cluster.members.findIndex(({ shard }, index) => shard === number && statuses[index]?.confirmed);
     const members = cluster.members.filter(({ shard }) => shard === number).map(({ name }) => name);
-    const { shard: report = null, dataBytesMax = 0, featureLevel = 1 } = statuses[at] ?? {};
+    const { shard: report = null, dataBytesMax = 0, featureLevel = 5 } = statuses[at] ?? {};
     return { number, members, report, dataBytesMax, featureLevel, isSettled: true, leader: cluster.members[at] ?? null };
   });
 }

@@ -123,7 +123,7 @@ export class NodeGroup {
     await group.until('there is a leader that everybody follows', () => {
       const leader = group.leader();
       const isReady = (replica?: Replica): boolean =>
-        replica?.status.leader?.name === leader?.name && replica?.state.featureLevel === featureLevel;
+        replica?.status.leader?.name === leader?.name && (replica?.state.timeMs ?? 0) > 0;
       return leader !== null && group.running().every(({ node }) => isReady(node?.serving?.replica));
     });
     return group;

@@ -2,7 +2,6 @@
  * The real keyspace behind the interface that client sessions use, without a log or peers. Commands are applied in the next turn of the
  * event loop.
  */
-import { encodeBatch } from '../../src/store/batch-codec.ts';
 import { BLOCKED, mayWait, waitOf } from '../../src/store/command.ts';
 import type { Command } from '../../src/store/command.ts';
 import type { Key } from '../../src/store/key.ts';
@@ -24,7 +23,7 @@ import type {
   ReadAfterWrite,
   Write,
 } from '../../src/member/calls/command-service.ts';
-import { assert } from '../../src/base/assert.ts';
+import { NEW_CLUSTER_FEATURE_LEVEL } from '../../src/base/build.ts';
 import { arrayReply, integerReply } from '../../src/base/reply.ts';
 import type { Reply } from '../../src/base/reply.ts';
 import { CATALOG } from '../../src/catalog.ts';
@@ -55,9 +54,9 @@ export class SingleMemberService implements CommandService {
   readonly #blocked = new Map<number, OutcomeCallback>();
   #calls: Call[] = [];
 
-  constructor(dataBytesMax = 256 * 1024 * 1024, featureLevel = 1) {
+  constructor(dataBytesMax = 256 * 1024 * 1024) {
     const keyspace = new Keyspace(CATALOG, memoryPages());
-    keyspace.featureLevel = featureLevel;
+    keyspace.featureLevel = NEW_CLUSTER_FEATURE_LEVEL;
     this.state = new StateMachine(keyspace);
     this.#dataBytesMax = dataBytesMax;
   }
@@ -184,10 +183,14 @@ export class SingleMemberService implements CommandService {
 
   #apply(operation: Operation): Reply {
     this.#index += 1;
-    const payload = encodeBatch({ timeMs: this.nowMs(), operations: [operation] });
-    const [reply] = this.state.apply(this.#index, payload, true);
-    this.onApplied?.(this.#index, payload);
-    assert(reply !== undefined, 'every operation has a reply');
+    const { drafts } = this.state;
+    const hasTick = operation.type === 'tick';
+    drafts.begin({ term: 1, index: this.#index, timeMs: this.nowMs(), dataBytesMax: Number.MAX_SAFE_INTEGER, hasTick });
+    const reply = drafts.run(operation);
+    for (const payload of drafts.seal(Infinity).payloads) {
+      this.state.apply(this.#index, payload);
+      this.onApplied?.(this.#index, payload);
+    }
     for (const announcement of this.state.announcements) {
       if (announcement.type === 'message') this.subscriptions.publish(announcement.channel, announcement.message);
       if (announcement.type !== 'served') continue;

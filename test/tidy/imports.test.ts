@@ -14,6 +14,7 @@ const LAYERS = [
   'operator server',
   'backup',
   'catalog.ts',
+  'old-data',
   'redis s3 etcd',
   'member',
   'users',

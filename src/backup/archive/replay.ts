@@ -8,6 +8,7 @@ import type { Blob } from '../../s3/objects/records.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { SpaceView } from '../../base/space.ts';
 import { CATALOG } from '../../catalog.ts';
+import { withCurrentHead } from '../../old-data/snapshot-head.ts';
 import { manifestName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import { Playback, reportingDamage, stateChunksOf } from './playback.ts';
@@ -49,7 +50,7 @@ export class Replay extends Playback implements StateBuilder {
    */
   static async of(archive: Archive, backup: Snapshot, isVerified = false): Promise<Replay> {
     return reportingDamage(manifestName(backup), async () => {
-      const chunks = await stateChunksOf(archive, backup);
+      const chunks = withCurrentHead(await stateChunksOf(archive, backup));
       const restorer = new StateMachineRestorer(CATALOG, scratchPages());
       const [saved, restored] = [createHash('sha256'), createHash('sha256')];
       const cooler = scratchCooler();

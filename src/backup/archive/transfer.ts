@@ -11,7 +11,7 @@ import type { BlobOwner } from '../../s3/objects/contents.ts';
 import { rowOf } from '../../s3/objects/records.ts';
 import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
-import { applyOffline, dropOperation, removalOperations } from '../offline-spaces.ts';
+import { dropOperation, removalOperations } from '../offline-spaces.ts';
 import { ByteSender } from './byte-sender.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
 import { copyingCallMs, refusalCodeOf } from './member-client.ts';
@@ -80,9 +80,9 @@ export async function sendContent({ first, readChunk }: ShardData, transfer: Chu
   }
   if (damaged.size === 0) return [];
   const skipped = ownersOf(objects, (id) => damaged.has(id));
-  applyOffline(state, ++first.index, removalOperations(skipped));
+  state.applyOffline(++first.index, removalOperations(skipped));
   // Only shard 0 has names. It lists an object as lost if its content is missing in another shard.
-  applyOffline(state, ++first.index, [...damaged].filter((id) => rowOf(objects, 'blobs', id)).map(dropOperation));
+  state.applyOffline(++first.index, [...damaged].filter((id) => rowOf(objects, 'blobs', id)).map(dropOperation));
   return skipped;
 }
 

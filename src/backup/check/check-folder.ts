@@ -11,7 +11,8 @@ import type { ContentGap } from '../../store/content/walk.ts';
 import { KeyRecord } from '../../store/entry.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { FolderReport } from '../recovery/folder-report.ts';
-import { folderStateOfFormat1 } from '../recovery/format-1/replay.ts';
+import { folderStateOfFormat1 } from '../../old-data/format-1/replay.ts';
+import { CATALOG } from '../../catalog.ts';
 import { inspectFolder } from '../recovery/inspect-folder.ts';
 import type { FolderContent } from '../recovery/inspect-folder.ts';
 import { savedState } from '../recovery/recover.ts';
@@ -92,7 +93,7 @@ interface ReadContent extends Pick<FolderCheck, 'damage' | 'content'> {
 /** An entry that fails leaves half of its changes, so each further attempt opens the data again. */
 async function readContent(folder: FolderContent, progress: CheckProgress): Promise<ReadContent> {
   const lastIndex = folder.entries.at(-1)?.index ?? folder.snapshot?.header.base.index ?? 0;
-  let state = await (folder.isFormat1 ? folderStateOfFormat1(folder) : savedState(folder));
+  let state = await (folder.isFormat1 ? folderStateOfFormat1(CATALOG, folder) : savedState(folder));
   const checkpointPageBytes = folder.isCheckpoint ? state.pages.counts.own * PAGE_BYTES : 0;
   const blockedIndex = folder.isFormat1 ? null : replay(state, folder, lastIndex, progress);
   let [index, walked] = [lastIndex, blockedIndex === null ? walkAndCut(state, progress) : null];

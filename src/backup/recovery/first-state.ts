@@ -1,9 +1,9 @@
-/** Saves the state with which a new member starts: as pages with a checkpoint, or below feature level 4 as a snapshot. */
+/** Saves the state with which a new member starts: as pages with a checkpoint. */
 import type { Random } from '../../base/random.ts';
 import type { LogBase } from '../../consensus/core.ts';
 import type { MemberFolders } from '../../disk/data-folder.ts';
 import type { Disk } from '../../disk/disk.ts';
-import { CHECKPOINT_LEVEL, CHECKPOINT_SUFFIX } from '../../disk/saved-states.ts';
+import { CHECKPOINT_SUFFIX } from '../../disk/saved-states.ts';
 import { scratchCacheBytes } from '../../disk/scratch-pages.ts';
 import { SnapshotFiles } from '../../disk/snapshot-files.ts';
 import type { SnapshotHeader } from '../../disk/types.ts';
@@ -34,10 +34,6 @@ export async function writeFirstState(
   folders: MemberFolders,
 ): Promise<void> {
   const header = { base, featureLevel: state.featureLevel };
-  if (state.featureLevel < CHECKPOINT_LEVEL) {
-    await new SnapshotFiles({ disk, folder: folders.snapshots }).writeFirst(header, state.chunks({ isReusing: true }));
-    return;
-  }
   const files = new SnapshotFiles({ disk, folder: folders.snapshots, suffix: CHECKPOINT_SUFFIX });
   if (movePages) {
     await writeCheckpoint(files, header, state);

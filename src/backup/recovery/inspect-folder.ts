@@ -1,5 +1,5 @@
 /** Reads a data folder without changing, locking or repairing anything. */
-import { decodeConfiguration, EMPTY_CONFIGURATION, findMember } from '../../consensus/configuration.ts';
+import { decodeConfiguration, findMember } from '../../consensus/configuration.ts';
 import type { Configuration, Entry, LogBase } from '../../consensus/core.ts';
 import { PROTOCOLS } from '../../consensus/protocols.ts';
 import { present } from '../../base/assert.ts';
@@ -17,6 +17,7 @@ import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { Identity, LogDamage, Membership } from '../../disk/types.ts';
 import { emptyFolder } from './folder-report.ts';
 import type { FolderReport, LogFacts, LogReading } from './folder-report.ts';
+import { initialBase } from '../../disk/first-log.ts';
 import { SavedStates } from '../../disk/saved-states.ts';
 
 /** The content of a folder from which a new generation can start. */
@@ -72,10 +73,6 @@ async function inspectMember(disk: Disk, path: string, identity: Identity, membe
 
 function protocolOf({ protocol }: Identity): ProtocolName {
   return protocol ?? 'Raft';
-}
-
-export function initialBase({ bootstrap }: Membership): LogBase {
-  return { index: 0, term: 0, configuration: bootstrap?.configuration ?? EMPTY_CONFIGURATION };
 }
 
 type LogContent = Pick<LogFacts, 'hardState' | 'syncedIndex' | 'tornBytes' | 'peerMemory'> & {

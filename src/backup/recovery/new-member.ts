@@ -3,27 +3,22 @@
  * a log that starts after it. The configuration gets the position that its entry would have: after the last entry, in the next
  * term.
  */
-import { EMPTY_CONFIGURATION } from '../../consensus/configuration.ts';
 import { REMOVALS_MAX } from '../../consensus/core.ts';
-import type { Configuration, Entry, LogBase, LogPosition, Persist } from '../../consensus/core.ts';
+import type { Configuration, LogBase, LogPosition } from '../../consensus/core.ts';
 import type { SpaceOperation } from '../../store/operation.ts';
-import { applyOffline, revisionJumpOperations } from '../offline-spaces.ts';
+import { revisionJumpOperations } from '../offline-spaces.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import { assert } from '../../base/assert.ts';
-import type { Clock } from '../../base/clock.ts';
 import type { Generation, MemberId } from '../../base/ids.ts';
 import type { Random } from '../../base/random.ts';
-import type { Disk, DiskError } from '../../disk/disk.ts';
 import { installFolder, NEXT_FOLDER } from '../../disk/data-folder.ts';
-import type { Identity, PeerRecord } from '../../disk/types.ts';
-import { openLog } from '../../disk/write-ahead-log.ts';
+import type { Identity } from '../../disk/types.ts';
+import { writeFirstLog } from '../../disk/first-log.ts';
 import { beginVotersWait } from '../../member/writes/voters-wait.ts';
 import { writeFirstState } from './first-state.ts';
 import type { FirstStateParts } from './first-state.ts';
 
 const GENERATION_ID_DIGITS = 16;
-/** This segment holds one record; later segments have the configured size. */
-const FIRST_SEGMENT_BYTES = 64 * 1024;
 
 /** The configuration with this single member, positioned after everything that was kept. */
 export function soleMemberBase(
@@ -72,53 +67,11 @@ export async function writeNewMember(parts: NewMemberParts): Promise<string | nu
   if (!keepsRole && state.primarySite?.isCopying)
     throw new Error('the data is from a standby that was copying, and is incomplete');
   const role = keepsRole || !state.primarySite ? [] : [{ type: 'primary-site', text: 'null', payload: Buffer.alloc(0) } as const];
-  applyOffline(state, base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
+  state.applyOffline(base.index, [...changes, ...role, ...revisionJumpOperations(state, clock.wallMs())]);
   return installFolder(disk, identity, async (folders) => {
     if (parts.awaitsVoters === true) await beginVotersWait(disk, NEXT_FOLDER);
     await writeFirstState(parts, folders);
     const log = { disk, folder: folders.wal, identity, clock, random, featureLevel: state.featureLevel };
     await writeFirstLog(log, { base, hardState: { term: base.term, vote: null } });
   });
-}
-
-interface FirstLogParts {
-  readonly disk: Disk;
-  readonly folder: string;
-  readonly identity: Identity;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly featureLevel: number;
-}
-
-interface FirstLog extends Pick<Persist, 'base' | 'hardState'> {
-  readonly peers?: readonly PeerRecord[];
-  /** Those after the base. */
-  readonly entries?: Iterable<Entry>;
-}
-
-/** Writes a new log whose first record is the base that the snapshot refers to. @throws DiskError */
-export async function writeFirstLog(
-  { featureLevel, ...parts }: FirstLogParts,
-  { base, hardState, peers = [], entries = [] }: FirstLog,
-): Promise<void> {
-  const failures: DiskError[] = [];
-  const opened = await openLog({
-    ...parts,
-    base: { index: 0, term: 0, configuration: EMPTY_CONFIGURATION },
-    options: { featureLevel, segmentBytes: FIRST_SEGMENT_BYTES },
-    persisted: () => undefined,
-    failed: (error) => failures.push(error),
-  });
-  assert(opened.ok, 'an empty folder holds no damaged log');
-  const { log } = opened.value;
-  let sequence = 1;
-  log.append({ sequence, hardState, base, truncateFrom: null, entries: [] }, peers);
-  try {
-    for (const entry of entries)
-      log.append({ sequence: (sequence += 1), hardState, base: null, truncateFrom: null, entries: [entry] });
-  } finally {
-    await log.close();
-  }
-  const [failure] = failures;
-  if (failure) throw failure;
 }

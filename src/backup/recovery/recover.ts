@@ -13,7 +13,7 @@ import type { Disk } from '../../disk/disk.ts';
 import { FORMER_IDS_MAX } from '../../disk/identity-file.ts';
 import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
 import type { Identity } from '../../disk/types.ts';
-import { folderStateOfFormat1 } from './format-1/replay.ts';
+import { folderStateOfFormat1 } from '../../old-data/format-1/replay.ts';
 import type { FolderContent } from './inspect-folder.ts';
 import type { RecoveryChoice } from './judge.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
@@ -26,7 +26,6 @@ import { PageStore } from '../../pages/page-store.ts';
 import { Pages } from '../../pages/pages.ts';
 import { openCheckpoint } from '../../store/checkpoint.ts';
 import { present } from '../../base/assert.ts';
-import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { NewMemberParts } from './new-member.ts';
 import { dataSizeOf } from '../../member/compressed-limit.ts';
 
@@ -129,7 +128,7 @@ export async function replayState(content: FolderContent): Promise<Result<StateM
   const { snapshot, entries, isFormat1 } = content;
   let state: StateMachine;
   try {
-    if (isFormat1) return succeed(await folderStateOfFormat1(content));
+    if (isFormat1) return succeed(await folderStateOfFormat1(CATALOG, content));
     state = await savedState(content);
   } catch (error) {
     if (!(error instanceof MalformedBytesError || error instanceof SnapshotDamagedError)) throw error;
@@ -165,7 +164,7 @@ export async function savedState({ disk, files, snapshot, isCheckpoint }: Folder
 /** Pages may grow to twice the data once they change. */
 function neededBytesOf(state: StateMachine): number {
   const { dataBytes, storedBytes = dataBytes } = dataSizeOf(state);
-  return (state.featureLevel < CHECKPOINT_LEVEL ? 1 : 2) * Math.min(dataBytes, storedBytes) + FREE_SPACE_RESERVE_BYTES;
+  return 2 * Math.min(dataBytes, storedBytes) + FREE_SPACE_RESERVE_BYTES;
 }
 
 async function checkFreeSpace(disk: Disk, state: StateMachine): Promise<string | null> {

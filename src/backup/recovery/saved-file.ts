@@ -17,7 +17,7 @@ import { UnknownSnapshotFormatError } from '../../disk/snapshot-codec.ts';
 import type { SavedOrigin } from '../../disk/saved-snapshot.ts';
 import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
 import type { Identity, SnapshotHeader } from '../../disk/types.ts';
-import { savedStateOfFormat1 } from './format-1/replay.ts';
+import { savedStateOfFormat1 } from '../../old-data/format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 import { CATALOG } from '../../catalog.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
@@ -35,7 +35,7 @@ export interface ReadSnapshot {
 export async function readSaved(file: DiskFile): Promise<Result<ReadSnapshot, string>> {
   try {
     const { origin, header, fileBytes, isFormat1, chunks } = await readSavedSnapshot(file);
-    if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(chunks) });
+    if (isFormat1) return succeed({ origin, header, fileBytes, state: await savedStateOfFormat1(CATALOG, chunks) });
     const restorer = new StateMachineRestorer(CATALOG, scratchPages());
     const cooler = scratchCooler();
     for await (const chunk of chunks) {

@@ -16,7 +16,7 @@ export function visitsOf({ key, value }: { readonly key: Buffer; readonly value?
   return Math.ceil((key.length + Math.min(value?.length ?? 0, VISITED_VALUE_BYTES_MAX)) / BYTES_PER_VISIT);
 }
 
-/** Limits the work and the memory of one request. It counts keys and bytes, so that members agree at feature level 1 (rule S16). */
+/** Limits the work and the memory of one request. It counts keys and bytes, so that members agree on entries of format 2 (rule S16). */
 export class Budget {
   readonly #visitsMax: number;
   readonly #bytesMax: number;

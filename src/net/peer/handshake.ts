@@ -14,6 +14,7 @@
  */
 import { createHmac } from 'node:crypto';
 import type { LogPosition } from '../../consensus/core.ts';
+import { ACTIVE_LEVEL_MIN } from '../../base/build.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import { parseClusterId, parseMemberId, sameGeneration } from '../../base/ids.ts';
 import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
@@ -185,6 +186,12 @@ export function refusalOf(own: PeerIdentity, other: PeerIdentity): HandshakeRefu
     return {
       code: compareGenerations(own.generation, other.generation),
       message: `this member belongs to generation ${own.generation.number} (${own.generation.id}), not ${other.generation.number} (${other.generation.id})`,
+    };
+  }
+  if (other.featureLevelMax < ACTIVE_LEVEL_MIN) {
+    return {
+      code: 'feature-level',
+      message: `${other.name} supports only feature level ${other.featureLevelMax}, but ${own.name} needs ${ACTIVE_LEVEL_MIN}; stop all members, and start them with the version of ${own.name}`,
     };
   }
   if (other.featureLevel > own.featureLevelMax || own.featureLevel > other.featureLevelMax) {

@@ -11,7 +11,7 @@ import type { Key } from '../../store/key.ts';
 import { EMPTY_VALUE, valueBytes, valuePieces } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
 import { choiceAt, indexAt, rangeOf } from './collections.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 
 /** Empty if the key doesn't exist. */

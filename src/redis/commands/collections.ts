@@ -11,7 +11,7 @@ import type { Key } from '../../store/key.ts';
 import { UNSTREAMED_BYTES_MAX, UNSTREAMED_ELEMENTS_MAX } from '../../store/limits.ts';
 import type { EventClass } from '../../store/notifications.ts';
 import { globOf, parseCursor, parseScanOptions } from './scan-options.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import type { Pages } from '../../pages/pages.ts';
 import { expectValue, valueBytes } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';

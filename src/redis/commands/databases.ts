@@ -12,7 +12,7 @@ import { DATABASE_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT, wrongNumberOfArgume
 import type { Entry } from '../../store/entry.ts';
 import { Key } from '../../store/key.ts';
 import { withNewOptions } from './new-options.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import type { CommandRow } from '../command-row.ts';
 
 function parseMove(command: CommandArguments, keys: readonly Key[], hasNewOptions: boolean, selected: number): Action {

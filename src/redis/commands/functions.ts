@@ -17,7 +17,7 @@ import { libraryBytes, scriptEngine } from '../../store/scripts.ts';
 import type { Scripts } from '../../store/scripts.ts';
 import { globOf } from './scan-options.ts';
 import { KILL_SCRIPTS, parseScriptArguments, runScript } from './scripts.ts';
-import { SCRIPT_LIMITS } from '../../store/format-2/limits.ts';
+import { SCRIPT_LIMITS } from '../../store/old-limits.ts';
 import { LIBRARY_ELEMENTS } from '../../store/pace.ts';
 import { subcommandOf } from './subcommands.ts';
 

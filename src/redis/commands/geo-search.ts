@@ -14,7 +14,7 @@ import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import type { Scored } from '../../store/values/sorted-set.ts';
 import { collectionAt, parseFloat64, take, store } from './collections.ts';
 import { distanceReply, pointAt, pointReply, unitAt } from './geo.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { contains, polygonAt } from './geo-polygon.ts';
 import { withNewOptions } from './new-options.ts';
 import { FirstItems } from './selection.ts';

@@ -31,7 +31,7 @@ import {
 import type { Scannable } from './collections.ts';
 import { addFloat, addIntegers } from './numbers.ts';
 import { drawRanks, repeatedly } from './sets.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { directAddition, directHget } from './direct-collections.ts';
 import type { Element } from '../../store/element-tree.ts';

@@ -22,7 +22,7 @@ import type { Registers } from './hyperloglog-registers.ts';
 import type { Key } from '../../store/key.ts';
 import { writeIntoValue } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 
 const NOT_A_HYPERLOGLOG = errorReply('WRONGTYPE Key is not a valid HyperLogLog string value.');
 const CORRUPTED = errorReply('INVALIDOBJ Corrupted HLL object detected');

@@ -17,7 +17,7 @@ import {
 import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
 import { Key } from '../../store/key.ts';
 import { withNewOptions } from './new-options.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 
 /** DEL and UNLINK. */
 function parseDelete(_command: CommandArguments, keys: readonly Key[]): Action {

@@ -8,7 +8,7 @@ import { invalid, keyAt, read } from '../../store/command.ts';
 import type { Action, CommandArguments } from '../../store/command.ts';
 import { NOT_AN_INTEGER, REPLY_TOO_LONG, SYNTAX_ERROR } from '../../store/errors.ts';
 import type { Key } from '../../store/key.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 
 /** Maximum product of the lengths, which determines the time and memory needed. */
 const CELLS_MAX = 16 * 1024 * 1024;

@@ -33,7 +33,7 @@ import {
   take,
 } from './collections.ts';
 import { parseTimeout } from './timeout.ts';
-import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED, ELEMENTS_PER_ENTRY_MAX } from '../../store/old-limits.ts';
 import { directAddition } from './direct-collections.ts';
 import { TOO_MANY_TO_DELETE } from '../../store/errors.ts';
 

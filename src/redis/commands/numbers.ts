@@ -14,7 +14,7 @@ import { addLongDoubles, formatLongDouble, NUMBER_CHARACTERS_MAX, parseLongDoubl
 import type { ParsedLongDouble } from './long-double.ts';
 import { LargeValue } from '../../store/value.ts';
 import type { StringValue } from '../../store/value.ts';
-import { FLOAT_DIGITS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { FLOAT_DIGITS_EXCEEDED } from '../../store/old-limits.ts';
 import { directIncrement } from './direct-strings.ts';
 
 /** INCR and DECR. */

@@ -109,7 +109,7 @@ class Host implements ScriptHost, ScriptAccess {
 
   call(words: readonly Buffer[]): Reply {
     const name = nameOf(words);
-    // At feature level 1, members of release 0.2.0 run the same script, and have no INFO for it (rule S16).
+    // In entries of format 2, a script has no INFO (rule S16).
     if (SESSION_COMMANDS.has(name) && (name !== 'info' || this.#view.budget.isFormat2)) return NOT_IN_SCRIPT;
     const refusal = this.#caller && refusalFor(this.#caller, words, this.#view.budget.isFormat2);
     if (refusal) return refusal;

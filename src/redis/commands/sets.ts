@@ -25,7 +25,7 @@ import {
   mapped,
 } from './collections.ts';
 import type { Combination } from './collections.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { directAddition } from './direct-collections.ts';
 import { combinedBytesMin, isSmallEdit, openSources, repliedLimit, storedLimit } from './result-limits.ts';
 import { KeptBytes } from './selection.ts';

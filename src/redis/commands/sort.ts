@@ -14,7 +14,7 @@ import { SetValue } from '../../store/values/set.ts';
 import { SortedSetValue } from '../../store/values/sorted-set.ts';
 import { valueBytes, LargeValue, EMPTY_VALUE } from '../../store/value.ts';
 import { choiceAt, indexAt, parseFloat64, store, mapped, take } from './collections.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import type { MovableKeys } from '../command-row.ts';
 import { FirstItems, KeptBytes } from './selection.ts';
 import type { Ordering } from './selection.ts';

@@ -14,7 +14,7 @@ import type { Scored } from '../../store/values/sorted-set.ts';
 import { choiceAt, countAt, indexAt, intersectionSize, parseFloat64, elementsOf, store, editable } from './collections.ts';
 import type { Combination, Members } from './collections.ts';
 import { scoredReply } from './scores.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { combinedBytesMin, isSmallEdit, openSources, repliedLimit, storedLimit } from './result-limits.ts';
 import type { ResultLimit } from './result-limits.ts';

@@ -14,7 +14,7 @@ import { choiceAt, collectionAt, editable, indexAt, take, store, streamedReply }
 import { parseRange } from './score-ranges.ts';
 import type { FindRange, RangeKind } from './score-ranges.ts';
 import { scoredReply, scoreReply } from './scores.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { storedLimit } from './result-limits.ts';
 
 /** ZCOUNT and ZLEXCOUNT. */

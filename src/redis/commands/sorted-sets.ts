@@ -27,7 +27,7 @@ import { parseMpopOptions } from './lists.ts';
 import { scoredReply, scoreReply, scoreText } from './scores.ts';
 import { drawRanks, repeatedly } from './sets.ts';
 import { parseTimeout } from './timeout.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { directAddition } from './direct-collections.ts';
 

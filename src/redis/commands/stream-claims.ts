@@ -16,7 +16,7 @@ import { StreamValue } from '../../store/values/stream.ts';
 import { editable } from './collections.ts';
 import { entryReply, idReply, INVALID_ID, startAt, endsEarly } from './stream-ids.ts';
 import { deliveriesAfter, hasRoomForConsumer, PENDING_BYTES, seenConsumer } from './stream-reads.ts';
-import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/old-limits.ts';
 
 interface ClaimOptions {
   readonly ids: readonly StreamId[];

@@ -25,7 +25,7 @@ import { StreamValue } from '../../store/values/stream.ts';
 import { collectionAt, editable } from './collections.ts';
 import { endAt, idReply, idsFrom, INVALID_ID, startAt } from './stream-ids.ts';
 import { subcommandOf } from './subcommands.ts';
-import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED, NAME_TOO_LONG } from '../../store/old-limits.ts';
 import type { CommandRow } from '../command-row.ts';
 import { TOO_MANY_TO_DELETE } from '../../store/errors.ts';
 

@@ -20,7 +20,7 @@ import type { StreamEntry } from '../../store/values/stream.ts';
 import { keyId } from '../../store/waiting-by-key.ts';
 import { collectionAt, editable, take } from './collections.ts';
 import { deletedEntryReply, endsEarly, entryReply, INVALID_ID, rangeReply } from './stream-ids.ts';
-import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED, FREE_BYTES, NAME_TOO_LONG } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { FirstItems } from './selection.ts';
 import type { Ordering } from './selection.ts';

@@ -16,7 +16,7 @@ import { NODE_ENTRIES_MAX, place, wholeNodes } from '../../store/values/stream-n
 import type { Placement, TrimmedNodes } from '../../store/values/stream-nodes.ts';
 import { choiceAt, collectionAt, editable } from './collections.ts';
 import { endAt, idReply, idsFrom, INVALID_ID, rangeReply, startAt } from './stream-ids.ts';
-import { ELEMENTS_EXCEEDED } from '../../store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../store/old-limits.ts';
 import { withNewOptions } from './new-options.ts';
 import { POLICIES, POLICY_SYNTAX, trimByPolicy } from './stream-references.ts';
 import type { Policy } from './stream-references.ts';

@@ -21,9 +21,6 @@ const ID_DIGITS = 40;
 /** After NOMASTERLINK, a replica tries again without logging an error. */
 export const NOT_READY = errorReply("NOMASTERLINK Can't SYNC while this member is not in contact with a leader");
 const TOO_MANY_REPLICAS = errorReply(`ERR a member serves at most ${REPLICAS_MAX} replicas; connect to another member`);
-const NEEDS_LEVEL_2 = errorReply(
-  'ERR a replica can only follow a cluster at feature level 2; raise the level, or take a single copy with `quorate export`',
-);
 /** After ERR, a replica would fall back to SYNC. */
 const NEEDS_JSON_MODULE = errorReply(
   `NOMASTERLINK ${FIRST_JSON}; if this server has a JSON module, send it REPLICAOF NO ONE, and then REPLICAOF again`,
@@ -94,7 +91,6 @@ export class Replicas {
     const member = this.#node.serving;
     if (!member || !this.#serves(member)) return NOT_READY;
     if (this.#links.size + this.#waiting.size >= REPLICAS_MAX) return TOO_MANY_REPLICAS;
-    if (!request.isCopyOnly && member.replica.state.featureLevel === 1) return NEEDS_LEVEL_2;
     if (member.replica.state.shard?.isSharded && !request.isClusterClient) return SHARDED;
     this.#cancelCheck ??= this.#node.ports.clock.schedule(PING_MS, () => this.#check());
     if (request.isCopyOnly) {

@@ -69,7 +69,7 @@ export class Translator extends ChangeRecorder {
   }
 
   /** Commands have to name each element. */
-  override editFormatAt(): EditFormat {
+  override get editFormat(): EditFormat {
     return 'single-elements';
   }
 
@@ -77,7 +77,7 @@ export class Translator extends ChangeRecorder {
     if (this.#removed && this.#removed.serial === serialOf(value) && serialOf(value) !== 0 && this.#isOwn(key))
       this.#move(this.#removed.key, key);
     else this.#send(key, this.#isOwn(key) ? this.#commandsFor(key.bytes, before, value, deadlineMs) : []);
-    if (value instanceof Collection) value.trackEdits(this.editFormatAt());
+    if (value instanceof Collection) value.trackEdits(this.editFormat);
     // The next change of a stream is compared with this version.
     if (value instanceof StreamValue) this.keyspace.pages.savepoint();
   }

@@ -15,7 +15,6 @@ import type { StorageNode } from '../../member/storage-node.ts';
 import type { TlsGate } from '../../net/tls/gate.ts';
 import { listen } from '../../system/listen.ts';
 import { localHostOf } from '../../system/socket-addresses.ts';
-import { NOT_OPEN } from '../../member/calls/outcome-reply.ts';
 import { encodeReply } from '../resp/encoder.ts';
 import { RespParser } from '../resp/parser.ts';
 import { admit } from '../sessions/certificates.ts';
@@ -151,9 +150,6 @@ export class SentinelServer {
   async #failOver(): Promise<Reply> {
     const { serving } = this.#parts.node;
     const words = ['sentinel', FAILOVER_CALL].map((word) => Buffer.from(word));
-    if (serving?.knowsFeatureLevel === false) return NOT_OPEN;
-    if (serving?.replica.state.featureLevel === 1)
-      return errorReply('ERR SENTINEL FAILOVER needs feature level 2; raise the level first');
     const result =
       serving &&
       (await new Promise<ChannelResult>((done) => serving.channels.call({ type: 'clients', origin: '', words }, done)));

@@ -1,7 +1,6 @@
 /** CONFIG: reports the configuration under Redis' names. Most of it can only be changed in the StorageCluster or the configuration file. */
 import { NODE_BYTES_MAX, NODE_ENTRIES_MAX } from '../../store/values/stream-nodes.ts';
 import { DATABASES_MIN } from '../../base/databases.ts';
-import { VALUE_BYTES_MAX as FORMAT_2_VALUE_BYTES_MAX } from '../../store/format-2/limits.ts';
 import { matchesGlob } from '../../base/glob.ts';
 import { VALUE_BYTES_MAX } from '../../store/limits.ts';
 import { NotifiedEvents } from '../../store/notifications.ts';
@@ -39,7 +38,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     ['maxmemory-samples', '5'],
     ['notify-keyspace-events', facts?.notifiedEvents ?? ''],
     ['port', String(facts?.tcpPort ?? 0)],
-    ['proto-max-bulk-len', String(service.capabilities()?.featureLevel === 1 ? FORMAT_2_VALUE_BYTES_MAX : VALUE_BYTES_MAX)],
+    ['proto-max-bulk-len', String(VALUE_BYTES_MAX)],
     ['save', ''],
     // How many entries `XTRIM … ~` removes together.
     ['stream-node-max-bytes', String(NODE_BYTES_MAX)],

@@ -11,7 +11,7 @@ import type { Reply } from '../../base/reply.ts';
 import type { SubscriptionKind } from '../../member/channels/subscriptions.ts';
 import type { ClientRegistry } from '../sessions/client-state.ts';
 import type { NodeFacts } from '../../member/calls/command-service.ts';
-import { redisVersionAt } from '../version.ts';
+import { COMPATIBLE_REDIS_VERSION } from '../version.ts';
 import type { SessionEnvironment } from './local-command.ts';
 import type { Handler } from './local-command.ts';
 import { localCommand } from './local-command.ts';
@@ -25,7 +25,7 @@ type Section = (environment: SessionEnvironment, facts: NodeFacts | null) => rea
 function serverFields({ registry, service }: SessionEnvironment, facts: NodeFacts | null): readonly Field[] {
   const uptimeSeconds = facts?.uptimeSeconds ?? Math.floor(registry.uptimeMs / 1000);
   return [
-    ['redis_version', redisVersionAt(service.capabilities()?.featureLevel)],
+    ['redis_version', COMPATIBLE_REDIS_VERSION],
     ['redis_mode', service.cluster ? 'cluster' : 'standalone'],
     ['quorate_version', facts?.version ?? ''],
     ['os', `${process.platform} ${process.arch}`],

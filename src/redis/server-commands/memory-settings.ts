@@ -11,15 +11,10 @@ export function isMemorySetting(name: string): boolean {
   return name === 'maxmemory' || name === 'maxmemory-policy';
 }
 
-/** At feature level 1, only the current values are accepted, and the change is empty. */
 export function memoryChange(name: string, value: string, service: CommandService): Result<EvictionChange, string> {
-  const [facts, capabilities] = [service.facts(), service.capabilities()];
-  if (!facts || !capabilities) return refuse('this member has not loaded its data yet');
-  const change = name === 'maxmemory' ? limitChange(value, facts) : policyChange(value);
-  if (!change.ok || capabilities.featureLevel > 1) return change;
-  const { policy = 'noeviction', bytesMax = 0 } = change.value;
-  const isDefault = policy === 'noeviction' && (bytesMax === 0 || bytesMax === UNLIMITED_BYTES);
-  return isDefault ? succeed({}) : refuse('it needs feature level 2; see the guide to upgrades');
+  const facts = service.facts();
+  if (!facts) return refuse('this member has not loaded its data yet');
+  return name === 'maxmemory' ? limitChange(value, facts) : policyChange(value);
 }
 
 /** All changes of one command, as the feature level can store them. Until it has a value for "no limit", a cache gets today's highest limit. */

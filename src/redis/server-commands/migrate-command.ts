@@ -196,9 +196,7 @@ class Source {
 
   #transaction(watches: readonly WatchedKey[], names: readonly string[], key: Buffer): Promise<readonly Reply[]> {
     const commands = names.map((name): Command => {
-      const level = this.#featureLevel;
-      if (level === 1) throw new MigrationError(errorReply('ERR MIGRATE needs feature level 2; raise the level first'));
-      const prepared = prepareCommand([Buffer.from(name), key], level, this.#context.client.database);
+      const prepared = prepareCommand([Buffer.from(name), key], this.#featureLevel, this.#context.client.database);
       if (prepared.type !== 'command') throw new MigrationError(prepared.reply);
       return prepared;
     });

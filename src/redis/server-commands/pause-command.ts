@@ -16,7 +16,6 @@ const PAUSED_CALL = 'paused';
 /** By then, every write has an outcome, even if its leader has failed. */
 const OPEN_WRITES_MS_MAX = 2 * ORPHAN_WAIT_MS;
 
-const NEEDS_LEVEL = errorReply('ERR CLIENT PAUSE needs feature level 2; raise the level first');
 const IN_TRANSACTION = errorReply('ERR CLIENT PAUSE and UNPAUSE ask all members, which a transaction cannot wait for');
 const PARTIAL = errorReply("ERR a member didn't answer, so the command has only taken effect on the others");
 const STILL_WRITING = errorReply(
@@ -77,7 +76,7 @@ export function askForPause({ environment: { registry, service } }: LocalContext
 const preparePause: Prepare = (capabilities, words) => {
   const parsed = parsePause(words);
   if ('type' in parsed) return { run: () => parsed };
-  return capabilities && { run: () => (capabilities.featureLevel === 1 ? NEEDS_LEVEL : IN_TRANSACTION) };
+  return capabilities && { run: () => IN_TRANSACTION };
 };
 
 // prettier-ignore

@@ -3,7 +3,7 @@
  * (rule S19). As in Redis, a connection stays authenticated when the password changes.
  */
 import { DATABASES_MAX, DATABASES_MIN } from '../../base/databases.ts';
-import { DATABASE_OUT_OF_RANGE, NEEDS_FEATURE_LEVEL } from '../../store/errors.ts';
+import { DATABASE_OUT_OF_RANGE } from '../../store/errors.ts';
 import type { Capabilities } from '../../member/calls/command-service.ts';
 import { timingSafeEqual } from 'node:crypto';
 import { OK, errorReply } from '../../base/reply.ts';
@@ -18,7 +18,7 @@ import { assert } from '../../base/assert.ts';
 import { shown } from '../../users/user.ts';
 import type { User } from '../../users/user.ts';
 import { logDenial } from './denials.ts';
-import { redisVersionAt } from '../version.ts';
+import { COMPATIBLE_REDIS_VERSION } from '../version.ts';
 
 const NOT_AUTHENTICATED = errorReply('NOAUTH Authentication required.');
 const HELLO_NOT_AUTHENTICATED = errorReply(
@@ -104,13 +104,7 @@ export const hello: Handler = (context, words) => {
   if (!client.authenticated) return HELLO_NOT_AUTHENTICATED;
   client.protocol = protocol;
   const { service, master } = context.environment;
-  return greeting(
-    client.id,
-    protocol,
-    service.cluster ? 'cluster' : 'standalone',
-    master ? 'replica' : 'master',
-    service.capabilities()?.featureLevel,
-  );
+  return greeting(client.id, protocol, service.cluster ? 'cluster' : 'standalone', master ? 'replica' : 'master');
 };
 
 export function parseProtocol(word: Buffer): 2 | 3 | Reply {
@@ -121,13 +115,13 @@ export function parseProtocol(word: Buffer): 2 | 3 | Reply {
 }
 
 /** The reply to HELLO. A sentinel has no role. */
-export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null, featureLevel?: number): Reply {
+export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null): Reply {
   const bulk = (text: string): Reply => ({ type: 'bulk', bytes: Buffer.from(text) });
   return {
     type: 'map',
     entries: [
       [bulk('server'), bulk('redis')],
-      [bulk('version'), bulk(redisVersionAt(featureLevel))],
+      [bulk('version'), bulk(COMPATIBLE_REDIS_VERSION)],
       [bulk('proto'), { type: 'integer', value: protocol }],
       [bulk('id'), { type: 'integer', value: clientId }],
       [bulk('mode'), bulk(mode)],
@@ -137,15 +131,14 @@ export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: 
   };
 }
 
-/** Parses the argument of SELECT. Returns the database number, the error to reply, or null if that depends on the unknown level. */
+/** Parses the argument of SELECT. Returns the database number, the error to reply, or null if that depends on data that isn't loaded yet. */
 export function parseDatabase(word: Buffer | undefined, capabilities: Capabilities | null): number | Reply | null {
   const text = word?.toString('latin1', 0, 32) ?? '';
   if (!/^(0|-?[1-9][0-9]{0,9})$/.test(text)) return NOT_AN_INTEGER;
   const number = Number(text);
   if (number < 0 || number >= DATABASES_MAX) return DATABASE_OUT_OF_RANGE;
   if (!capabilities) return number < DATABASES_MIN ? number : null;
-  if (number < capabilities.databaseCount) return number;
-  return number < capabilities.configuredDatabases ? NEEDS_FEATURE_LEVEL : DATABASE_OUT_OF_RANGE;
+  return number < capabilities.databaseCount ? number : DATABASE_OUT_OF_RANGE;
 }
 
 /** The result is decided on arrival, because the commands that a transaction queues after SELECT depend on it. */

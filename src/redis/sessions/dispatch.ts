@@ -206,7 +206,7 @@ export class SessionDispatch {
       return handlers && (() => this.#executeLocal(handlers, command.waits, words));
     }
     const { control } = command;
-    if (control === 'multi') return capabilities && (() => this.#transactions.multi(capabilities));
+    if (control === 'multi') return capabilities && (() => this.#transactions.multi());
     return () => this.#control(control, words);
   }
 

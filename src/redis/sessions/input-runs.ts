@@ -49,8 +49,6 @@ function runAt(firstStart: number, firstEnd: number, context: LocalContext): Run
   const capabilities = context.environment.service.capabilities();
   if (!capabilities) return null;
   const { featureLevel } = capabilities;
-  // Release 0.2.0 has other limits and errors, which only the general path knows.
-  if (featureLevel === 1) return null;
   const input = words.bytes;
   const endMax = firstStart + DIRECT_BYTES_MAX;
   let commands: RunCommand[] | null = null;

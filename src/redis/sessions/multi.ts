@@ -9,17 +9,15 @@ import type { WatchedKey } from '../../store/operation.ts';
 import { assert } from '../../base/assert.ts';
 import { NULL_ARRAY, OK, arrayReply, errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Capabilities, CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
+import type { CommandService, Outcome, OutcomeCallback } from '../../member/calls/command-service.ts';
 import { ARGUMENT_MS, BUSY_NOTICE_MS } from '../../member/limits.ts';
 import { COMMANDS_BETWEEN_REPORTS, reportVisits } from '../../store/queued-commands.ts';
 import type { ClientState } from './client-state.ts';
 import type { SessionEnvironment } from '../server-commands/local-command.ts';
 import { outcomeReply } from '../../member/calls/outcome-reply.ts';
 import type { Phase } from './pipeline-window.ts';
-import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
-import { Transaction, WatchSet, QUEUED_COMMANDS_MAX, WATCHED_KEYS_MAX } from './transaction.ts';
+import { Transaction, WatchSet, WATCHED_KEYS_MAX } from './transaction.ts';
 import { commandBytes } from '../../store/command.ts';
-import { ARGUMENT_BYTES_OVERHEAD } from '../../store/limits.ts';
 import type { QueuedCommands } from '../../store/queued-commands.ts';
 
 /** A transaction of this size needs no free memory. */
@@ -32,9 +30,6 @@ const NESTED_MULTI = errorReply('ERR MULTI calls can not be nested');
 const WATCH_INSIDE_MULTI = errorReply('ERR WATCH inside MULTI is not allowed');
 const EXEC_WITHOUT_MULTI = errorReply('ERR EXEC without MULTI');
 const DISCARD_WITHOUT_MULTI = errorReply('ERR DISCARD without MULTI');
-const TRANSACTION_FULL = errorReply(
-  `ERR a transaction can have at most ${QUEUED_COMMANDS_MAX} commands and ${COMMAND_BYTES_MAX} bytes, counting ${ARGUMENT_BYTES_OVERHEAD} extra bytes per argument`,
-);
 const QUEUES_FULL = errorReply('ERR too much data in the queued transactions of all clients; retry later');
 const WATCH_FULL = errorReply(`ERR a connection can watch at most ${WATCHED_KEYS_MAX} keys with a total size of 1 MiB`);
 
@@ -107,12 +102,12 @@ export class SessionTransactions {
     this.#forgetWatches();
   }
 
-  multi({ featureLevel }: Capabilities): void {
+  multi(): void {
     if (this.#transaction) {
       this.#calls.answer(NESTED_MULTI);
       return;
     }
-    this.#transaction = new Transaction(this.#client.database, featureLevel === 1);
+    this.#transaction = new Transaction(this.#client.database);
     this.#client.queuedCommands = 0;
     this.#calls.answer(OK);
   }
@@ -169,21 +164,21 @@ export class SessionTransactions {
     }
   }
 
-  #queue(take: (transaction: Transaction) => boolean): void {
+  #queue(take: (transaction: Transaction) => void): void {
     const transaction = this.#transaction;
     assert(transaction !== null, 'commands are queued between MULTI and EXEC');
     const { registry, limits } = this.#environment;
     const before = transaction.bytes;
-    const taken = take(transaction);
+    take(transaction);
     registry.queuedBytes += transaction.bytes - before;
     const hasRoom = transaction.bytes <= GRANTED_BYTES || this.#fits(transaction);
-    if (taken && hasRoom && registry.queuedBytes <= limits.requestBytesMax) {
+    if (hasRoom && registry.queuedBytes <= limits.requestBytesMax) {
       this.#client.queuedCommands = transaction.length;
       this.#client.queuedBytes = transaction.bytes;
       this.#calls.answer(QUEUED);
     } else {
       this.abort();
-      this.#calls.answer(taken ? QUEUES_FULL : TRANSACTION_FULL);
+      this.#calls.answer(QUEUES_FULL);
     }
   }
 

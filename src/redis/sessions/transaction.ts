@@ -1,6 +1,5 @@
 /** The commands queued between MULTI and EXEC, and the watched keys (rule S14). */
 import { ownCopies, ownCopy } from '../../base/bytes.ts';
-import { COMMAND_BYTES_MAX } from '../../store/format-2/limits.ts';
 import type { Command, CommandArguments } from '../../store/command.ts';
 import { Key } from '../../store/key.ts';
 import type { WatchedKey } from '../../store/operation.ts';
@@ -19,13 +18,11 @@ import { replyBytes } from '../../base/reply-size.ts';
 import { COMMAND_OBJECTS_MAX, PackedCommands } from '../../store/queued-commands.ts';
 import type { QueuedCommands } from '../../store/queued-commands.ts';
 
-/** At feature level 1, further commands are rejected, and EXEC then aborts. */
-export const QUEUED_COMMANDS_MAX = 65_536;
 export const WATCHED_KEYS_MAX = 65_536;
 export const WATCHED_BYTES_MAX = 1024 * 1024;
 const WATCHED_KEY_OVERHEAD_BYTES = 256;
 
-/** Limit for the replies of session commands in one transaction: COMMAND returns 16 KiB, and 65,536 of them could be queued. */
+/** Limit for the replies of session commands in one transaction: COMMAND returns 16 KiB, and any number of them could be queued. */
 export const LOCAL_REPLY_BYTES_MAX = 4 * 1024 * 1024;
 const LOCAL_REPLIES_TOO_LONG = errorReply(
   `ERR replies exceed the limit of ${LOCAL_REPLY_BYTES_MAX} bytes for commands that don't access keys; run this command outside MULTI`,
@@ -48,7 +45,6 @@ export class Transaction {
   words = 0;
   /** It has CLIENT TRACKING or CACHING, which only run after its reads. */
   mayChangeTracking = false;
-  readonly #isFormat2: boolean;
   #queued: Queued[] = [];
   #packer = new CommandPacker();
   #length = 0;
@@ -58,9 +54,7 @@ export class Transaction {
   #aborted = false;
   #hasLocal = false;
 
-  /** @param isFormat2 the transaction has to fit into an entry of format 2 */
-  constructor(database = 0, isFormat2 = false) {
-    this.#isFormat2 = isFormat2;
+  constructor(database = 0) {
     this.database = database;
   }
 
@@ -121,26 +115,23 @@ export class Transaction {
     return new PackedCommands(packed.length, (at) => present(packed[at], 'a transaction has each of its commands').command());
   }
 
-  /** False when there is no room; the command was not taken. */
-  queueData(command: Command): boolean {
+  queueData(command: Command): void {
     const bytes = commandBytes(command.arguments);
-    if (!this.#queue({ type: 'data', command: this.#packer.pack(command) }, bytes)) return false;
+    this.#queue({ type: 'data', command: this.#packer.pack(command) }, bytes);
     this.#dataBytes += bytes;
     this.words += command.arguments.length;
     this.hasWrites ||= command.action.type === 'write';
     this.#readKeys += readKeyCount(command);
-    return true;
   }
 
-  /** False when there is no room; the command was not taken. */
-  queueLocal(run: () => Reply, words: CommandArguments, capabilities: Capabilities | null = null): boolean {
+  queueLocal(run: () => Reply, words: CommandArguments, capabilities: Capabilities | null = null): void {
     this.#hasLocal = true;
     const name = nameOf(words);
     this.mayChangeTracking ||= name === 'client' && ['tracking', 'caching'].includes(nameOf(words.slice(1)));
     const database = name === 'select' ? parseDatabase(words[1], capabilities) : null;
     if (typeof database === 'number') this.database = database;
     const kept = ownCopies(words);
-    return this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
+    this.#queue({ type: 'local', run, words: kept }, commandBytes(words));
   }
 
   /**
@@ -166,13 +157,11 @@ export class Transaction {
     return replies;
   }
 
-  #queue(queued: Queued, bytes: number): boolean {
-    if (this.#isFormat2 && (this.#length >= QUEUED_COMMANDS_MAX || this.#bytes + bytes > COMMAND_BYTES_MAX)) return false;
+  #queue(queued: Queued, bytes: number): void {
     this.#length += 1;
-    if (this.#aborted) return true;
+    if (this.#aborted) return;
     this.#bytes += bytes;
     this.#queued.push(queued);
-    return true;
   }
 }
 

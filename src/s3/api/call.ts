@@ -5,7 +5,7 @@ import { withLocations } from '../objects/locations.ts';
 import type { Conditions, ObjectOperation, OperationReply, Rejection, VersionFacts } from '../objects/operations.ts';
 import { BUCKETS_MAX, KEY_BYTES_MAX, rowOf } from '../objects/records.ts';
 import type { Bucket, ObjectHead, ObjectName, StoredObject, VersionName } from '../objects/records.ts';
-import { NULL_VERSION, VERSION_ID, versionIdOf, versionOf } from '../objects/versions.ts';
+import { VERSION_ID, versionIdOf, versionOf } from '../objects/versions.ts';
 import type { SpaceView } from '../../base/space.ts';
 import type { RequestBody } from '../http/body.ts';
 import { S3Error } from '../http/errors.ts';
@@ -97,33 +97,15 @@ export async function write({ copies }: Call, operation: ObjectOperation): Promi
   return accepted(await copies.space.write(operation), 'conditions' in operation ? operation.conditions : undefined);
 }
 
-/** At feature level 1, members of release 0.2.0 may have to apply an operation (rule S16). The level never returns to 1. */
-export async function isAtLevel2({ copies }: Call): Promise<boolean> {
-  const isRaised = (): boolean => (copies.node.serving?.replica.state.featureLevel ?? 1) >= 2;
-  return isRaised() || copies.space.read(isRaised);
-}
-
-export async function requireLevel2(call: Call, feature: string): Promise<void> {
-  if (!(await isAtLevel2(call))) throw new S3Error('NotImplemented', `${feature} needs feature level 2; raise the level first`);
-}
-
 /** Undefined if the text is absent or empty. @throws S3Error */
 export function parseVersionId(text: string | undefined): string | undefined {
   if (text && !VERSION_ID.test(text)) throw new S3Error('InvalidArgument', 'the version ID is invalid');
   return text || undefined;
 }
 
-/** The version ID for an operation. At feature level 1, operations have none, and every object is a null version. */
-export async function versionIdFor(call: Call, text: string | undefined): Promise<string | undefined> {
-  const versionId = parseVersionId(text);
-  if (versionId === undefined || (await isAtLevel2(call))) return versionId;
-  if (versionId !== NULL_VERSION) throw new S3Error('InvalidArgument', 'the bucket has no versioning, so versionId must be null');
-  return undefined;
-}
-
 /** The object or version that the URL names. */
-export async function versionNameOf(call: Call): Promise<VersionName> {
-  return { ...nameOf(call), versionId: await versionIdFor(call, call.query.get('versionId')) };
+export function versionNameOf(call: Call): VersionName {
+  return { ...nameOf(call), versionId: parseVersionId(call.query.get('versionId')) };
 }
 
 export function versionHeaders({ versionId, isMarker, expiry }: VersionFacts): Record<string, string> {

@@ -5,7 +5,7 @@ import type { LifecycleRule } from '../objects/records.ts';
 import { S3Error } from '../http/errors.ts';
 import type { XmlElement, XmlFields } from '../http/xml.ts';
 import { authorize, keysUnder } from './access.ts';
-import { isAtLevel2, isoTime, NO_CONTENT, readBucket, readXml, requireLevel2, write, xmlAnswer } from './call.ts';
+import { isoTime, NO_CONTENT, readBucket, readXml, write, xmlAnswer } from './call.ts';
 import type { Handler } from './call.ts';
 import { checkTags } from './tags.ts';
 
@@ -41,14 +41,12 @@ export const putLifecycle: Handler = async (call) => {
     throw new S3Error('InvalidRequest', `the lifecycle rules must be at most ${RULES_BYTES_MAX} bytes in total`);
   // A rule deletes on behalf of its author.
   for (const { prefix = '' } of rules) authorize(call.user, 'del', keysUnder(call.bucket, prefix));
-  await requireLevel2(call, 'a lifecycle rule');
   await write(call, { type: 'set-lifecycle', bucket: call.bucket, rules });
   return {};
 };
 
 export const deleteLifecycle: Handler = async (call) => {
-  if (await isAtLevel2(call)) await write(call, { type: 'set-lifecycle', bucket: call.bucket, rules: [] });
-  else await readBucket(call, call.bucket, () => null);
+  await write(call, { type: 'set-lifecycle', bucket: call.bucket, rules: [] });
   return NO_CONTENT;
 };
 

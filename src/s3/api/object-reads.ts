@@ -29,7 +29,7 @@ function checksumOfPart({ head }: StoredObject, { checksum }: Extent): Checksum 
 /** Also answers HEAD. */
 export const getObject: Handler = async (call) => {
   const partNumber = call.query.has('partNumber') ? parsePartNumber(call.query.get('partNumber')) : null;
-  const stored = await readObject(call, await versionNameOf(call));
+  const stored = await readObject(call, versionNameOf(call));
   const { head, content } = stored;
   const identity = {
     etag: quoted(head.etag),
@@ -101,7 +101,7 @@ export const getAttributes: Handler = async (call) => {
   const names = header.split(',').map((name) => name.trim());
   const message = `x-amz-object-attributes must list one or more of ${ATTRIBUTES.join(', ')}`;
   if (header !== '' && !names.every((name) => ATTRIBUTES.includes(name))) throw new S3Error('InvalidArgument', message);
-  const stored = await readObject(call, await versionNameOf(call));
+  const stored = await readObject(call, versionNameOf(call));
   if (header === '') throw new S3Error('InvalidRequest', message);
   const { etag, size, checksum, modifiedMs } = stored.head;
   const all: XmlFields = {

@@ -28,7 +28,7 @@ import {
   unquoted,
   untilUnchanged,
   versionHeaders,
-  versionIdFor,
+  parseVersionId,
   versionNameOf,
   write,
   xmlAnswer,
@@ -81,7 +81,7 @@ export async function readSource(call: Call): Promise<Source> {
   const [path, query] = splitAt(Buffer.from(call.headers.get(COPY_SOURCE) ?? '', 'latin1').toString(), '?');
   const [bucket, key] = splitAt(uriDecode(path, 'InvalidArgument').replace(/^\//, ''), '/');
   if (key === '' || !isBucketName(bucket)) throw new S3Error('InvalidArgument', `${COPY_SOURCE} must be BUCKET/KEY`);
-  const versionId = await versionIdFor(call, query.replace(/^versionId=/, ''));
+  const versionId = parseVersionId(query.replace(/^versionId=/, ''));
   checkName({ bucket, key });
   authorize(call.user, 'get', { bucket, key });
   const source = await readObject(call, { bucket, key, versionId });
@@ -139,7 +139,7 @@ const copyObject: Handler = (call) =>
 
 export const deleteObject: Handler = async (call) => {
   const conditions = { ifMatch: conditionsOf(call.headers).ifMatch };
-  const reply = await write(call, { type: 'delete', ...(await versionNameOf(call)), conditions });
+  const reply = await write(call, { type: 'delete', ...versionNameOf(call), conditions });
   return { ...NO_CONTENT, headers: versionHeaders(reply) };
 };
 
@@ -163,7 +163,7 @@ async function deleteListed(call: Call, object: XmlElement): Promise<XmlFields> 
     checkName(name);
     authorize(call.user, 'del', name);
     const conditions = { ifMatch: etag ? unquoted(etag) : undefined };
-    const reply = await write(call, { type: 'delete', ...name, versionId: await versionIdFor(call, versionId), conditions });
+    const reply = await write(call, { type: 'delete', ...name, versionId: parseVersionId(versionId), conditions });
     return {
       Key: key,
       VersionId: versionId,

@@ -46,17 +46,17 @@ function tagsAnswer(tags: Pairs = [], versionId?: string): Answer {
 }
 
 export const getTags: Handler = async (call) => {
-  const { head, versionId } = await readObject(call, await versionNameOf(call));
+  const { head, versionId } = await readObject(call, versionNameOf(call));
   return tagsAnswer(head.tags, versionId);
 };
 
 export const putTags: Handler = async (call) => {
   const tags = tagsIn(await readXml(call.openBody(), 'Tagging'), 'object');
-  return { headers: versionHeaders(await write(call, { type: 'tag', ...(await versionNameOf(call)), tags })) };
+  return { headers: versionHeaders(await write(call, { type: 'tag', ...versionNameOf(call), tags })) };
 };
 
 export const deleteTags: Handler = async (call) => {
-  const reply = await write(call, { type: 'tag', ...(await versionNameOf(call)), tags: [] });
+  const reply = await write(call, { type: 'tag', ...versionNameOf(call), tags: [] });
   return { ...NO_CONTENT, headers: versionHeaders(reply) };
 };
 

@@ -3,7 +3,7 @@ import { headIn, SEPARATOR } from '../objects/records.ts';
 import { NULL_VERSION, positionOf, versionIdOf, versionOf } from '../objects/versions.ts';
 import { S3Error } from '../http/errors.ts';
 import { entriesOf, list } from './buckets.ts';
-import { isoTime, ownerOf, parseVersionId, readBucket, readXml, requireLevel2, write, xmlAnswer } from './call.ts';
+import { isoTime, ownerOf, parseVersionId, readBucket, readXml, write, xmlAnswer } from './call.ts';
 import type { Call, Handler } from './call.ts';
 
 export const getVersioning: Handler = (call) =>
@@ -19,7 +19,6 @@ export const putVersioning: Handler = async (call) => {
   if (unknown) throw new S3Error('MalformedXML', `VersioningConfiguration cannot contain ${unknown.name}`);
   if (versioning !== 'Enabled' && versioning !== 'Suspended')
     throw new S3Error('MalformedXML', 'Status must be Enabled or Suspended');
-  await requireLevel2(call, 'versioning');
   await write(call, { type: 'set-versioning', bucket: call.bucket, versioning });
   return {};
 };

@@ -15,9 +15,7 @@ const SHARDS_TRIED_MAX = 16;
 /** Reads the body, and commits the blob. */
 type PreparedWrite = () => Promise<OperationReply>;
 
-/** Earlier releases accept no more in an operation (rule S16). */
 const ALWAYS_INLINE_BYTES_MAX = 1024;
-const INLINE_LEVEL = 4;
 /** Of the limit for data. Beyond it, content goes to chunks, which can fill the volume and take no room from keys. */
 const INLINE_SHARE_MAX = 1 / 4;
 
@@ -27,7 +25,7 @@ export function isStoredInline({ node, shards }: ChunkCopies, size: number): boo
   // Shard 0 has all rows, and must not get all content, too.
   if (size > INLINE_BYTES_MAX || !node.serving || shards.directory.length > 1) return false;
   const { replica, space } = node.serving;
-  return replica.state.featureLevel >= INLINE_LEVEL && replica.state.dataBytes < INLINE_SHARE_MAX * space.dataBytesMax;
+  return replica.state.dataBytes < INLINE_SHARE_MAX * space.dataBytesMax;
 }
 
 /** @throws ObjectsError, or the error of the body */

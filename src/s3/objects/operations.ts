@@ -1,4 +1,4 @@
-/** The operations of the space `objects`. Members forward them as JSON, and at feature level 1 the log stores that. */
+/** The operations of the space `objects`. Members forward them as JSON, and entries of format 2 store that. */
 import * as z from 'zod';
 import {
   BLOB_BYTES_MAX,
@@ -34,7 +34,6 @@ const key = z
   .refine((text) => Buffer.byteLength(text) <= KEY_BYTES_MAX && !text.includes('\0'));
 const object = { bucket, key };
 const versionId = z.string().regex(VERSION_ID);
-/** `versionId` needs feature level 2. */
 const version = { ...object, versionId: versionId.optional() };
 const upload = { ...object, uploadId: id };
 const size = z.int().min(0).max(BLOB_BYTES_MAX);
@@ -121,7 +120,6 @@ export const objectOperation = z.discriminatedUnion('type', [
   /** In shard 0: `content` replaces the copy `from` of the blob. */
   variant('move', { id, from: id, content: written }),
 
-  // These need feature level 2.
   variant('set-versioning', { bucket, versioning }),
   variant('set-lifecycle', { bucket, rules: z.array(lifecycleRule).readonly() }),
   /** Skips the versions that have been replaced, and those that the current rules don't expire at the log time. */

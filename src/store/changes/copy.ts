@@ -56,7 +56,7 @@ function* recordData(source: Keyspace, recorder: ChangeRecorder): Generator<void
     for (const { key: bytes, position, value, deadlineMs } of database.entries()) {
       const key = new Key(bytes, database.number, position);
       if (value instanceof Collection && !value.packed) yield* recorder.putInSlices(key, value, deadlineMs, ENTRY_BYTES);
-      else recorder.put(key, undefined, value, deadlineMs, source.featureLevel);
+      else recorder.put(key, undefined, value, deadlineMs);
       yield;
     }
   }

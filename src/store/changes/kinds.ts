@@ -67,13 +67,13 @@ export const CHANGE = {
   clear: 41,
   /** Time, the two numbers of a link, and the two of a hash: what the state has after this entry (copy.ts). */
   resume: 42,
-  /** Space, and the table and key of two rows: the second gets the value of the first. From feature level 3 on. */
+  /** Space, and the table and key of two rows: the second gets the value of the first. */
   copyRow: 43,
-  /** The new time, and when the clocks would have caught up (set-time-back.ts). From feature level 4 on. */
+  /** The new time, and when the clocks would have caught up (set-time-back.ts). */
   setTimeBack: 44,
-  /** Key, number of records: removes the leftovers among them from a sorted set (sweeps.ts). From feature level 4 on. */
+  /** Key, number of records: removes the leftovers among them from a sorted set (sweeps.ts). */
   sweep: 45,
-  /** Database, and what its damaged pages held (content/loss.ts). From feature level 5 on. */
+  /** Database, and what its damaged pages held (content/loss.ts). */
   giveUp: 46,
 } as const;
 
@@ -90,7 +90,7 @@ export const EDIT = {
   replaceAt: 4,
   /** Rank. */
   deleteAt: 5,
-  /** Rank, number of elements. From feature level 4 on. */
+  /** Rank, number of elements. */
   deleteRange: 6,
 } as const;
 

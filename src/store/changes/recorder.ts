@@ -27,9 +27,6 @@ import type { KeyCursor } from '../key-cursor.ts';
 import { DIRECT_BYTES_MAX } from '../direct.ts';
 import type { EditFormat } from '../element-tree.ts';
 
-/** Below this feature level, the log has no `EDIT.deleteRange`. */
-const RANGES_LEVEL = 4;
-
 export class ChangeRecorder {
   readonly out = new ChangeWriter();
 
@@ -39,16 +36,16 @@ export class ChangeRecorder {
     for (const number of numbers) this.out.number(number);
   }
 
-  editFormatAt(featureLevel: number): EditFormat {
-    return featureLevel >= RANGES_LEVEL ? 'with-ranges' : 'single-elements';
+  get editFormat(): EditFormat {
+    return 'with-ranges';
   }
 
   /** Records the smallest change that turns `before` into this value. Call it before the value is stored. */
-  put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null, featureLevel: number): void {
+  put(key: Key, before: Entry | undefined, value: Value, deadlineMs: number | null): void {
     if (value instanceof Collection) {
       if (value.packed) this.#putPacked(key, before, value, value.packed, deadlineMs);
       else this.#putTrees(key, before, value, deadlineMs);
-      value.trackEdits(this.editFormatAt(featureLevel));
+      value.trackEdits(this.editFormat);
       return;
     }
     const patches = value instanceof LargeValue ? value.patchesSince(before) : null;

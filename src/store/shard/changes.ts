@@ -9,7 +9,7 @@ import { Collection } from '../collection.ts';
 import { collectionOf, storedValue, TYPES } from '../collections.ts';
 import { DATABASES_MAX } from '../../base/databases.ts';
 import { ElementTree } from '../element-tree.ts';
-import { Key, positionOfSlot, slotAt, slotOf } from '../key.ts';
+import { Key, positionOfSlot, slotAt } from '../key.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { VALUE_BYTES_MAX } from '../limits.ts';
 import { NotifiedEvents } from '../notifications.ts';
@@ -17,7 +17,7 @@ import { SCRIPT_KINDS } from '../scripts.ts';
 import { valueBytes } from '../value.ts';
 import type { Value } from '../value.ts';
 import type { Element } from '../element-tree.ts';
-import { KEY_BYTES_MAX } from '../format-2/limits.ts';
+import { KEY_BYTES_MAX } from '../old-limits.ts';
 import { Entry, recordAt } from '../entry.ts';
 import { possiblyChanged, removedKeys } from '../../layers/walks.ts';
 
@@ -58,7 +58,6 @@ export function* changeChunks(before: Keyspace, now: Keyspace, slots: readonly S
 
 /** Null stands for a key that has not changed. */
 function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]): Generator<ByteWriter | null, void, undefined> {
-  if (before.featureLevel === 1 && now.featureLevel > 1 && slots.length > 0) yield levelCheck(slots);
   if (before.notifiedEvents !== now.notifiedEvents) yield new ByteWriter().uint8(EVENTS).text(now.notifiedEvents.text);
   if (before.eviction !== now.eviction && now.eviction.isOverridden)
     yield new ByteWriter().uint8(EVICTION).text(now.eviction.text);
@@ -75,16 +74,6 @@ function* changes(before: Keyspace, now: Keyspace, slots: readonly SlotRange[]):
         else yield null;
     }
   }
-}
-
-/**
- * A change that has no effect, and that a target at feature level 1 rejects: the removal of a key that is too long for format 2. So the
- * target's own log refuses data that its members may not be able to read (rule S16), and does so in every release.
- */
-function levelCheck(slots: readonly SlotRange[]): ByteWriter {
-  let tag = 0;
-  while (!rangeAround(slots, slotOf(Buffer.from(String(tag))))) tag += 1;
-  return changeOf(REMOVED, 0, Buffer.from(`{${tag}}`.padEnd(KEY_BYTES_MAX + 1)));
 }
 
 function changeOf(kind: number, database: number, key: Buffer): ByteWriter {

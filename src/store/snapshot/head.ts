@@ -10,22 +10,24 @@ import { ShardState } from '../shard/shard-state.ts';
 import { SlotWrites } from '../shard/slot-writes.ts';
 import { StateHash } from '../state-hash.ts';
 
-export const STATE_FORMAT_VERSION = 3;
-/** From feature level 2 on. The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
-export const FORMAT_WITH_CHANGES = 4;
+/** The settings are followed by the link to the last entry of changes, and the parts of an unfinished one. */
+export const STATE_FORMAT_VERSION = 4;
+/** Earlier releases wrote it at feature level 1. */
+export const FORMAT_WITHOUT_LINK = 3;
 
+/** Where the feature level is. */
+export const LEVEL_OFFSET = 1 + 8 + 8 + 8;
 /** What comes before the settings. */
-export const HEADER_BYTES = 1 + 8 + 8 + 8 + 4 + 4 + 4 + 1;
+export const HEADER_BYTES = LEVEL_OFFSET + 4 + 4 + 4 + 1;
 export const LINK_BYTES = 8 + 8 + 4;
 
 /** All up to the parts. @param sections how many follow those */
 export function encodeHead(keyspace: Keyspace, sections: number, partCount = keyspace.parts.length): Buffer {
   const { hash, featureLevel, link } = keyspace;
-  const writer = new ByteWriter().uint8(featureLevel > 1 ? FORMAT_WITH_CHANGES : STATE_FORMAT_VERSION);
+  const writer = new ByteWriter().uint8(STATE_FORMAT_VERSION);
   writer.uint53(keyspace.nowMs).uint53(keyspace.index).uint53(keyspace.revision).uint32(featureLevel);
   writer.uint32(hash.first).uint32(hash.second).uint8(sections).bytes(encodeSettings(keyspace));
-  if (featureLevel > 1) writer.uint53(link.term).uint53(link.count).uint32(partCount);
-  return writer.view();
+  return writer.uint53(link.term).uint53(link.count).uint32(partCount).view();
 }
 
 /** Reads the header and the settings into an empty keyspace. Returns the number of sections. */

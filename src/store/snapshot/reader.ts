@@ -16,7 +16,7 @@ import { SPACES_MARK, TableReader } from '../spaces/table-snapshot.ts';
 import type { Tombstone } from '../tombstones.ts';
 import type { Value } from '../value.ts';
 import { LENGTH_BYTES } from './chunks.ts';
-import { decodeHeader, decodeLink, FORMAT_WITH_CHANGES, HEADER_BYTES, LINK_BYTES, STATE_FORMAT_VERSION } from './head.ts';
+import { decodeHeader, decodeLink, FORMAT_WITHOUT_LINK, HEADER_BYTES, LINK_BYTES, STATE_FORMAT_VERSION } from './head.ts';
 import { DATABASE_BYTES, END_BYTES } from './writer.ts';
 
 const TOMBSTONE_BYTES = 8 + 8;
@@ -175,7 +175,7 @@ export class KeyspaceReader {
 
   #readHeader(reader: ByteReader, bytes: Buffer): boolean {
     const version = bytes[reader.offset] ?? 0;
-    if (version !== STATE_FORMAT_VERSION && version !== FORMAT_WITH_CHANGES)
+    if (version !== STATE_FORMAT_VERSION && version !== FORMAT_WITHOUT_LINK)
       throw new MalformedBytesError(`unsupported data format ${version}`);
     if (!this.#hasWithLength(reader, bytes, HEADER_BYTES, Infinity)) return false;
     const keyspace = new Keyspace(this.#catalog, this.#pages);
@@ -183,7 +183,7 @@ export class KeyspaceReader {
     [this.#isFurther, this.#isComplete] = [this.#keyspace !== null, false];
     this.#keyspace?.catchUpWith(keyspace);
     this.#keyspace ??= keyspace;
-    if (version === FORMAT_WITH_CHANGES) this.#partsLeft = null;
+    if (version === STATE_FORMAT_VERSION) this.#partsLeft = null;
     return true;
   }
 

@@ -37,7 +37,7 @@ export function* keyspaceChunks(keyspace: Keyspace, isReusing: boolean, slots?: 
   const tables = keyspace.spaces.stored();
   const chunks = new Chunks(isReusing);
   chunks.add(encodeHead(keyspace, databases.length + (tables.length > 0 ? 1 : 0)));
-  if (keyspace.featureLevel > 1) for (const part of keyspace.parts) chunks.addWithLength(part);
+  for (const part of keyspace.parts) chunks.addWithLength(part);
   for (const database of databases) yield* databaseChunks(database, chunks, slots);
   if (tables.length > 0) yield* tableChunks(tables, chunks);
   chunks.add(Buffer.alloc(END_BYTES));

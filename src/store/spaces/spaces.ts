@@ -20,15 +20,13 @@ import type { TreeRoot } from '../../pages/tree.ts';
 /** An ElementTree sorts by order and then by key. Rows are sorted by key alone. */
 const ORDER = 0;
 
-/** Below this feature level, the log has no `copyRow`, so a copied value is in memory three times: read, stored and recorded. */
-const SHARING_LEVEL = 3;
+/** Entries of format 2 count a copied value three times: read, stored and recorded. */
 const COPIES_WITHOUT_SHARING = 3;
 
 /** What an operation needs from the rest of the state. */
 interface ApplyContext {
   readonly catalog: Catalog;
   readonly nowMs: number;
-  readonly featureLevel: number;
   readonly hash: StateHash;
   readonly shard: ShardState | null;
   readonly hashesChanges: boolean;
@@ -207,9 +205,9 @@ class Writer extends View implements SpaceCopier {
     return this.#state.budget.hasRoom(bytes);
   }
 
-  /** The entry that raises the level from 1 is still of format 2, whose hash covers every value. */
+  /** The hash of an entry of format 2 covers every value. */
   get #sharesRows(): boolean {
-    return this.#state.featureLevel >= SHARING_LEVEL && !this.#state.hashesChanges;
+    return !this.#state.hashesChanges;
   }
 
   copyRow(from: RowName, to: RowName): void {

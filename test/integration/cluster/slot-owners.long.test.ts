@@ -5,7 +5,6 @@ import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { planShards } from '../../../src/operator/plan/slot-moves.ts';
 import { slotOf } from '../../../src/store/key.ts';
 import { connectTo, textOf } from '../../releases/contents.ts';
-import { buildRelease } from '../../releases/releases.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { observeShards } from '../../support/local-shards.ts';
@@ -20,9 +19,9 @@ let cluster: LocalCluster;
 afterEach(() => cluster.stop());
 
 /** Shard 0 has all slots. */
-async function start(targetProgram: string, featureLevels: readonly number[]): Promise<readonly [LocalMember, LocalMember]> {
-  cluster = await LocalCluster.prepare({ program, shards: 2, members: 1, featureLevels });
-  await Promise.all(cluster.members.map((member) => cluster.start(member, member.shard === 0 ? program : targetProgram)));
+async function start(): Promise<readonly [LocalMember, LocalMember]> {
+  cluster = await LocalCluster.prepare({ program, shards: 2, members: 1 });
+  await Promise.all(cluster.members.map((member) => cluster.start(member)));
   await cluster.createCluster();
   const leaders = [await cluster.leader(0), await cluster.leader(1)] as const;
   await sendDirectories();
@@ -58,28 +57,8 @@ async function move(source: LocalMember, target: number): Promise<void> {
   );
 }
 
-test.each(['0.2.0', '0.3.0', 'this build'] as const)(
-  'slots do not move from feature level 2 to level 1 of %s',
-  async (release) => {
-    const [source, target] = await start(release === 'this build' ? program : buildRelease(release), [2, 1]);
-    await call(source, 'SET', 'key', 'value');
-    await move(source, 1);
-    expect([await owners(), await call(source, 'GET', 'key')]).toEqual([[0], 'value']);
-    if (release === '0.2.0') {
-      await cluster.kill(target, 'SIGTERM');
-      await cluster.start(target);
-    }
-    await eventually(
-      'the level is raised',
-      async () => (await cluster.admin(target, ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status === 200,
-    );
-    await move(source, 1);
-    expect([await owners(), await call(target, 'GET', 'key'), await call(target, 'DBSIZE')]).toEqual([[1], 'value', '1']);
-  },
-);
-
 test('slots whose take-over was lost can be assigned, and a late repetition of that call takes nothing', async () => {
-  const [source, target] = await start(program, []);
+  const [source, target] = await start();
   const restartTarget = async (from: string, to: string): Promise<void> => {
     await cluster.kill(target, 'SIGTERM');
     rmSync(to, { recursive: true, force: true });

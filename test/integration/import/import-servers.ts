@@ -28,8 +28,8 @@ export async function startRedis(...options: readonly string[]): Promise<Server>
   return serverAt(server.port);
 }
 
-export async function startQuorate(featureLevel = 1): Promise<Server> {
-  const server = await startClientServer({ featureLevel });
+export async function startQuorate(): Promise<Server> {
+  const server = await startClientServer();
   cleanups.push(() => server.stop());
   return serverAt(server.port);
 }

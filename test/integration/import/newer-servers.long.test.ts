@@ -52,7 +52,7 @@ describe.each([
   };
 
   test.each(['file', 'live'] as const)('a %s import copies everything, or reports the key', async (kind) => {
-    const target = await startQuorate(2);
+    const target = await startQuorate();
     const ran = await imports[kind](target);
     expect([ran.code, reportedKeys(ran)]).toEqual([unsupported.length, unsupported]);
     expect(reportedKeys(await runQuorate(['import', rdb, '--to', target.address, '--verify-only']))).toEqual(unsupported);
@@ -69,7 +69,7 @@ describe.each([
   test.each(['file', 'live'] as const)(
     'a %s import keeps the deadlines of fields, and a comparison checks them',
     async (kind) => {
-      const target = await startQuorate(2);
+      const target = await startQuorate();
       await imports[kind](target);
       const reads = ['HPEXPIRETIME login FIELDS 2 user role', 'HPEXPIRETIME long-login FIELDS 1 token'];
       expect(await Promise.all(reads.map(target.run))).toEqual(['4102444800000 -1', '4102444800000']);
@@ -78,12 +78,6 @@ describe.each([
       expect(reportedKeys(compared)).toEqual([...unsupported, 'login', 'long-login']);
     },
   );
-
-  test('a live import into feature level 1 reports the deadlines of fields, and restores those of keys', async () => {
-    const target = await startQuorate(1);
-    expect(reportedKeys(await imports.live(target))).toContain('long-login');
-    expect([await target.run('PEXPIRETIME second'), await target.run('KEYS *paused*')]).toEqual(['4102444800000', '']);
-  });
 
   test('its file can arrive byte by byte', () => {
     const parser = new RdbParser();

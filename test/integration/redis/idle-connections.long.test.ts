@@ -27,7 +27,7 @@ beforeEach(async () => {
   const settings = parseTlsFiles(newTlsFiles());
   if (!settings.ok) throw new Error(settings.reason);
   tlsGate.configure(settings.value, { acceptsTls: true, acceptsPlainText: true });
-  local = await startClientServer({ tlsGate, passwords: () => ['secret'], featureLevel: 2 });
+  local = await startClientServer({ tlsGate, passwords: () => ['secret'] });
   local.server.registry.slowLog.resize(0);
   clients = [];
 });

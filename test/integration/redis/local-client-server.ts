@@ -19,10 +19,9 @@ export interface LocalClientServer {
 export async function startClientServer(
   given: Partial<Pick<ClientServerOptions, 'passwords' | 'clock' | 'tlsGate'>> & {
     limits?: Partial<ClientServerOptions['limits']>;
-    featureLevel?: number;
   } = {},
 ): Promise<LocalClientServer> {
-  const service = new SingleMemberService(undefined, given.featureLevel);
+  const service = new SingleMemberService();
   const disconnections: string[] = [];
   const failures: Error[] = [];
   const server = new ClientServer({

@@ -1,4 +1,4 @@
-/** Versioning and lifecycle rules through the S3 API. The cluster starts at feature level 1, and the first test raises it. */
+/** Versioning and lifecycle rules through the S3 API. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
@@ -48,7 +48,6 @@ beforeAll(async () => {
   await cluster.admin(member, ADMIN_PATHS.bootstrap, {
     ...identity,
     members: [{ id: memberId, name: member.name }],
-    featureLevel: 1,
   });
   await cluster.leader();
   s3 = new S3Client(member);
@@ -56,15 +55,10 @@ beforeAll(async () => {
 
 afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
-test('versioning and lifecycle rules wait for feature level 2, and older objects become null versions', async () => {
+test('objects from before versioning become null versions', async () => {
   await s3.ask('PUT /old');
   await s3.ask('PUT /old/a', 'before');
-  for (const refused of [await setVersioning('old', 'Enabled'), await setRule('old', ONE_DAY)])
-    expect(refused.all('Message').join()).toContain('feature level 2');
-  expect((await s3.ask(`DELETE /old/a?versionId=${'1'.repeat(14)}`)).outcome).toBe('InvalidArgument');
-  expect((await s3.ask('DELETE /old?lifecycle')).outcome).toBe(204);
-  await clusters[0]!.admin(clusters[0]!.members[0]!, ADMIN_PATHS.raiseFeatureLevel, { level: 2 });
-  await eventually('the level is raised', async () => (await setVersioning('old', 'Enabled')).outcome === 200);
+  await setVersioning('old', 'Enabled');
   const id = idOf(await s3.ask('PUT /old/a', 'after'));
   expect(String((await s3.ask('GET /old/a?versionId=null')).bytes)).toBe('before');
   await setVersioning('old', 'Suspended');

@@ -29,7 +29,7 @@ export async function reconcile(world: TwoSites, site: Site, shards: number): Pr
       members,
       report: isAwaited ? null : report,
       dataBytesMax: world.limits.dataBytesMax,
-      featureLevel: 4,
+      featureLevel: 5,
       isSettled: true,
     };
   };

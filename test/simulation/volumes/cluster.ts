@@ -1,6 +1,6 @@
 /** Simulated members on small volumes, with the proportions of a pod that has 512Mi of memory and a volume of 1Gi. */
 import type { NodeLimits } from '../../../src/api/node-settings.ts';
-import { DATA_SHARE_OF_FILE_SYSTEM, VOLUME_LEVEL } from '../../../src/api/sizing.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM } from '../../../src/api/sizing.ts';
 import { assert, present } from '../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
 import { defaultLimits } from '../../../src/member/limits.ts';
@@ -40,7 +40,7 @@ export class VolumeCluster extends ScriptedCluster implements Target {
     this.limits = {
       ...defaultLimits(null),
       // As by default.
-      dataBytesMax: Math.floor(volumeBytes * (isRoomy || shape.featureLevel < VOLUME_LEVEL ? 1 / 4 : DATA_SHARE_OF_FILE_SYSTEM)),
+      dataBytesMax: Math.floor(volumeBytes * (isRoomy ? 1 / 4 : DATA_SHARE_OF_FILE_SYSTEM)),
       cacheBytesMax: volumeBytes / (this.random.below(2) === 0 ? 4 : 16),
       segmentBytes: volumeBytes / 64,
       snapshotLogBytes: volumeBytes / 32,

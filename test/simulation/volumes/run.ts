@@ -23,7 +23,7 @@ const CYCLE_MS_MAX = 3_600_000;
 function shapeOf(seed: number): Shape {
   return {
     members: seed % 2 === 1 ? 1 : 3,
-    featureLevel: [3, 4][seed % 3] ?? NEW_CLUSTER_FEATURE_LEVEL,
+    featureLevel: seed % 3 === 0 ? 5 : NEW_CLUSTER_FEATURE_LEVEL,
     volumeBytes: ([8, 32, 16, 24][seed % 5] ?? 16) * MIB,
     isRoomy: ROOMY === 'yes',
   };

@@ -21,7 +21,7 @@ test.each([
   [10_000, 600, 0.25],
 ])('pages and misses are as predicted: values of %d bytes, %d keys, %d of them hot', (valueBytes, keys, hotShare) => {
   const store = new PageStore(new MemoryPageFile(), { bytesMax: MIB });
-  const driver = new Driver(stateAt(4, new Pages(store)));
+  const driver = new Driver(stateAt(5, new Pages(store)));
   const nameOf = (key: number): string => `user:${key}`.padEnd(KEY_BYTES, '-');
   for (let first = 0; first < keys; first += 100)
     driver.run('MSET', ...Array.from({ length: 100 }, (_, at) => [nameOf(first + at), 'v'.repeat(valueBytes)]).flat());

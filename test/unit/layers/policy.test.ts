@@ -77,15 +77,14 @@ test('the marks of short-lived keys count as outdated until a merge has dropped 
   expect(totals.deadBytes).toBe(totals.rawBytes - rawBytes);
 });
 
-test('the tree of a checkpoint from feature level 4 cools in place, with the same content', async () => {
-  const old = new Driver(stateAt(4, memoryPages(MIB)));
+test('the tree of a checkpoint without layers cools in place, with the same content', async () => {
+  const old = new Driver(stateAt(5, memoryPages(MIB)));
   for (let key = 0; key < 2000; key += 1) old.line(`SET k${key} ${String(key).repeat(key % 10 === 0 ? 1500 : 200)}`);
   const checkpoint = old.state.checkpoint();
   await old.state.pages.store.background.flush(Infinity, () => true);
   const digest = readAtOnce(old.state.pages, walkContent(old.state.offlineKeyspace));
   const store = new PageStore(old.state.pages.cache.file, { bytesMax: MIB });
   const { keyspace } = openCheckpoint(CATALOG, store, Buffer.concat([...checkpoint.chunks()]));
-  keyspace.featureLevel = 5;
   await new LoadCooler({ deflate: deflateOf({}), roomBytes: () => Infinity }).cool(keyspace);
   expect(keyspace.pages.counts.own).toBeLessThan(old.state.pages.counts.own / 3);
   expect(readOwned(keyspace.pages, walkContent(keyspace))).toMatchObject({ value: digest, unreached: 0 });

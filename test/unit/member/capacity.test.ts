@@ -22,7 +22,7 @@ const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const VALUE = 'v'.repeat(32 * 1024);
 
 /** One member whose memory has room for 1 MiB. */
-async function start(featureLevel = 4, dataBytesMax?: number) {
+async function start(featureLevel = 5, dataBytesMax?: number) {
   const volume = { capacityBytes: 12 * MIB };
   const group = await NodeGroup.create(1, { dataBytesMax, snapshotLogBytes: MIB / 2 }, () => volume, undefined, featureLevel);
   const member = present(group.leader(), 'a leader');
@@ -41,29 +41,22 @@ async function start(featureLevel = 4, dataBytesMax?: number) {
   return { group, member, volume, write, client: new MemberClient(group, member) };
 }
 
-test('the data takes 40% of the volume, and more once that has grown', async () => {
+test('the data takes 60% of the volume, and more once that has grown', async () => {
   const { volume, write } = await start();
-  expect(await write(7)).toBe(5);
+  expect(await write(9)).toBe(7);
   volume.capacityBytes = 16 * MIB;
-  expect(await write(4)).toBe(7);
+  expect(await write(4)).toBe(10);
 });
 
 test('a limit that was set stays', async () => {
-  expect(await (await start(4, MIB)).write(2)).toBe(1);
-});
-
-test('a cluster gets that room when its feature level is raised', async () => {
-  const { group, member, write } = await start(3);
-  expect(await write(2)).toBe(1);
-  group.servingOf(member).commands.proposeOperation({ type: 'raise-feature-level', level: 4 }, () => undefined);
-  expect(await write(2)).toBe(3);
+  expect(await (await start(5, MIB)).write(2)).toBe(1);
 });
 
 test('a cache evicts at the size of its memory, unless maxmemory asks for more', async () => {
   const { client, write } = await start();
   await client.send('CONFIG SET maxmemory-policy allkeys-lru');
   expect(await write(3)).toBe(1);
-  await client.send('CONFIG SET maxmemory 2mb', 'CONFIG SET maxmemory 6mb');
+  await client.send('CONFIG SET maxmemory 2mb', 'CONFIG SET maxmemory 9mb');
   expect(await write(3)).toBe(2);
   expect(client.take()).toEqual(['+OK', '+OK', expect.stringContaining('the members allow at most')]);
 });
@@ -74,7 +67,7 @@ test('choosing a policy evicts nothing of data that already exceeds the memory',
   await client.send('CONFIG SET maxmemory-policy allkeys-lru');
   expect(await write(0)).toBe(3);
   await client.send('CONFIG SET maxmemory 0');
-  expect(await write(4)).toBe(5);
+  expect(await write(6)).toBe(7);
 });
 
 test.each([
@@ -140,8 +133,8 @@ test('used_memory reaches maxmemory when writes begin to fail', async () => {
     const [, used, most] = /used_memory:(\d+).*maxmemory:(\d+)/s.exec(client.take().join()) ?? [];
     return Number(used) / Number(most);
   };
-  expect(await fillAfter(2.5)).toBeCloseTo(0.5, 1);
-  expect(await fillAfter(4)).toBeCloseTo(1, 1);
+  expect(await fillAfter(3.7)).toBeCloseTo(0.5, 1);
+  expect(await fillAfter(5)).toBeCloseTo(1, 1);
 });
 
 /** Measures a file system of 100 GiB, and returns the limit. All sizes are in GiB. */

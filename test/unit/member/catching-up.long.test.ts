@@ -1,7 +1,7 @@
 /** Members that return while clients write more during a snapshot transfer than the leader keeps. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { VALUE_BYTES_MAX } from '../../../src/store/format-2/limits.ts';
+import { VALUE_BYTES_MAX } from '../../../src/old-data/format-2/limits.ts';
 import { Admission } from '../../../src/member/writes/admission.ts';
 import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/limits.ts';
 import { WriteThrottler } from '../../../src/member/writes/write-pace.ts';

@@ -63,14 +63,3 @@ test('CONFIG SET survives a restart, and ends when the configuration changes', a
   await restartWith(group, undefined);
   expect(policies(group)).toEqual(['noeviction']);
 });
-
-test('at feature level 1, nothing is evicted, and no new frame is sent', async () => {
-  const group = await NodeGroup.create(3, { dataBytesMax: 25_000 }, undefined, undefined, 1);
-  const frames = new Set<string>();
-  group.passes = ({ frame }) => Boolean(frames.add(frame.type));
-  await restartWith(group, { policy: 'allkeys-lru' });
-  expect(await write(group, 'a', 20)).toBe('OK');
-  await group.run(leaderOf(group), 'GET', 'a1');
-  expect(await write(group, 'b', 20)).toMatch(/OOM/);
-  expect([policies(group), frames.has('key-uses')]).toEqual([['noeviction'], false]);
-});

@@ -18,7 +18,7 @@ const WASTING = `for i = 1, ${30 * 64} do local s = string.rep(string.format('%1
 function member() {
   const memory = new MemoryBudget({ cacheShareBytes: 0, poolBytes: POOL_BYTES }, systemClock);
   const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000, memory);
-  const state = stateAt(2);
+  const state = stateAt(5);
   state.superviseBy(watchdog, POOL_BYTES);
   const held = new Map<string, number>();
   let onPause = (): void => undefined;

@@ -171,12 +171,11 @@ test('S13: a read that was confirmed before the time was set back does not use t
   expect(replica.readTimeMs({ index: replica.appliedIndex, timeMs: laterMs })).toBe(laterMs);
 });
 
-test('S13, S16: the time is not set back by a follower, to clocks that the caller doubts, or below level 4', async () => {
-  const group = await NodeGroup.create(3, {}, undefined, undefined, 3);
+test('S13: the time is not set back by a follower, or to clocks that the caller doubts', async () => {
+  const group = await NodeGroup.create(3);
   const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
   await jump(group);
   expect(await setBack(group, follower)).toBe('not-leader');
   expect(await setBack(group, leader, group.time.wallMs() + YEAR_MS)).toBe('clocks-differ');
-  expect(await setBack(group, leader)).toBe('time-not-settable');
   expect(group.servingOf(leader).replica.timeAhead()).not.toBeNull();
 });

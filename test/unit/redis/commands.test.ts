@@ -2,16 +2,13 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { fitsArity } from '../../../src/store/command.ts';
 import { commandByOpcode, commandTable, prepareCommand } from '../../../src/redis/command-table.ts';
+import { callError } from '../../../src/old-data/format-2/sizes.ts';
 import { FEATURE_LEVELS } from '../../releases/releases.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
-import { cut, Driver, show, stateAt } from '../store/driver.ts';
+import { cut, Driver, OldDriver, show } from '../store/driver.ts';
 import type { Shown } from '../store/driver.ts';
-import {
-  COMMAND_BYTES_MAX,
-  GENERATED_BYTES_PER_ENTRY_MAX,
-  KEY_BYTES_MAX,
-  VALUE_BYTES_MAX,
-} from '../../../src/store/format-2/limits.ts';
+import { KEY_BYTES_MAX } from '../../../src/store/old-limits.ts';
+import { COMMAND_BYTES_MAX, GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX } from '../../../src/old-data/format-2/limits.ts';
 import { RESTRICTED_OPCODES } from '../../../src/redis/restricted-scripts.ts';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 
@@ -384,11 +381,12 @@ describe('the command table', () => {
   });
 });
 
-describe('limits at feature level 1', () => {
+describe('limits in entries of format 2', () => {
   const key = Buffer.alloc(KEY_BYTES_MAX, 'k');
   const value = Buffer.alloc(VALUE_BYTES_MAX, 'v');
   const reply = (...words: (string | Uint8Array)[]): Shown => {
-    const prepared = prepareCommand(wordsOf(words), 1);
+    const [error, prepared] = [callError(wordsOf(words), 0), prepareCommand(wordsOf(words), 1)];
+    if (error) return show(error);
     return prepared.type === 'command' ? prepared.action.type : show(prepared.reply);
   };
 
@@ -405,7 +403,7 @@ describe('limits at feature level 1', () => {
   });
 
   test('APPEND and SETRANGE never make a value longer than allowed', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     const tooLong = '-ERR string exceeds maximum allowed size (proto-max-bulk-len)';
     expect(driver.run('SET', 'k', value)).toBe('+OK');
     expect(driver.run('APPEND', 'k', 'x')).toBe(tooLong);
@@ -415,7 +413,7 @@ describe('limits at feature level 1', () => {
   });
 
   test('S17: a small entry cannot create a large amount of data', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     const operations = Array.from({ length: 20 }, (_, at) => commandOf('SETRANGE', `k${at}`, String(VALUE_BYTES_MAX - 1), 'x'));
     const replies = driver.apply(...operations);
     expect(replies.filter((text) => text === `:${VALUE_BYTES_MAX}`)).toHaveLength(8);

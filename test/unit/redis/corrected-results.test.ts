@@ -1,6 +1,6 @@
 /** Results that were wrong in release 0.2.0. Entries of format 2 hold commands, so they must keep them (rule S16). */
 import { expect, test } from '@jest/globals';
-import { Driver, stateAt } from '../store/driver.ts';
+import { Driver, OldDriver } from '../store/driver.ts';
 import type { Shown } from '../store/driver.ts';
 
 interface Case {
@@ -104,9 +104,8 @@ const CASES: readonly Case[] = [
   },
 ];
 
-test.each(CASES)('S16: right at feature level 2, and unchanged at level 1: $name', ({ given = [], script, right, old }) => {
-  const results = [2, 1].map((level) => {
-    const driver = new Driver(stateAt(level));
+test.each(CASES)('S16: right today, and unchanged in entries of format 2: $name', ({ given = [], script, right, old }) => {
+  const results = [new Driver(), new OldDriver()].map((driver) => {
     for (const line of given) driver.line(line);
     return driver.run('EVAL', script, '0');
   });

@@ -1,6 +1,6 @@
 /** FUNCTION DUMP and FUNCTION RESTORE. */
 import { expect, test } from '@jest/globals';
-import { SCRIPT_LIMITS } from '../../../src/store/format-2/limits.ts';
+import { SCRIPT_LIMITS } from '../../../src/store/old-limits.ts';
 import { Crc64 } from '../../../src/redis/rdb/crc64.ts';
 import { dumpLibraries, librariesOfDump } from '../../../src/redis/rdb/functions.ts';
 import { Driver } from '../store/driver.ts';

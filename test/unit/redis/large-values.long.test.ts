@@ -129,7 +129,7 @@ class WatchedFile extends MemoryPageFile {
 
 const file = new WatchedFile();
 const store = new PageStore(file, { bytesMax: CACHE_BYTES });
-const loaded = new Driver(stateAt(4, new Pages(store)));
+const loaded = new Driver(stateAt(5, new Pages(store)));
 const prepared = (words: Words): Command => commandOf(...words.map((word) => (typeof word === 'number' ? String(word) : word)));
 
 beforeAll(() => {

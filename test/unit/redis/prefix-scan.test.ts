@@ -1,16 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { matchesGlob } from '../../../src/base/glob.ts';
 import { commandOf } from '../../support/commands.ts';
-import { Driver, restore, snapshotOf, stateAt } from '../store/driver.ts';
+import { Driver, OldDriver, restore, snapshotOf } from '../store/driver.ts';
 
-function withKeys(count: number, prefix: string, featureLevel = 1): Driver {
-  const driver = new Driver(stateAt(featureLevel));
+function withKeys(count: number, prefix: string, driver: Driver = new OldDriver()): Driver {
   driver.run('MSET', ...Array.from({ length: count }, (_, at) => [`${prefix}${at}`, '']).flat());
   return driver;
 }
 
 test('KEYS finds every match, wherever the literal prefix of its pattern ends', () => {
-  const driver = withKeys(2000, 'a', 2);
+  const driver = withKeys(2000, 'a', new Driver());
   driver.line('MSET "" 1 a 1 a* 1 a\\ 1 b 1');
   const all = [driver.read('SCAN 0 COUNT 9999')[1] ?? []].flat().map(String);
   expect(all).toHaveLength(2005);
@@ -20,7 +19,7 @@ test('KEYS finds every match, wherever the literal prefix of its pattern ends', 
 
 test('S15: in format 2, a script can skip 4 million keys, and reaches the limit at the same call after a restore', () => {
   const driver = withKeys(20_000, 'session:');
-  const restored = new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
+  const restored = new OldDriver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
   restored.isAnswered = false;
   const script = "for i = 1, 300 do if redis.pcall('KEYS', 'queue:*').err then return i end end";
   for (const member of [driver, restored]) expect(member.run('EVAL', script, '0')).toBe(':208');

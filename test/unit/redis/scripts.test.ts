@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { prepareCommand } from '../../../src/redis/command-table.ts';
-import { commandOf, wordsOf } from '../../support/commands.ts';
-import { Driver, restore, show, snapshotOf, stateAt } from '../store/driver.ts';
+import { commandOf } from '../../support/commands.ts';
+import { Driver, OldDriver, restore, snapshotOf } from '../store/driver.ts';
 
 test('in format 2, every member gets the same result from a script, whether or not it answers the client', () => {
   const script = `
@@ -10,10 +9,10 @@ test('in format 2, every member gets the same result from a script, whether or n
     redis.call('SET', 'random', tostring(math.random()) .. redis.call('RANDOMKEY') .. redis.call('TIME')[1])
     redis.call('SET', 'all', #redis.call('KEYS', '*'))
     return redis.call('GET', 'popped')`;
-  const [leader, follower] = [new Driver(stateAt(1)), new Driver(stateAt(1))];
+  const [leader, follower] = [new OldDriver(), new OldDriver()];
   leader.run('EVAL', 'return {string.rep("x", 1000), tostring({})}', '0');
   leader.index = 0;
-  const fresh = new Driver(stateAt(1));
+  const fresh = new OldDriver();
   for (const [driver, isAnswered] of [
     [fresh, true],
     [follower, false],
@@ -40,7 +39,7 @@ test('scripts and functions survive a snapshot', () => {
 });
 
 test('in format 2, a script that never ends is stopped, and what it wrote before stays', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   expect(driver.run('EVAL', "redis.call('SET', 'k', 'v') while true do end", '0')).toMatch(
     /^-ERR the script exceeded its limit of 20000000 steps/,
   );
@@ -81,16 +80,6 @@ test('a long key that needs more memory than is free gets an error that says so'
   expect(driver.run('SET', 'k', long)).toBe('+OK');
 });
 
-test('a shard at feature level 1 refuses what a shard at level 2 has accepted for it', () => {
-  const driver = new Driver(stateAt(1));
-  driver.state.drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 2 ** 30, hasTick: false });
-  const prepared = prepareCommand(wordsOf(['SET', 'k'.repeat(70_000), 'v']), 2);
-  if (prepared.type !== 'command') throw new Error('level 2 accepts the key');
-  for (const operation of [prepared, { type: 'transaction' as const, watches: [], commands: [prepared] }])
-    expect(show(driver.state.drafts.run(operation))).toBe('-ERR key exceeds the limit of 65536 bytes');
-  expect(driver.state.keys).toBe(0);
-});
-
 test('only the latest 500 scripts of EVAL are kept', () => {
   const driver = new Driver();
   const first = String(driver.run('EVAL', "return redis.sha1hex('return ' .. 0)", '0'));
@@ -120,7 +109,7 @@ test.each([
 });
 
 test('in format 2, a script may scan as many keys as if no other script were in its entry', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.run('EVAL', "for i = 1, 20000 do redis.call('SET', 'key:' .. i, '') end", '0');
   const scan = commandOf('EVAL', "redis.call('SET', 'other', '') return #redis.call('KEYS', 'key:*')", '0');
   expect(driver.apply(...new Array<typeof scan>(12).fill(scan))).toEqual(new Array(12).fill(':20000'));

@@ -19,7 +19,7 @@ afterEach(() => void jest.restoreAllMocks());
 async function slowReplay() {
   const [replay, state] = [
     new RestoreReplay(new RestoreScratch(new SimulatedDisk(), 'restore', new MemoryPageFile(), SMALL_CACHE_BYTES)),
-    stateAt(1),
+    stateAt(5),
   ];
   const { stateHash } = state;
   const backup = Buffer.concat(Array.from(keyspaceChunks(state.fork(), false), (chunk) => Buffer.from(chunk)));

@@ -21,7 +21,7 @@ test.each([
   ['GET s', 50, (at: number) => `APPEND s ${textOf(at, 100_000)}`],
 ])('%s is streamed without a blocking read, as it was when it began', async (line, count, load) => {
   const store = new PageStore(new MemoryPageFile(), { bytesMax: 4 * 1024 * 1024 });
-  const driver = new Driver(stateAt(4, new Pages(store)));
+  const driver = new Driver(stateAt(5, new Pages(store)));
   for (let at = 0; at < count; at += 1) driver.line(load(at));
   const { state } = driver;
   const expected = [driver.read(line)].flat().join('');

@@ -3,13 +3,11 @@ import { CATALOG } from '../../../src/catalog.ts';
 import { DATABASES_MAX } from '../../../src/base/databases.ts';
 import { decodeBatch, encodeBatch } from '../../../src/store/batch-codec.ts';
 import { Command } from '../../../src/store/command.ts';
-import { NEEDS_FEATURE_LEVEL } from '../../../src/store/errors.ts';
-import { Key } from '../../../src/store/key.ts';
 import { Pace } from '../../../src/store/pace.ts';
 import { commandOf } from '../../support/commands.ts';
-import { Driver, restore, snapshotOf, stateAt } from './driver.ts';
+import { Driver, OldDriver, restore, snapshotOf, stateAt } from './driver.ts';
 
-function configured(databases: number, state = stateAt(2)): Driver {
+function configured(databases: number, state = stateAt(5)): Driver {
   state.superviseBy(new Pace().supervisor, Infinity, databases);
   return new Driver(state);
 }
@@ -45,17 +43,8 @@ test('a command keeps a high database on its way to the leader', () => {
   expect(decodeBatch(encodeBatch({ timeMs: 0, operations }), CATALOG).operations).toEqual(operations);
 });
 
-test('S16: feature level 1 has 16 databases, whatever the setting', () => {
-  const driver = configured(32, stateAt(1));
-  expect([driver.state.databaseCount, driver.line('MOVE k 16')]).toEqual([16, '-ERR DB index is out of range']);
+test('S16: an entry of format 2 has 16 databases, whatever the setting', () => {
+  const driver = new OldDriver(configured(32).state);
+  expect([driver.line('MOVE k 16'), driver.state.databaseCount]).toEqual(['-ERR DB index is out of range', 32]);
   expect(driver.run(...selecting(16, 'SET', 'k', 'v'))).toContain('out of range');
-});
-
-test('S16: a leader at feature level 1 logs nothing that only a shard at level 2 can have sent', () => {
-  const { drafts } = stateAt(1);
-  const watches = [{ key: new Key(Buffer.from('k'), 16), modRevision: 0 }];
-  drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 1e9, hasTick: false });
-  expect(drafts.run({ type: 'eviction', text: '{"policy":"allkeys-lru"}' })).toBe(NEEDS_FEATURE_LEVEL);
-  expect(drafts.run({ type: 'transaction', watches, commands: [] })).toBe(NEEDS_FEATURE_LEVEL);
-  expect(drafts.seal(Infinity).payloads.map((payload) => decodeBatch(payload, CATALOG).operations)).toEqual([[]]);
 });

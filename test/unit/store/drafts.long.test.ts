@@ -8,10 +8,8 @@ import { stateProblems } from '../../support/state-problems.ts';
 import { coolAll } from '../layers/model.ts';
 
 describe.each([
-  { level: 5, seeds: [4, 6] },
-  { level: 4, seeds: [1, 2] },
-  { level: 2, seeds: [3] },
-  { level: 1, seeds: [5] },
+  { level: 6, seeds: [1, 2, 3] },
+  { level: 5, seeds: [4, 5, 6] },
 ])('at feature level $level', ({ level, seeds }) => {
   test.each(seeds)('a follower has what the leader has committed, whatever the leader undoes (seed %i)', async (seed) => {
     const random = new SeededRandom(seed);
@@ -22,8 +20,7 @@ describe.each([
     let coldSteps = 0;
     for (let step = 0; step < 220; step += 1) {
       // The two members move their keys into layers at different times.
-      for (const state of level >= 5 ? [leader, follower] : [])
-        if (state.drafts.isEmpty && random.below(3) === 0) await coolAll(state);
+      for (const state of [leader, follower]) if (state.drafts.isEmpty && random.below(3) === 0) await coolAll(state);
       if (leader.tables.some(({ top, size }) => 2 * top.size < size)) coldSteps += 1;
       timeMs += random.below(100);
       const next = index + 1 + sealed.length;
@@ -53,7 +50,7 @@ describe.each([
       expect({ step, isSame: snapshotOf(follower).equals(snapshotOf(leader)) }).toEqual({ step, isSame: true });
     }
     expect(comparisons).toBeGreaterThan(20);
-    expect(coldSteps > 20).toBe(level >= 5);
+    expect(coldSteps).toBeGreaterThan(20);
     expect(follower.keys).toBeGreaterThan(0);
   });
 });

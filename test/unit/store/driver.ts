@@ -1,5 +1,6 @@
 /** Runs Redis commands, given as text, on a state machine, and returns the replies as text. */
 import { encodeBatch } from '../../../src/store/batch-codec.ts';
+import { callError } from '../../../src/old-data/format-2/sizes.ts';
 import { prepareCommand } from '../../../src/redis/command-table.ts';
 import { Key } from '../../../src/store/key.ts';
 import type { Operation } from '../../../src/store/operation.ts';
@@ -54,7 +55,7 @@ export function keyOf(text: string): Key {
   return new Key(Buffer.from(text, 'latin1'));
 }
 
-/** An empty state. At level 1, its entries hold commands (format 2), and from level 2 on, changes. */
+/** An empty state. */
 export function stateAt(featureLevel: number, pages = memoryPages()): StateMachine {
   const keyspace = new Keyspace(CATALOG, pages);
   keyspace.featureLevel = featureLevel;
@@ -66,12 +67,10 @@ export class Driver {
   timeMs: number;
   index: number;
   dataBytesMax = Number.MAX_SAFE_INTEGER;
-  /** At level 1: whether a client gets the replies. */
-  isAnswered = true;
-  /** From level 2 on: what `apply` has last logged. */
+  /** What `apply` has last logged. */
   lastPayloads: readonly Buffer[] = [];
 
-  constructor(state = stateAt(2), timeMs = 1_700_000_000_000, index = 0) {
+  constructor(state = stateAt(5), timeMs = 1_700_000_000_000, index = 0) {
     this.state = state;
     this.timeMs = timeMs;
     this.index = index;
@@ -80,8 +79,6 @@ export class Driver {
   apply(...operations: Operation[]): Shown[] {
     const { state, timeMs, dataBytesMax } = this;
     this.index += 1;
-    if (state.featureLevel === 1)
-      return state.apply(this.index, encodeBatch({ timeMs, dataBytesMax, operations }), this.isAnswered).map(show);
     state.drafts.begin({
       term: 1,
       index: this.index,
@@ -124,6 +121,23 @@ export class Driver {
     const watched = Object.entries(watches).map(([key, modRevision]) => ({ key: keyOf(key), modRevision }));
     const commands = lines.map((line) => commandOf(...cut(line)));
     return this.apply({ type: 'transaction', watches: watched, commands })[0] ?? [];
+  }
+}
+
+/** Logs commands instead of changes, as release 0.2.0 did. */
+export class OldDriver extends Driver {
+  /** Whether a client gets the replies. */
+  isAnswered = true;
+
+  override apply(...operations: Operation[]): Shown[] {
+    const { state, timeMs, dataBytesMax } = this;
+    this.index += 1;
+    return state.apply(this.index, encodeBatch({ timeMs, dataBytesMax, operations }), this.isAnswered).map(show);
+  }
+
+  override run(...words: Words): Shown {
+    const error = callError(wordsOf(words), 0);
+    return error ? show(error) : super.run(...words);
   }
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { EXPIRIES_PER_TICK_MAX } from '../../../src/store/limits.ts';
 import { commandOf } from '../../support/commands.ts';
-import { cut, Driver, keyOf, restore, snapshotOf, stateAt } from './driver.ts';
+import { cut, Driver, keyOf, restore, snapshotOf } from './driver.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `f${at}`);
 
@@ -109,9 +109,5 @@ describe('the deadlines of hash fields', () => {
     driver.dataBytesMax = driver.state.dataBytes;
     expect(driver.line('HEXPIRE h 9 FIELDS 1 other')).toMatch(/^-OOM/);
     expect(driver.line('HEXPIRE h 9 FIELDS 1 f0')).toEqual([':1']);
-  });
-
-  test('S16: feature level 1 rejects them, and names the reason', () => {
-    expect(new Driver(stateAt(1)).line('HEXPIRE h 9 FIELDS 1 f')).toMatch(/feature level 2/);
   });
 });

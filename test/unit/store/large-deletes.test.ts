@@ -4,7 +4,7 @@ import { Pace } from '../../../src/store/pace.ts';
 import { Driver, stateAt } from './driver.ts';
 
 function withWorkingMemory(bytes: number, lines: readonly string[]): Driver {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   for (const line of lines) driver.line(line);
   driver.state.superviseBy({ ...new Pace().supervisor, commandBytes: () => bytes }, Infinity);
   return driver;

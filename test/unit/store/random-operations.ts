@@ -28,7 +28,6 @@ const COMMANDS = `
   FUNCTION LOAD REPLACE :LIBRARY | FUNCTION DELETE :LIBRARYNAME`
   .split('|')
   .map((line) => line.trim().split(' '));
-/** From feature level 2 on. */
 const NEWER_COMMANDS = `HSETEX h:KEY PX :MS FIELDS 1 :NAME :VALUE | HSETEX h:KEY PX :MS FIELDS 2 a 1 count 2 |
   HPEXPIRE h:KEY :MS FIELDS 3 :NAME :NAME a | HPERSIST h:KEY FIELDS 2 a :NAME | HGETDEL h:KEY FIELDS 2 a :NAME |
   XTRIM x:KEY MAXLEN :SMALL ACKED | XADD x:KEY DELREF MAXLEN :SMALL * f v | XREADGROUP GROUP g d CLAIM :MS BLOCK 900 STREAMS x:KEY > |
@@ -58,7 +57,7 @@ export class Operations {
   next(): Operation {
     const kind = this.#random.below(40);
     if (kind === 0) return { type: 'notify-events', flags: this.#pick(['', 'KEAn']) };
-    if (kind === 39 && this.#level > 1) {
+    if (kind === 39) {
       const change = { policy: this.#pick(EVICTION_POLICIES), bytesMax: this.#pick([0, 0, 60_000, 300_000]) };
       return { type: 'eviction', text: JSON.stringify(change) };
     }
@@ -71,7 +70,7 @@ export class Operations {
 
   #script(): Command {
     const calls = [this.#words(), this.#words(), this.#words()].flatMap((words) => [String(words.length), ...words]);
-    return this.#prepare(['EVAL', RUNNER, '0', ...calls, ...(this.#level > 1 && this.#random.below(2) === 0 ? ['forever'] : [])]);
+    return this.#prepare(['EVAL', RUNNER, '0', ...calls, ...(this.#random.below(2) === 0 ? ['forever'] : [])]);
   }
 
   #command(): Command {
@@ -87,7 +86,7 @@ export class Operations {
   }
 
   #words(): string[] {
-    const usual = this.#level > 1 && this.#random.below(4) === 0 ? NEWER_COMMANDS : COMMANDS;
+    const usual = this.#random.below(4) === 0 ? NEWER_COMMANDS : COMMANDS;
     return this.#pick(this.#random.below(150) === 0 ? RARE_COMMANDS : usual).flatMap((word) => this.#fill(word));
   }
 

@@ -22,7 +22,7 @@ const YEAR_MS = 365 * 86_400_000;
 const CLOCK_MS = 1_700_000_000_000;
 
 function ahead(): Driver {
-  return new Driver(stateAt(4), CLOCK_MS + YEAR_MS);
+  return new Driver(stateAt(5), CLOCK_MS + YEAR_MS);
 }
 
 /** Also checks that a member that has started from a snapshot gets the same state, and that no earlier clone changes. */

@@ -33,7 +33,7 @@ const factsOf = (state: StateMachine) => ({
 });
 
 test.each([5000, Infinity])('a state from pieces of %d bytes behaves like the original', (pieceBytes) => {
-  const original = new Driver(stateAt(2));
+  const original = new Driver(stateAt(5));
   change(original, 1);
   const copy = new Driver(
     read(new KeyspaceReader(CATALOG, memoryPages()), snapshotOf(original.state), pieceBytes),

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { SNAPSHOT_CHUNK_BYTES } from '../../../src/store/limits.ts';
 import { MalformedBytesError } from '../../../src/base/bytes.ts';
-import { Driver, keyOf, restore, snapshotOf, stateAt } from './driver.ts';
+import { Driver, keyOf, restore, snapshotOf } from './driver.ts';
 
 function filled(): Driver {
   const driver = new Driver();
@@ -86,7 +86,7 @@ describe('snapshots', () => {
 
   test('S16: the format version comes first, and the error for an unknown one names it', () => {
     const bytes = snapshotOf(filled().state);
-    expect([snapshotOf(stateAt(1))[0], bytes[0]]).toEqual([3, 4]);
+    expect(bytes[0]).toBe(4);
     bytes[0] = 66;
     expect(() => restore(bytes)).toThrow('data format 66');
   });
@@ -100,7 +100,7 @@ describe('snapshots', () => {
 
   test('an empty state can be restored', () => {
     const restored = restore(snapshotOf(new Driver().state));
-    expect(restored).toMatchObject({ keys: 0, timeMs: 0, featureLevel: 2, dataBytes: 0 });
+    expect(restored).toMatchObject({ keys: 0, timeMs: 0, featureLevel: 5, dataBytes: 0 });
     expect(new Driver(restored).line('INCR n')).toBe(':1');
   });
 });

@@ -24,7 +24,7 @@ const recordOf = (record: PrimarySite): Operation => ({
 });
 
 function primary(): Driver {
-  const driver = new Driver(supervised(stateAt(2)));
+  const driver = new Driver(supervised(stateAt(5)));
   driver.state.belongTo('a');
   driver.apply(recordOf(EAST));
   return driver;
@@ -75,7 +75,7 @@ test('large collections are copied in short entries, and no client reads a part 
   east.run('HSET', 'hash', ...many('h'));
   east.run('ZADD', 'sorted', ...many('z').flatMap((name, at) => [String(at % 7), name]));
   east.run('JSON.SET', 'json', '$', JSON.stringify({ items: many('j') }));
-  const west = stateAt(2);
+  const west = stateAt(5);
   const payloads = copyOf(east.state, west);
   expect(Math.max(...payloads.map(({ length }) => length))).toBeLessThan(200_000);
   for (const payload of payloads.slice(0, -1)) {
@@ -89,7 +89,7 @@ test('large collections are copied in short entries, and no client reads a part 
 test('the rest of an interrupted copy has no effect on the next one', () => {
   const east = primary();
   east.run('SET', 'a', 'first');
-  const west = stateAt(2);
+  const west = stateAt(5);
   const [start, ...rest] = copyOf(east.state, west, 7);
   applyAll(west, [start!]);
   east.run('SET', 'a', 'second');
@@ -103,7 +103,7 @@ test('a standby hides what has expired without removing it, and answers only tra
   east.line('SET session 1 PX 100');
   east.line('HSETEX fields PX 100 FIELDS 1 a 1');
   east.line('HSET fields b 2');
-  const west = new Driver(stateAt(2), east.timeMs);
+  const west = new Driver(stateAt(5), east.timeMs);
   applyAll(west.state, copyOf(east.state, west.state));
   const later = east.timeMs + 100;
   expect([west.read('PTTL session', later - 40), west.read('GET session', later), west.read('HKEYS fields', later)]).toEqual([
@@ -123,7 +123,7 @@ test('a standby runs scripts until they write, and keeps them outside its replic
   const library = `#!lua name=l
     redis.register_function('get', function(keys) return redis.call('GET', keys[1]) end)`;
   east.apply(commandOf('FUNCTION', 'LOAD', library));
-  const { state } = new Driver(supervised(stateAt(2)), east.timeMs);
+  const { state } = new Driver(supervised(stateAt(5)), east.timeMs);
   applyAll(state, copyOf(east.state, state));
   const before = snapshotOf(state);
   const run = (...words: string[]) => show(state.standbyReply(commandOf(...words), east.timeMs));
@@ -142,7 +142,7 @@ test('a standby runs scripts until they write, and keeps them outside its replic
 test('a slow script on a standby does not see expired keys', async () => {
   const east = primary();
   east.line('SET session 1 PX 100');
-  const state = stateAt(2);
+  const state = stateAt(5);
   applyAll(state, copyEntries(east.state.fork(), { link: state.drafts.committed.link, attempt: 7, timeMs: east.timeMs }));
   const watchdog = new Watchdog({ isStopped: true } as never, systemClock, 60_000, MemoryBudget.unlimited(systemClock));
   state.superviseBy(watchdog, DATA_BYTES_MAX);

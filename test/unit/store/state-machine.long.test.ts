@@ -15,9 +15,13 @@ import { StateMachine } from '../../../src/store/state-machine.ts';
 import { Tombstones } from '../../../src/store/tombstones.ts';
 import { commands } from '../../support/arbitrary.ts';
 import { anyCommand, commandOf, wordsOf } from '../../support/commands.ts';
-import { cut, Driver, keyOf, restore, show, snapshotOf, stateAt } from './driver.ts';
+import { cut, Driver, keyOf, OldDriver, restore, show, snapshotOf, stateAt } from './driver.ts';
 import type { Shown } from './driver.ts';
-import { GENERATED_BYTES_PER_ENTRY_MAX, VALUE_BYTES_MAX, WALK_STEPS_PER_ENTRY_MAX } from '../../../src/store/format-2/limits.ts';
+import {
+  GENERATED_BYTES_PER_ENTRY_MAX,
+  VALUE_BYTES_MAX,
+  WALK_STEPS_PER_ENTRY_MAX,
+} from '../../../src/old-data/format-2/limits.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { Pace } from '../../../src/store/pace.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
@@ -229,7 +233,7 @@ describe('transactions', () => {
   });
 
   test("S17: in format 2, the size of a transaction's replies is limited", () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX));
     const fitting = Math.floor(REPLY_BYTES_MAX / (VALUE_BYTES_MAX + 16));
     const replies = driver.exec({}, ...Array.from({ length: fitting + 2 }, () => 'GET k'), 'STRLEN k') as string[];
@@ -239,7 +243,7 @@ describe('transactions', () => {
   });
 
   test('S14: in format 2, a write whose reply would be too long changes nothing', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     driver.run('SET', 'big', Buffer.alloc(VALUE_BYTES_MAX));
     driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX, 'v'));
     const before = driver.touch('k');
@@ -259,7 +263,7 @@ describe('S15: no entry of format 2 exceeds its processing budget', () => {
 
   /** Long keys make every scan of the whole keyspace expensive. */
   function crowded(): Driver {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     for (let at = 0; at < keys; at += 1) driver.run('SET', 'a'.repeat(keyLength) + String(at), 'v');
     return driver;
   }
@@ -268,7 +272,7 @@ describe('S15: no entry of format 2 exceeds its processing budget', () => {
   const walks = ['KEYS *b', 'SCAN 0 COUNT 1000 MATCH *b'];
 
   test('S15: beyond the budget, INCRBYFLOAT returns an error for numbers with hundreds of digits', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     const replies = driver.exec({}, 'SET f 1e300', ...Array<string>(5000).fill('INCRBYFLOAT f 1e300'), 'EXISTS f');
     const tooMany = expect.stringMatching(/^-ERR INCRBYFLOAT .* exceed the limit of 4194304 digits/);
     expect(replies).toEqual(expect.arrayContaining([tooMany, ':1']));
@@ -296,7 +300,7 @@ describe('S15: no entry of format 2 exceeds its processing budget', () => {
   });
 });
 
-test.each([1, 2])(
+test.each([5, 6])(
   "S14: at level %i, a read between operations sees the state at that point, and doesn't affect the hash",
   (level) => {
     const steps: readonly (readonly [line: string, reply: Shown])[] = [
@@ -335,7 +339,7 @@ describe('S17: how much one entry copies', () => {
   test.each(['SETRANGE k 0 x', 'APPEND k x'])(
     'S17: the number of copies is limited if an entry of format 2 returns a value and then changes it with %s',
     (change) => {
-      const driver = new Driver(stateAt(1));
+      const driver = new OldDriver();
       driver.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       const pair = {
         type: 'transaction' as const,
@@ -345,13 +349,13 @@ describe('S17: how much one entry copies', () => {
       const replies = driver.apply(...Array.from({ length: 12 }, () => pair));
       expect(replies.map((reply) => String(reply).startsWith('-TRYAGAIN '))).toEqual(replies.map((_, at) => at >= 5));
       const commands = Array.from({ length: 12 }, () => pair.commands).flat();
-      const alone = new Driver(stateAt(1));
+      const alone = new OldDriver();
       alone.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       const [inOne = []] = alone.apply({ ...pair, commands });
       const errors = [inOne].flat().flatMap((reply) => /^-(OOM|ERR skipped)/.exec(String(reply))?.[1] ?? []);
       expect(errors).toEqual(['OOM', 'ERR skipped', 'ERR skipped', 'ERR skipped']);
       // A member's own reads, which are not in the log, must not affect the result of an entry.
-      const reader = new Driver(stateAt(1));
+      const reader = new OldDriver();
       reader.run('SET', 'k', Buffer.alloc(VALUE_BYTES_MAX - 100));
       reader.read('GET k');
       expect(reader.apply(...Array.from({ length: 12 }, () => pair))).toEqual(replies);
@@ -361,14 +365,10 @@ describe('S17: how much one entry copies', () => {
 
 describe('S16 and S17', () => {
   test('S16: the feature level never decreases', () => {
-    const driver = new Driver(stateAt(1));
-    expect(driver.state.featureLevel).toBe(1);
-    expect(driver.apply({ type: 'raise-feature-level', level: 3 }, { type: 'raise-feature-level', level: 2 })).toEqual([
-      ':3',
-      ':3',
-    ]);
-    expect(driver.state.featureLevel).toBe(3);
-    expect(driver.state.fork().featureLevel).toBe(3);
+    const driver = new Driver();
+    const raises = [6, 5].map((level) => ({ type: 'raise-feature-level', level }) as const);
+    expect(driver.apply(...raises)).toEqual([':6', ':6']);
+    expect([driver.state.featureLevel, driver.state.fork().featureLevel]).toEqual([6, 6]);
   });
 
   test('S17: the accounted size depends only on the keys and values, not on how they were written', () => {
@@ -495,7 +495,7 @@ describe('S15: applying never fails and has the same result on every member', ()
     const more = ['COPY a b REPLACE', 'COPY b c REPLACE', 'RENAME a b', 'RENAME c a', 'PEXPIRE b 9', 'SETRANGE a 1500 x'];
     const script = fc.array(fc.constantFrom(...lines, ...more), { maxLength: 12 });
     const compare = (before: readonly string[], after: readonly string[], leftBytes: number): void => {
-      const driver = new Driver(stateAt(2, new Pages(store)));
+      const driver = new Driver(stateAt(5, new Pages(store)));
       for (const key of ['a', 'b']) driver.run('SET', key, 'v'.repeat(2000));
       driver.run('SET', 'filler', Buffer.alloc(fillerBytes));
       driver.run('SET', 'last', Buffer.alloc(fillerBytes - leftBytes));
@@ -537,7 +537,7 @@ describe('S15: applying never fails and has the same result on every member', ()
       [2, 'SET k v'],
       [1, 'SET l v'],
     ].map(([index, line]) => {
-      const driver = new Driver(StateMachine.empty(CATALOG, memoryPages()), 5, Number(index) - 1);
+      const driver = new OldDriver(StateMachine.empty(CATALOG, memoryPages()), 5, Number(index) - 1);
       driver.line(String(line));
       return driver.state.stateHash;
     });

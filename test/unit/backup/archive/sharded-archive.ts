@@ -155,7 +155,7 @@ export class ShardedArchive {
   readonly #writes: { readonly key: string; readonly value: string; readonly timeMs: number }[] = [];
   readonly #uploads: { readonly key: string; readonly timeMs: number }[] = [];
 
-  constructor(featureLevel = 2) {
+  constructor(featureLevel = 5) {
     this.featureLevel = featureLevel;
   }
 

@@ -39,7 +39,7 @@ async function expectTrueWindow(cluster: ShardedArchive, times: readonly number[
   }
 }
 
-async function threeShards(skews: readonly number[] = [], featureLevel = 2): Promise<ShardedArchive> {
+async function threeShards(skews: readonly number[] = [], featureLevel = 5): Promise<ShardedArchive> {
   const cluster = new ShardedArchive(featureLevel);
   await cluster.add(0, skews[0]);
   cluster.write();
@@ -60,9 +60,9 @@ async function restoreInto(cluster: ShardedArchive, count: number, target: Resto
 }
 
 test.each([
-  [[0, 0, 0], 2],
-  [[0, 45, -45], 1],
-  [[40, -25, 10], 2],
+  [[0, 0, 0], 5],
+  [[0, 45, -45], 6],
+  [[40, -25, 10], 5],
 ])('every time can be restored while shards come and go, with clocks that are off by %j ms', async (skews, featureLevel) => {
   const cluster = await threeShards(skews, featureLevel);
   Array.from(cluster.move(1, 2, PART_OF_BOTH, 'refuse'));

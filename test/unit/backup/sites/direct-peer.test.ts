@@ -12,7 +12,7 @@ import { newTlsFiles } from '../../../support/tls.ts';
 import { stateAt } from '../../store/driver.ts';
 
 const KEY = 'a key that both sites share, and nobody else';
-const state = describeSite(stateAt(2), { clusterId: 'a', generation: FIRST_GENERATION });
+const state = describeSite(stateAt(5), { clusterId: 'a', generation: FIRST_GENERATION });
 const greetingOf = (site: string): Greeting => ({ site, state, wants: 'nothing', lagMs: null });
 const REQUEST: LinkRequest = { greeting: greetingOf('west'), after: null };
 

@@ -1,4 +1,4 @@
-/** Rule S17: overwriting or deleting a key copies its value into the history. From feature level 3 on, long values are shared. */
+/** Rule S17: overwriting or deleting a key copies its value into the history. Long values are shared. */
 import { expect, test } from '@jest/globals';
 import type { Draft } from '../../../../src/etcd/messages/schema.ts';
 import type { Operation } from '../../../../src/etcd/store/machine.ts';
@@ -9,8 +9,8 @@ import { EtcdDriver } from './driver.ts';
 const LEASE = 7n;
 
 /** It has ten values, and memory for copying three. */
-function storeWithLargeValues(featureLevel = 2): EtcdDriver {
-  const etcd = new EtcdDriver(featureLevel);
+function storeWithLargeValues(): EtcdDriver {
+  const etcd = new EtcdDriver();
   etcd.driver.state.superviseBy({ ...UNSUPERVISED, commandBytes: () => 1_000_000 }, Number.MAX_SAFE_INTEGER);
   etcd.apply({ expire: { leadership: 1 } });
   etcd.apply({ grant: { id: LEASE, ttl: 10 } });
@@ -26,28 +26,8 @@ const LARGE_REQUESTS: [string, Draft<Operation>][] = [
   ['revoking a lease', { revoke: { id: LEASE } }],
 ];
 
-test.each(LARGE_REQUESTS)('S17: at feature level 2, replacing too much fails, and changes nothing: %s', (_name, operation) => {
+test.each(LARGE_REQUESTS)('the log holds no replaced value, and a follower has them all: %s', (_name, operation) => {
   const etcd = storeWithLargeValues();
-  const { revision } = etcd.store;
-  expect(etcd.apply(operation).errorMessage).toContain('exceed the available memory');
-  expect(etcd.store.revision).toBe(revision);
-  expect(etcd.apply({ txn: { success: [deleteUpTo('k3')] } }).errorCode).toBe(0);
-  expect(etcd.store.keyCount).toBe(7);
-});
-
-test('S17: such a lease expires in steps, and cannot be renewed between them', () => {
-  const etcd = storeWithLargeValues();
-  etcd.driver.timeMs += 60_000;
-  const left = [1, 2, 3].map(() => {
-    etcd.apply({ expire: { leadership: 1 } });
-    expect(etcd.apply({ renew: { id: LEASE } }).ttlSeconds).toBe(0);
-    return etcd.store.keyCount;
-  });
-  expect(left).toEqual([6, 2, 0]);
-});
-
-test.each(LARGE_REQUESTS)('at level 3, the log holds no replaced value, and a follower has them all: %s', (_name, operation) => {
-  const etcd = storeWithLargeValues(3);
   const { driver } = etcd;
   const { revision } = etcd.store;
   const follower = restore(snapshotOf(driver.state));
@@ -60,15 +40,15 @@ test.each(LARGE_REQUESTS)('at level 3, the log holds no replaced value, and a fo
   expect(etcd.store.getAt(Buffer.from('k3'), revision)?.value.toString()).toBe('v'.repeat(100_000));
 });
 
-test('at level 3, a lease with large values expires in one revision', () => {
-  const etcd = storeWithLargeValues(3);
+test('a lease with large values expires in one revision', () => {
+  const etcd = storeWithLargeValues();
   etcd.driver.timeMs += 60_000;
   etcd.apply({ expire: { leadership: 1 } });
   expect(etcd.store.keyCount).toBe(0);
 });
 
-test('S17: at level 3, short values still need working memory', () => {
-  const etcd = storeWithLargeValues(3);
+test('S17: short values still need working memory', () => {
+  const etcd = storeWithLargeValues();
   for (let key = 0; key < 1200; key += 1) etcd.put(`l${key}`, 'v'.repeat(900));
   expect(etcd.apply({ txn: { success: [deleteUpTo('m')] } }).errorMessage).toContain('exceed the available memory');
 });

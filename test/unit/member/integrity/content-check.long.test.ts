@@ -82,14 +82,6 @@ test('a pass waits for a voter that is down, and the next leader continues it', 
   expect(reportOf(absent).startedAt).toBe(startedAt);
 });
 
-test('below feature level 5, a member only checks its own pages', async () => {
-  const { group, reportOf } = await start(4);
-  const member = present(group.followers()[0], 'of three');
-  expect(group.servingOf(member).check.request()).toBe(true);
-  await group.until('it has ended', () => reportOf(member).endedAt !== null);
-  expect(reportOf(member)).toMatchObject({ compares: false, comparedAt: null });
-});
-
 /** Makes a second group the standby of `primary`. Like a link, `forward` passes on the entries that the primary has applied. */
 async function standbyOf(primary: NodeGroup): Promise<{ readonly standby: NodeGroup; readonly forward: () => Promise<void> }> {
   const standby = await NodeGroup.create(3);

@@ -25,23 +25,23 @@ async function start(featureLevel = 4, limits = {}) {
 const times = (count: number, ...commands: string[]): string[] => Array.from({ length: count }, () => commands).flat();
 const counted = (count: number): string[] => Array.from({ length: count }, (_, at) => `:${at + 1}`);
 
-test.each([
-  { level: 4, expected: ['run'] },
-  { level: 3, expected: ['command', 'read-after-write', 'command', 'read-after-write', 'command', 'read-after-write'] },
-])('at feature level $level, a follower forwards a pipeline as $expected', async ({ level, expected }) => {
-  const { group, onFollower } = await start(level);
-  const forwarded: string[] = [];
-  group.passes = ({ frame }) => {
-    if (frame.type === 'forward-request')
-      forwarded.push(...decodeForwardRequests(frame.bytes, CATALOG).requests.map(({ operation }) => operation.type));
-    return true;
-  };
-  await onFollower.send('SET a x', 'GET a', 'INCR a', 'SET a y EX soon', 'DEL a', 'EXISTS a');
-  const notAnInteger = '-ERR value is not an integer or out of range';
-  expect(onFollower.take()).toEqual(['+OK', 'x', notAnInteger, notAnInteger, ':1', ':0']);
-  expect(forwarded).toEqual(expected);
-  expect(onFollower.registry.commands.commands.get('incr')).toMatchObject({ calls: 1, failed: 1 });
-});
+test.each([{ level: 4, expected: ['run'] }])(
+  'at feature level $level, a follower forwards a pipeline as $expected',
+  async ({ level, expected }) => {
+    const { group, onFollower } = await start(level);
+    const forwarded: string[] = [];
+    group.passes = ({ frame }) => {
+      if (frame.type === 'forward-request')
+        forwarded.push(...decodeForwardRequests(frame.bytes, CATALOG).requests.map(({ operation }) => operation.type));
+      return true;
+    };
+    await onFollower.send('SET a x', 'GET a', 'INCR a', 'SET a y EX soon', 'DEL a', 'EXISTS a');
+    const notAnInteger = '-ERR value is not an integer or out of range';
+    expect(onFollower.take()).toEqual(['+OK', 'x', notAnInteger, notAnInteger, ':1', ':0']);
+    expect(forwarded).toEqual(expected);
+    expect(onFollower.registry.commands.commands.get('incr')).toMatchObject({ calls: 1, failed: 1 });
+  },
+);
 
 test.each([0, 1, 2, 3, 99])(
   'each command runs once if the leader fails after %i messages with entries of a run',

@@ -1,6 +1,6 @@
 /** A stream of data that is larger than the cache. */
 import { expect, test } from '@jest/globals';
-import { applyOffline } from '../../../../src/backup/offline-spaces.ts';
+import { Driver } from '../../store/driver.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 import { EMPTY_CONFIGURATION } from '../../../../src/consensus/configuration.ts';
@@ -16,11 +16,7 @@ test.each([700, 12_000])(
   async (valueBytes) => {
     const state = StateMachine.empty(CATALOG, memoryPages(4 * MIB));
     const keys = Array.from({ length: (10 * MIB) / valueBytes }, (_, key) => `k${key}`);
-    applyOffline(
-      state,
-      1,
-      keys.map((key) => commandOf('SET', key, 'v'.repeat(valueBytes))),
-    );
+    new Driver(state).apply(...keys.map((key) => commandOf('SET', key, 'v'.repeat(valueBytes))));
     const {
       store,
       cache: { counts },

@@ -55,15 +55,6 @@ describe.each(PROTOCOL_NAMES)('with %s', (protocol) => {
   });
 });
 
-test('at feature level 1, a silent member takes nothing either', async () => {
-  const { group, leader, follower } = await create('Raft', 1);
-  group.begin(follower, 'BLPOP', 'queue', '0');
-  await group.time.advance(100);
-  silence(group, follower);
-  expect(await group.run(leader, 'RPUSH', 'queue', 'job')).toBe('1');
-  expect(await group.run(leader, 'LLEN', 'queue')).toBe('1');
-});
-
 test.each(['from', 'to'] as const)('a member takes nothing if only the frames %s it are lost', async (direction) => {
   const { group, leader, follower } = await create();
   const outcome = group.begin(follower, 'BLPOP', 'queue', '0');

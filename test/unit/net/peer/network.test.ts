@@ -48,7 +48,7 @@ class TestPeer implements PeerHandler {
   };
 
   constructor(digit: string, overrides: Partial<PeerIdentity> = {}) {
-    const levels = { featureLevelMin: 1, featureLevelMax: 1, featureLevel: 1 };
+    const levels = { featureLevelMin: 1, featureLevelMax: 5, featureLevel: 5 };
     this.self = {
       clusterId: CLUSTER,
       generation: FIRST_GENERATION,
@@ -176,13 +176,11 @@ describe('the network between members', () => {
     await eventually('both frames arrived', () => b.frames.length === 2);
   });
 
-  test('S18: a sign of life counts only while the connection that it names is open, and old releases get none', async () => {
-    const [a, b, old] = [new TestPeer('a'), new TestPeer('b', { featureLevelMax: 5 }), new TestPeer('c', { featureLevelMax: 4 })];
+  test('S18: a sign of life counts only while the connection that it names is open', async () => {
+    const [a, b] = [new TestPeer('a'), new TestPeer('b')];
     const network = await listen(a);
-    for (const peer of [b, old]) {
-      await listen(peer);
-      await sendUntilTaken(a, peer, protocol('first'));
-    }
+    await listen(b);
+    await sendUntilTaken(a, b, protocol('first'));
     const signs = network.signsOfLife();
     expect(signs).toMatchObject([{ host: '127.0.0.1', port: ports.get('member-b'), usesTls: false }]);
     const { hex, port } = signs[0]!;
@@ -265,11 +263,7 @@ describe('the network between members', () => {
     ['a higher generation (S5)', { generation: { number: 2, id: 'f'.repeat(16) } }, 'higher-generation'],
     ['a lower generation (S5)', { generation: { number: 0, id: 'f'.repeat(16) } }, 'lower-generation'],
     ['the same generation number with another id (S5)', { generation: { number: 1, id: 'f'.repeat(16) } }, 'other-generation'],
-    [
-      'an active feature level that we do not support (S16)',
-      { featureLevelMin: 2, featureLevelMax: 2, featureLevel: 2 },
-      'feature-level',
-    ],
+    ['an active feature level that we do not support (S16)', { featureLevelMax: 6, featureLevel: 6 }, 'feature-level'],
   ])('a member with %s is rejected with this reason', async (_what, overrides, code) => {
     const [a, b] = [new TestPeer('a', overrides), new TestPeer('b')];
     await listen(a);
@@ -538,6 +532,6 @@ describe('the network between members', () => {
     await listen(again);
     await sendUntilTaken(a, again, protocol('y'));
     await eventually('the frame arrived', () => again.frames.length === 1);
-    expect(a.network?.supportedLevels(b.self.id)).toEqual({ min: 1, max: 1 });
+    expect(a.network?.supportedLevels(b.self.id)).toEqual({ min: 1, max: 5 });
   });
 });

@@ -30,7 +30,7 @@ async function listen(name: string, secret = 'a shared secret'): Promise<Member>
   const handler: PeerHandler = {
     ...{ remembered: ignore, onAcknowledgedPosition: ignore, onFrame: ignore, onUnreachable: ignore },
     ...{ onInboundClosed: ignore, onExited: ignore, onRefused: ignore },
-    identity: () => ({ ...ids, name, generation: FIRST_GENERATION, featureLevelMin: 1, featureLevelMax: 1, featureLevel: 1 }),
+    identity: () => ({ ...ids, name, generation: FIRST_GENERATION, featureLevelMin: 1, featureLevelMax: 5, featureLevel: 5 }),
     onShardLink: (link) => {
       link.send(Buffer.from('welcome'));
       return { onMessage: (message) => shardMessages.push(message.toString()), onClosed: ignore };

@@ -4,14 +4,14 @@ import { xxhash3 } from 'hash-wasm';
 import { NO_MEMORY_FOR_VALUE, NO_MEMORY_TO_SORT, OUT_OF_MEMORY, REPLY_TOO_LONG } from '../../../../src/store/errors.ts';
 import { UNSUPERVISED } from '../../../../src/store/pace.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, Driver, show, stateAt } from '../../store/driver.ts';
+import { cut, Driver, OldDriver, show, stateAt } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
 
 const numbers = (length: number, first = 0): string[] => Array.from({ length }, (_, at) => String(first + at));
 const idsIn = (reply: Shown): string[] => JSON.stringify(reply).match(/\b1-\d+/g) ?? [];
 
 function withMemory(bytes: number): Driver {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   driver.state.superviseBy({ ...UNSUPERVISED, commandBytes: () => bytes }, driver.dataBytesMax);
   return driver;
 }
@@ -25,7 +25,7 @@ test.each([
   'ZUNIONSTORE @ 2 all few WEIGHTS 1 -1 AGGREGATE MIN',
   'ZDIFFSTORE @ 2 all few',
 ])('%s into its own source logs only the change, which a follower can apply', (line) => {
-  const [leader, follower] = [new Driver(stateAt(4)), new Driver(stateAt(4))];
+  const [leader, follower] = [new Driver(stateAt(5)), new Driver(stateAt(5))];
   const run = (text: string): Shown => {
     const reply = leader.line(text);
     for (const payload of leader.lastPayloads) follower.state.apply(leader.index, payload);
@@ -94,8 +94,7 @@ test('a consumer gets a backlog that exceeds a reply in parts, with each entry o
 });
 
 test('approximate trimming ends at the same entry as in format 2, which visits every node', () => {
-  const [visiting, skipping] = [1, 4].map((level) => {
-    const driver = new Driver(stateAt(level));
+  const [visiting, skipping] = [new OldDriver(), new Driver()].map((driver) => {
     return numbers(900, 1).map((each, at) => {
       const trimming = at % 97 === 96 ? ['MAXLEN', '~', String((at * 13) % 60)] : [];
       driver.run('XADD', 's', ...trimming, `1-${each}`, 'f', 'x'.repeat(at % 41 === 0 ? 9000 : (at * at) % 700));
@@ -108,7 +107,7 @@ test('approximate trimming ends at the same entry as in format 2, which visits e
 });
 
 test.each([0, 500, 5000])('PFADD and PFCOUNT on a sketch of %d elements agree with merging', (count) => {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   driver.run('PFADD', 'whole', ...numbers(count + 200));
   driver.run('PFADD', 'parts', ...numbers(count));
   for (const reply of [':1', ':0']) expect(driver.run('PFADD', 'parts', ...numbers(200, count))).toBe(reply);
@@ -117,7 +116,7 @@ test.each([0, 500, 5000])('PFADD and PFCOUNT on a sketch of %d elements agree wi
 });
 
 test('KEYS without a wildcard finds only that key, until it expires', () => {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   driver.line('MSET {a} 1 {a}b 1 {a}bc 1');
   driver.line('PEXPIRE {a}b 10');
   expect([driver.line('KEYS {a}b'), driver.line('KEYS {a')]).toEqual([['{a}b'], []]);
@@ -126,7 +125,7 @@ test('KEYS without a wildcard finds only that key, until it expires', () => {
 });
 
 test.each([65_536, 65_537, 200_001])('DIGEST reads a value of %d bytes in parts, and agrees with xxHash', async (length) => {
-  const [driver, value] = [new Driver(stateAt(4)), Buffer.from(numbers(50_000).join('').slice(0, length))];
+  const [driver, value] = [new Driver(stateAt(5)), Buffer.from(numbers(50_000).join('').slice(0, length))];
   driver.run('SET', 'long', value);
   expect(driver.line('DIGEST long')).toBe(await xxhash3(value));
 });

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { xxhash3 } from 'hash-wasm';
 import { xxh3 } from '../../../../src/redis/commands/xxh3.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, Driver, show, stateAt } from '../../store/driver.ts';
+import { cut, Driver, OldDriver, show } from '../../store/driver.ts';
 
 test('digests are those of the library at every length where the algorithm changes', async () => {
   const bytes = Buffer.from(Array.from({ length: 5000 }, (_, at) => (at * at + 200) % 251));
@@ -24,9 +24,8 @@ test.each([
   ['XREADGROUP GROUP g c CLAIM 1 STREAMS k >', 'ERR syntax error'],
   ['XADD k KEEPREF * f v', 'ERR Invalid stream ID specified as stream command argument'],
   ['XREAD STREAMS k +', 'ERR Invalid stream ID specified as stream command argument'],
-])('S16: feature level 1 rejects %s, and a script gets the error of release 0.2.0', (line, error) => {
-  const driver = new Driver(stateAt(1));
-  expect(driver.line(line)).toMatch(/feature level 2/);
+])('S16: for %s, a script in an entry of format 2 gets the error of release 0.2.0', (line, error) => {
+  const driver = new OldDriver();
   expect(driver.run('EVAL', 'return redis.pcall(unpack(ARGV)).err', '0', ...cut(line))).toBe(error);
 });
 

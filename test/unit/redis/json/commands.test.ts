@@ -3,7 +3,7 @@ import { ByteReader } from '../../../../src/base/bytes.ts';
 import { readReply } from '../../../../src/base/reply-codec.ts';
 import { encodedReply } from '../../../../src/store/changes/recorder.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { Driver, stateAt } from '../../store/driver.ts';
+import { Driver } from '../../store/driver.ts';
 import type { Shown } from '../../store/driver.ts';
 
 const utf8 = (text: string): string => Buffer.from(text).toString('latin1');
@@ -181,10 +181,6 @@ test('a value that is copied to many places must fit into the data limit', () =>
   driver.run('JSON.SET', 'k', '$', JSON.stringify(new Array(1000).fill(0)));
   expect(driver.run('JSON.SET', 'k', '$[*]', `"${'x'.repeat(2000)}"`)).toEqual(error('OOM'));
   expect(driver.line('JSON.GET k $[0,-1]')).toBe('[0,0]');
-});
-
-test('feature level 1 has no JSON', () => {
-  expect(new Driver(stateAt(1)).line('JSON.SET k $ 1')).toEqual(error('feature level 2'));
 });
 
 test('integers of 64 bits stay exact in sums', () => {

@@ -16,10 +16,10 @@ import { Driver, restore, show, snapshotOf, stateAt } from '../../store/driver.t
 /** A leader, a follower, and a replica that gets commands. */
 class Cluster {
   readonly leader = new Driver();
-  readonly follower = stateAt(2);
+  readonly follower = stateAt(5);
   readonly replica = new Driver();
   readonly #output = new CommandOutput('marker', Infinity, new Pace());
-  readonly #translator = new Translator(stateAt(2).fork(), this.#output);
+  readonly #translator = new Translator(stateAt(5).fork(), this.#output);
 
   /** Returns the bytes in the log, and those for the replica. */
   run(...words: string[]): readonly number[] {

@@ -6,7 +6,7 @@ import { CommittedEntries } from '../../../../src/redis/replication/committed-en
 import { stateAt } from '../../store/driver.ts';
 
 function following(waitingBytesMax = 100) {
-  const replica = { appliedIndex: 5, state: stateAt(2), register: () => undefined, wake: () => undefined };
+  const replica = { appliedIndex: 5, state: stateAt(5), register: () => undefined, wake: () => undefined };
   const entries = CommittedEntries.of(replica as unknown as Replica);
   const seen: (string | number)[] = [];
   const listener = {

@@ -16,7 +16,7 @@ test.each([
   ['VALKEY080', 'valkey', 'HSETEX h EX 100 FIELDS 1 a 1'],
   ['REDIS0009', 'common', 'HSETEX h EX 100 FIELDS 1 a 1'],
 ] as const)('an export reads the data once, and writes %s for %s after %s', async (format, dialect, line) => {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   driver.run('MSET', ...Array.from({ length: 2000 }, (_, at) => String(at).padEnd(400)));
   driver.line(line);
   const [{ counts }, path] = [driver.state.pages.cache, join(folder, 'dump.rdb')];

@@ -26,7 +26,7 @@ describe('CLIENT', () => {
     ['CLIENT IMPORT-SOURCE ON', expect.stringMatching(/^-ERR CLIENT IMPORT-SOURCE .*`quorate import`/)],
     ['replicaof host 6379', expect.stringMatching(/^-ERR REPLICAOF .*`quorate import`/)],
     ['SCRIPT DEBUG YES', expect.stringMatching(/^-ERR SCRIPT DEBUG .*EVAL_RO/)],
-    ['CLIENT PAUSE 10', expect.stringMatching(/^-ERR .*feature level 2/)],
+    ['CLIENT PAUSE 10', '+OK'],
   ])('%s', (line, expected) => {
     const client = new Conversation();
     expect(client.say(line).heard()).toEqual([expected]);
@@ -202,7 +202,7 @@ describe('INFO', () => {
         .map((name) => `# ${name}`),
     );
     for (const line of [
-      'redis_version:7.2.6',
+      'redis_version:7.4.0',
       'quorate_version:1.2.3',
       'tcp_port:6379',
       'db0:keys=7,expires=2,avg_ttl=0',
@@ -346,7 +346,7 @@ describe('other commands', () => {
     expect(echoed('CONFIG SET slowlog-max-len 3')).toEqual(['c', 'b']);
     expect(echoed('CONFIG SET slowlog-max-len 3', 'CONFIG SET slowlog-max-len 1024')).toEqual(['c', 'b']);
     expect(echoed('CONFIG SET slowlog-max-len 0')).toEqual([]);
-    expect(echoed('CONFIG SET slowlog-max-len 0 maxmemory 1')).toEqual(['c', 'b', 'a']);
+    expect(echoed('CONFIG SET slowlog-max-len 0 maxmemory much')).toEqual(['c', 'b', 'a']);
     expect(new Conversation().say('CONFIG SET slowlog-max-len 1025').heard()).toEqual([expect.stringContaining('0 and 1024')]);
   });
 

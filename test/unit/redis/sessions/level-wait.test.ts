@@ -4,7 +4,6 @@ import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { OK } from '../../../../src/base/reply.ts';
 import { HOLD_CHECK_MS, HOLD_MS } from '../../../../src/member/limits.ts';
 import { ClientRegistry } from '../../../../src/redis/sessions/client-state.ts';
-import { QUEUED_COMMANDS_MAX } from '../../../../src/redis/sessions/transaction.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { Conversation, replied } from './scripted-service.ts';
 
@@ -49,14 +48,6 @@ test("CONFIG SET of the member's own settings does not wait", () => {
 test('the handshake of a client does not wait, and neither does an unknown command', () => {
   const replies = loading().client.say('PING', 'SELECT 3', 'CLIENT SETNAME a', 'NOSUCH').heard();
   expect(replies).toEqual(['+PONG', '+OK', '+OK', expect.stringMatching(/^-ERR unknown command/)]);
-});
-
-test('a transaction that begins while the member loads does not get the limits of level 1', async () => {
-  const { client, load } = loading();
-  client.say('MULTI');
-  await load();
-  for (let count = 0; count <= QUEUED_COMMANDS_MAX; count += 1) client.say('GET a');
-  expect(client.heard().at(-1)).toBe('+QUEUED');
 });
 
 test('the error of a halted member names the cause', async () => {

@@ -107,19 +107,6 @@ test.each([
   expect(await ask(`EVAL "${script}" 0`)).toBe(`:1\r\n${ALL_INVALID}`);
 });
 
-test('S16: at feature level 1, keys are tracked, and newer server commands say to raise the level', async () => {
-  const group = await NodeGroup.create(3, {}, undefined, undefined, 1);
-  const ask = connect(group, present(group.followers()[0], 'a follower'));
-  for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);
-  // MIGRATE is refused before it connects.
-  const copying = ['PSYNC ? -1', 'SYNC', 'DUMP price', 'RESTORE copy 0 payload', 'MIGRATE 127.0.0.1 1 price 0 1000'];
-  for (const line of [...copying, 'CLIENT PAUSE 1'])
-    expect([line, await ask(line)]).toEqual([line, expect.stringMatching(/^-ERR .*feature level 2/)]);
-  await group.run(present(group.leader(), 'a leader'), 'INCR', 'price');
-  expect(await ask()).toBe(invalidation('price'));
-  expect(await ask('GET price')).toBe('$1\r\n2\r\n');
-});
-
 test.each([
   ['127.0.0.1', '10.0.0.2', '10.0.0.2'],
   ['127.0.0.2', '127.0.0.1', '127.0.0.2'],

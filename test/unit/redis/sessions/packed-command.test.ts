@@ -26,6 +26,6 @@ test('a transaction with many queued keys needs less memory than it counts', () 
   if (command.type !== 'command') throw new Error(command.type);
   const transaction = new Transaction();
   const before = usedBytes();
-  for (let count = 0; count < 10; count += 1) expect(transaction.queueData(command)).toBe(true);
+  for (let count = 0; count < 10; count += 1) transaction.queueData(command);
   expect(usedBytes() - before).toBeLessThan(transaction.bytes);
 });

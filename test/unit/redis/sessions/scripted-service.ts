@@ -167,7 +167,7 @@ export class ScriptedService implements CommandService {
       tcpPort: 6379,
       processId: 1,
       timeMs: 1_700_000_000_123,
-      featureLevel: 1,
+      featureLevel: 5,
       notifiedEvents: '',
       databaseCount: 16,
       configuredDatabases: 16,

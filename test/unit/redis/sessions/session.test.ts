@@ -301,17 +301,6 @@ describe('limits', () => {
     expect(second.say('MULTI', 'SET a 1', 'SET b 1').heard()).toEqual(['+OK', '+QUEUED', '+QUEUED']);
   });
 
-  test('a value that is much too long gets an error that names it, and the connection stays open', () => {
-    const client = new Conversation();
-    const length = 9 * 1024 * 1024;
-    client.session.receive(Buffer.from(`*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$${length}\r\n`));
-    const chunk = Buffer.alloc(1024 * 1024 + 7, 'v');
-    for (let sent = 0; sent < length; sent += chunk.length) client.session.receive(chunk.subarray(0, length - sent));
-    expect(client.session.wantsInput).toBe(true);
-    client.session.receive(Buffer.from('\r\nPING\r\n'));
-    expect(client.heard()).toEqual(['-ERR value exceeds the limit of 8 MiB', '+PONG']);
-  });
-
   test('the connection is notified only once until it has taken the output', () => {
     const client = new Conversation().say('PING', 'PING');
     client.say('PING');
@@ -446,17 +435,5 @@ describe('S14: transactions', () => {
     const heard = client.heard();
     expect(heard[2]).toMatch(/^-UNKNOWNOUTCOME/);
     expect(heard[3]).toBe('-ERR EXEC without MULTI');
-  });
-
-  test('a transaction above its size limit aborts', () => {
-    const client = new Conversation().say('MULTI');
-    const value = 'x'.repeat(60_000);
-    for (let count = 0; count < 300; count += 1) client.say(`SET k ${value}`);
-    const heard = client.heard();
-    expect(heard.filter((line) => line.startsWith('-'))).toEqual([
-      expect.stringMatching(/^-ERR a transaction can have at most 65536 commands and 16777216 bytes.* 96 /),
-    ]);
-    expect(client.say('EXEC').heard()).toEqual(['-EXECABORT Transaction discarded because of previous errors.']);
-    expect(client.service.submitted).toEqual([]);
   });
 });

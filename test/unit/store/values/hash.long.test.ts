@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Driver, restore, snapshotOf, stateAt } from '../driver.ts';
+import { Driver, OldDriver, restore, snapshotOf } from '../driver.ts';
 
 const field = fc.nat(400).map((number) => `field ${number}`);
 const steps = fc.array(
@@ -78,7 +78,7 @@ test('a value of several MiB stays whole in a hash that was small before', () =>
 });
 
 test('in format 2, names of fields and members can be as long as keys, and values longer', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const [longest, tooLong] = ['x'.repeat(64 * 1024), 'x'.repeat(64 * 1024 + 1)];
   const error = '-ERR name of a field, member, group or consumer exceeds the limit of 65536 bytes';
   driver.line('XGROUP CREATE stream group 0 MKSTREAM');

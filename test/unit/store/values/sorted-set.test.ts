@@ -1,9 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { Driver, restore, snapshotOf, stateAt } from '../driver.ts';
+import { Driver, OldDriver, restore, snapshotOf, stateAt } from '../driver.ts';
 import { StateMachine } from '../../../../src/store/state-machine.ts';
 
-function withMembers(count: number, level = 2): Driver {
-  const driver = new Driver(stateAt(level));
+function withMembers(count: number, driver = new Driver()): Driver {
   driver.run('ZADD', 'z', ...Array.from({ length: count }, (_, at) => [String(((at % 700) - 350) / 7), `m${at}`]).flat());
   return driver;
 }
@@ -25,6 +24,7 @@ test.each([
   const [clone, before] = [new StateMachine(driver.state.fork()), snapshotOf(driver.state)];
   const members = [driver.read(`ZRANGE z ${first} ${last}`)].flat().map(String);
   expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.run('ZREM', 'z', ...members));
+  while (driver.state.hasBacklog) driver.tick();
   for (const line of ['ZRANGE z 0 -1 WITHSCORES', 'ZSCAN z 0 COUNT 9999', 'MEMORY USAGE z'])
     expect(driver.read(line)).toEqual(expected.read(line));
   expect(snapshotOf(clone).equals(before)).toBe(true);
@@ -34,8 +34,8 @@ test.each([
   [500, 1900],
   [0, 1500],
   [1201, 2999],
-])('from level 4 on, removing the ranks %i to %i takes a short entry, which has the same effect on a follower', (first, last) => {
-  const [driver, expected] = [withMembers(3000, 4), withMembers(3000)];
+])('removing the ranks %i to %i takes a short entry, which has the same effect on a follower', (first, last) => {
+  const [driver, expected] = [withMembers(3000), withMembers(3000, new OldDriver())];
   const follower = new Driver(restore(snapshotOf(driver.state)), driver.timeMs, driver.index);
   expect(driver.line(`ZREMRANGEBYRANK z ${first} ${last}`)).toBe(expected.line(`ZREMRANGEBYRANK z ${first} ${last}`));
   expect(Buffer.concat(driver.lastPayloads).length).toBeLessThan(200);
@@ -56,7 +56,7 @@ test.each([
 });
 
 test('members that are added again during a sweep stay, with their old score or another one', () => {
-  const [driver, expected] = [withMembers(16_000, 4), withMembers(16_000)];
+  const [driver, expected] = [withMembers(16_000), withMembers(16_000, new OldDriver())];
   for (let round = 0; round < 20; round += 1) {
     const first = (round * 977) % 3000;
     const [one, score, other] = [driver.read(`ZRANGE z ${first} ${first + 1} WITHSCORES`)].flat().map(String);
@@ -75,7 +75,7 @@ test('members that are added again during a sweep stay, with their old score or 
 });
 
 test('a sweep can be undone, and follows its set to another key', () => {
-  const driver = withMembers(3000, 4);
+  const driver = withMembers(3000);
   driver.line('ZREMRANGEBYRANK z 0 999');
   const before = snapshotOf(driver.state);
   driver.state.drafts.begin({ term: 1, index: driver.index + 1, timeMs: driver.timeMs, dataBytesMax: 2 ** 30, hasTick: true });
@@ -88,7 +88,7 @@ test('a sweep can be undone, and follows its set to another key', () => {
 });
 
 test('removing a long range uses only the pages at its ends', () => {
-  const driver = withMembers(30_000, 4);
+  const driver = withMembers(30_000);
   const { counts } = driver.state.pages.cache;
   const before = counts.hits + counts.misses;
   expect(driver.line('ZREMRANGEBYRANK z 5000 19999')).toBe(':15000');
@@ -110,14 +110,14 @@ test.each([1, 2])('a union with weight %i is independent of its large source, al
 });
 
 test('a hash whose field expires at the end of time is not taken for a set that needs a sweep', () => {
-  const driver = new Driver(stateAt(4));
+  const driver = new Driver(stateAt(5));
   driver.line('HSET h f v');
   expect(driver.line(`HPEXPIREAT h ${2 ** 48 - 1} FIELDS 1 f`)).toEqual([':1']);
   expect(driver.state.hasBacklog).toBe(false);
 });
 
 test('COUNT limits the work of ZSCAN while most records are leftovers', () => {
-  const driver = withMembers(16_000, 4);
+  const driver = withMembers(16_000);
   driver.line('ZREMRANGEBYRANK z 0 -601');
   const { counts } = driver.state.pages.cache;
   const found: string[] = [];

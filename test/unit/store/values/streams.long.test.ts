@@ -2,8 +2,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { recreate } from '../../../../src/redis/recreate.ts';
-import { VALUE_BYTES_MAX } from '../../../../src/store/format-2/limits.ts';
-import { Driver, restore, snapshotOf, stateAt } from '../driver.ts';
+import { VALUE_BYTES_MAX } from '../../../../src/old-data/format-2/limits.ts';
+import { Driver, OldDriver, restore, snapshotOf } from '../driver.ts';
 import type { Shown } from '../driver.ts';
 
 interface Entry {
@@ -124,7 +124,7 @@ describe('a stream', () => {
   });
 
   test('restores the largest entry of format 2 from a snapshot', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     // The name and the two lengths take six bytes.
     expect(driver.run('XADD', 's', '1', 'f', 'v'.repeat(VALUE_BYTES_MAX - 6))).toMatch(/^-ERR/);
     expect(driver.run('XADD', 's', '1', 'f', 'v'.repeat(VALUE_BYTES_MAX - 7))).toBe('1-0');
@@ -144,7 +144,7 @@ describe('a stream', () => {
   });
 
   test('reports the lag of a group after unread entries were deleted or trimmed, but scripts of format 2 get what version 0.2 gave them', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     const lag = (): unknown => /lag,([^,]*)$/.exec(String(driver.line('XINFO GROUPS s')))?.[1];
     for (let id = 1; id <= 6; id += 1) driver.line(`XADD s ${id}-1 a 1`);
     for (const line of ['XGROUP CREATE s g 0', 'XREADGROUP GROUP g c COUNT 2 STREAMS s >', 'XDEL s 3-1 4-1']) driver.line(line);
@@ -156,7 +156,7 @@ describe('a stream', () => {
   });
 
   test('takes entries and fields of any length up to the limit of format 2', () => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     const [long, longer] = ['x'.repeat(100_000), 'y'.repeat(5 * 1024 * 1024)];
     driver.run('XADD', 's', '1-0', long, longer);
     driver.run('XADD', 's', '2-0', 'a', '');

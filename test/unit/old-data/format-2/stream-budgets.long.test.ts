@@ -1,14 +1,15 @@
 /** Short commands can name a stream many times, or make it do much work. All of that counts for the limits (rules S15, S17). */
 import { expect, test } from '@jest/globals';
-import { CALL_REPLY_TOO_LONG, ELEMENTS_EXCEEDED, GENERATED_BYTES_EXCEEDED } from '../../../../src/store/format-2/limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../../../src/store/old-limits.ts';
+import { CALL_REPLY_TOO_LONG, GENERATED_BYTES_EXCEEDED } from '../../../../src/old-data/format-2/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { parseMemberId } from '../../../../src/base/ids.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, Driver, show, stateAt } from '../driver.ts';
+import { cut, OldDriver, show } from '../../store/driver.ts';
 
 /** Each stream has the group `g`, which hasn't read anything. */
-function withStreams(count: number, entries: number): { readonly driver: Driver; readonly keys: readonly string[] } {
-  const driver = new Driver(stateAt(1));
+function withStreams(count: number, entries: number): { readonly driver: OldDriver; readonly keys: readonly string[] } {
+  const driver = new OldDriver();
   driver.dataBytesMax = 20_000_000;
   const keys = Array.from({ length: count }, (_, number) => `s${number}`);
   const add = `for id = 1, ${entries} do redis.call('xadd', key, id, 'a', 'b') end`;
@@ -66,7 +67,7 @@ test('an approximate trim counts the words of a wide entry, even if it removes n
 
 test('a long transaction can keep a stream short', () => {
   const adds = Array<string>(30_000).fill('XADD s MAXLEN ~ 10 * a b');
-  expect(new Driver(stateAt(1)).exec({}, ...adds, 'XLEN s').slice(-2)).toEqual([expect.stringMatching(/-29999$/), ':100']);
+  expect(new OldDriver().exec({}, ...adds, 'XLEN s').slice(-2)).toEqual([expect.stringMatching(/-29999$/), ':100']);
 });
 
 test('XREADGROUP without room builds no reply, which would use up the limits of other clients', () => {

@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { Scripts } from '../../../../src/store/scripts.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { Driver, stateAt } from '../driver.ts';
+import { OldDriver } from '../../store/driver.ts';
 
 test.each([
   "local s = string.rep('1', 4e6) for i = 1, 200 do tonumber(s) end",
@@ -12,18 +12,18 @@ test.each([
   "local s = string.rep('1', 4e6) for i = 1, 200 do redis.acl_check_cmd('get', s) end",
   "local s = string.rep(' ', 4e6) for i = 1, 200 do loadstring(s) end",
 ])('the work of library functions counts: %s', (script) => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   expect(driver.run('EVAL', `pcall(function() ${script} end)`, '0')).toMatch(/^-ERR the script exceeded its limit of \d+ steps/);
   expect(driver.run('EVAL', 'return 1', '0')).toBe(':1');
 });
 
 test('a source that takes too long to compile is rejected', () => {
   const source = `local a return a${' or a'.repeat(300_000)}`;
-  expect(new Driver(stateAt(1)).run('SCRIPT', 'LOAD', source)).toMatch(/^-ERR Error compiling .* too large/);
+  expect(new OldDriver().run('SCRIPT', 'LOAD', source)).toMatch(/^-ERR Error compiling .* too large/);
 });
 
 test('a reply with too many elements is not built, even for a read', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.dataBytesMax = 1024 * 1024;
   const script = 'local a, b, c = {}, {}, {} for i = 1, 800 do a[i] = 1 b[i] = a c[i] = b end return';
   expect(String(driver.run('EVAL', `redis.call('DEL', 'k') ${script} b`, '0')).slice(0, 100)).toMatch(
@@ -33,7 +33,7 @@ test('a reply with too many elements is not built, even for a read', () => {
 });
 
 test('positions beyond 32 bits do not reach the memory around a string', () => {
-  const run = (code: string): unknown => new Driver(stateAt(1)).run('EVAL', `local s = string.rep('b', 99) return ${code}`, '0');
+  const run = (code: string): unknown => new OldDriver().run('EVAL', `local s = string.rep('b', 99) return ${code}`, '0');
   expect(run("select('#', s:byte(2^32 - 40, 2^32))")).toBe(':0');
   expect(run("s:find('b', 2^32 + 1)")).toBe('(nil)');
   expect(run("struct.unpack('b', s, 2^32 + 1)")).toMatch(/data string too short/);
@@ -45,13 +45,13 @@ test.each([
   ['for steps', 'while true do end'],
   ['for memory', "string.rep('x', 1e8)"],
 ])('a transaction skips its writes after a script has exceeded the limit %s', (_, script) => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SETRANGE long 8000000 x');
   expect(driver.exec({}, `EVAL "${script}" 0`, 'DEL long').at(-1)).toMatch(/^-ERR skipped/);
 });
 
 test('loading a library counts again only if the libraries of an entry do not fit into the cache', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   for (const name of ['a', 'b', 'c']) {
     const code = `local s = ('x'):rep(12e6) for i = 1, 1e7 do end redis.register_function('${name}', function() return #s end)`;
     expect(driver.run('FUNCTION', 'LOAD', `#!lua name=${name}\n${code}`)).toBe(name);
@@ -62,7 +62,7 @@ test('loading a library counts again only if the libraries of an entry do not fi
 });
 
 test('the scripts of EVAL make room for SCRIPT LOAD and FUNCTION LOAD', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const comment = (mib: number): string => `--${'x'.repeat(mib * 2 ** 20)}`;
   for (let script = 0; script < 16; script += 1) driver.run('EVAL', `return ${script} ${comment(1)}`, '0');
   expect(driver.run('SCRIPT', 'LOAD', comment(2))).toMatch(/^[0-9a-f]{40}$/);
@@ -70,7 +70,7 @@ test('the scripts of EVAL make room for SCRIPT LOAD and FUNCTION LOAD', () => {
 });
 
 test('a read cannot return more elements than fit into memory, with or without a script', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.dataBytesMax = 200_000_000;
   driver.line('SADD s a');
   driver.line('HSET h a b');
@@ -87,7 +87,7 @@ test('a read cannot return more elements than fit into memory, with or without a
 });
 
 test('a script runs no further command after it has built several replies in vain, in any database', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SETRANGE long 8000000 x');
   driver.line('MOVE long 1');
   const script = `redis.call('select', 1) for i = 1, 9 do redis.pcall('mget'${", 'long'".repeat(7)}) end return redis.call('strlen', 'long')`;
@@ -95,7 +95,7 @@ test('a script runs no further command after it has built several replies in vai
 });
 
 test('a script cannot decode a wide entry of a stream again and again for nothing', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
   driver.line('XGROUP CREATE s g 0');
   expect(driver.run('EVAL', "for i = 1, 100 do redis.call('xclaim', 's', 'g', 'c', 0, '1-1') end", '0')).toMatch(
@@ -106,7 +106,7 @@ test('a script cannot decode a wide entry of a stream again and again for nothin
 });
 
 test('the steps of loading count for the room of libraries, because each restore repeats them', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const load = (name: string): unknown =>
     driver.run(
       'FUNCTION',
@@ -125,7 +125,7 @@ test('a restore keeps all scripts and libraries, even if another version had mor
 });
 
 test('the replies that scripts get count for their entry', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
   driver.line('XGROUP CREATE s g 0');
   const slow = commandOf('EVAL', "for i = 1, 70 do redis.call('xclaim', 's', 'g', 'c', 0, '1-1') end", '0');
@@ -133,7 +133,7 @@ test('the replies that scripts get count for their entry', () => {
 });
 
 test('a script that only reads draws different members in another database too', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SADD s a b');
   driver.line('MOVE s 1');
   const script =

@@ -2,19 +2,19 @@
  * Applies log entries of data format 1 with today's commands. What differs is WATCH: it compared the index of the entry that had last
  * changed a key, its "touch". The log doesn't say which transactions were aborted, so touches are tracked exactly as they were.
  */
-import type { Command } from '../../../store/command.ts';
-import { finalMix } from '../../../store/key.ts';
-import type { Key } from '../../../store/key.ts';
-import { Keyspace } from '../../../store/keyspace.ts';
-import type { TransactionOperation } from '../../../store/operation.ts';
-import { Tombstones } from '../../../store/tombstones.ts';
-import { valueBytes } from '../../../store/value.ts';
-import type { Value } from '../../../store/value.ts';
-import { MalformedBytesError } from '../../../base/bytes.ts';
-import type { Entry } from '../../../store/entry.ts';
-import { Format2Budget } from '../../../store/format-2/budget.ts';
-import { CATALOG } from '../../../catalog.ts';
-import { scratchPages } from '../../../disk/scratch-pages.ts';
+import type { Command } from '../../store/command.ts';
+import { finalMix } from '../../store/key.ts';
+import type { Key } from '../../store/key.ts';
+import { Keyspace } from '../../store/keyspace.ts';
+import type { TransactionOperation } from '../../store/operation.ts';
+import { Tombstones } from '../../store/tombstones.ts';
+import { valueBytes } from '../../store/value.ts';
+import type { Value } from '../../store/value.ts';
+import { MalformedBytesError } from '../../base/bytes.ts';
+import type { Entry } from '../../store/entry.ts';
+import { Format2Budget } from '../format-2/budget.ts';
+import type { Catalog } from '../../store/catalog.ts';
+import { scratchPages } from '../../disk/scratch-pages.ts';
 
 const EXPIRIES_PER_ENTRY = 200;
 const EXPIRIES_PER_TICK = 10_000;
@@ -48,8 +48,8 @@ export class Format1Keyspace extends Keyspace {
   readonly deleted: Tombstones;
 
   /** @param watched all keys that are watched in the entries that will be replayed */
-  constructor(watched: readonly Key[], pages = scratchPages()) {
-    super(CATALOG, pages);
+  constructor(catalog: Catalog, watched: readonly Key[], pages = scratchPages()) {
+    super(catalog, pages);
     this.#touches = new Map(watched.map((key) => [nameOf(key), null]));
     this.deleted = new Tombstones(pages);
   }

@@ -4,12 +4,11 @@
  */
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import { ELEMENTS_EXCEEDED, FLOAT_DIGITS_EXCEEDED, KEY_BYTES_MAX, SCRIPT_LIMITS } from '../../store/old-limits.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Also for members and fields. */
-export const KEY_BYTES_MAX = 64 * KIB;
 export const VALUE_BYTES_MAX = 8 * MIB;
 /** All arguments of a command or transaction, as `commandBytes` counts them. */
 export const COMMAND_BYTES_MAX = 16 * MIB;
@@ -18,15 +17,10 @@ export const COMMAND_BYTES_MAX = 16 * MIB;
 export const GENERATED_BYTES_PER_ENTRY_MAX = 64 * MIB;
 /** Messages and keyspace notifications. */
 export const ANNOUNCED_BYTES_PER_ENTRY_MAX = 32 * MIB;
-/** Digits that INCRBYFLOAT reads and writes. */
-export const FLOAT_DIGITS_PER_ENTRY_MAX = 4 * MIB;
-/** Elements of collections that commands read or copy, in addition to those in their arguments. */
-export const ELEMENTS_PER_ENTRY_MAX = 1024 * 1024;
 
-/** Each command may always use, generate, announce or return this much, so that ordinary ones don't fail because of other clients. */
+/** Each command may always use this much, so that ordinary ones don't fail because of other clients. */
 export const FREE_ELEMENTS = 128;
 export const FREE_FLOAT_DIGITS = 128;
-export const FREE_BYTES = 64 * KIB;
 
 /** After this many replies that were too long, the further commands of a script or transaction fail without running. */
 export const WASTED_REPLIES_MAX = 4;
@@ -39,15 +33,11 @@ export const SCRIPT_SKIPPED_KEY_STEPS = 1;
 /** The scans of scripts also count as elements. */
 export const WALK_STEPS_PER_ELEMENT = 8;
 
-export const SCRIPT_LIMITS = { stepsMax: 20_000_000, bytesMax: 32 * MIB } as const;
 /** After this many steps, the further scripts of a transaction or an entry don't start. */
 export const SCRIPT_STEPS_TOTAL_MAX = 5 * SCRIPT_LIMITS.stepsMax;
 
 // Scripts can store these texts, so they must not change either.
 export const KEY_TOO_LONG = errorReply(`ERR key exceeds the limit of ${KEY_BYTES_MAX} bytes`);
-export const NAME_TOO_LONG = errorReply(
-  `ERR name of a field, member, group or consumer exceeds the limit of ${KEY_BYTES_MAX} bytes`,
-);
 export const VALUE_TOO_LONG = errorReply(`ERR value exceeds the limit of ${VALUE_BYTES_MAX / MIB} MiB`);
 export const COMMAND_TOO_LONG = errorReply(
   `ERR command exceeds the limit of ${COMMAND_BYTES_MAX} bytes, counting 96 extra bytes per argument`,
@@ -63,12 +53,6 @@ export const SCRIPT_STEPS_EXCEEDED = errorReply(
 );
 export const GENERATED_BYTES_EXCEEDED = errorReply(
   `OOM no room for the result, or commands sent together would add more than ${GENERATED_BYTES_PER_ENTRY_MAX} bytes`,
-);
-export const ELEMENTS_EXCEEDED = errorReply(
-  `ERR commands sent together exceed the limit of ${ELEMENTS_PER_ENTRY_MAX} elements; use smaller collections`,
-);
-export const FLOAT_DIGITS_EXCEEDED = errorReply(
-  `ERR INCRBYFLOAT commands sent together exceed the limit of ${FLOAT_DIGITS_PER_ENTRY_MAX} digits; send fewer at a time`,
 );
 /** What a command of a script or transaction gets instead of REPLY_TOO_LONG. A script can store the text. */
 export const CALL_REPLY_TOO_LONG = errorReply(

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Operation } from '../../../../src/store/operation.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, Driver, stateAt } from '../driver.ts';
+import { cut, OldDriver } from '../../store/driver.ts';
 
 const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
 const EXHAUSTED = /^-TRYAGAIN .* nothing was changed/;
@@ -14,8 +14,8 @@ const transactionOf = (...lines: string[]): Operation => ({
 });
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
 
-function filled(): Driver {
-  const driver = new Driver(stateAt(1));
+function filled(): OldDriver {
+  const driver = new OldDriver();
   const names = numbers(10_000);
   driver.run('RPUSH', 'list', ...names);
   driver.run('SADD', 'set', ...names);
@@ -62,13 +62,13 @@ describe('a script that repeats a slow command ends at the limit for elements', 
 });
 
 test('the scripts of a transaction share a limit for their steps', () => {
-  const replies = new Driver(stateAt(1)).exec({}, ...Array<string>(6).fill('EVAL_RO "while true do end" 0'));
+  const replies = new OldDriver().exec({}, ...Array<string>(6).fill('EVAL_RO "while true do end" 0'));
   expect(replies[0]).toMatch(/^-ERR the script exceeded its limit/);
   expect(replies[5]).toMatch(/^-ERR the scripts of this transaction exceed/);
 });
 
 test('a script cannot repeat a reply that is too long', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SETRANGE long 8000000 x');
   const script = `redis.pcall('mget', ${Array(7).fill("'long'").join()}) return redis.pcall('get', 'long')`;
   expect(driver.run('EVAL', script, '0')).toMatch(/^-ERR reply exceeds/);
@@ -76,7 +76,7 @@ test('a script cannot repeat a reply that is too long', () => {
 });
 
 test('searching a list only counts the elements up to the match', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   for (let part = 0; part < 6; part += 1) driver.run('RPUSH', 'queue', ...Array<string>(50_000).fill('x'));
   const script = "for i = 1, 100 do redis.call('lrem', 'queue', 1, 'x') redis.call('lpos', 'queue', 'x') end return 'done'";
   expect(driver.run('EVAL', script, '0')).toBe('done');
@@ -119,7 +119,7 @@ test('the replies of an entry have a limit, because all members keep them until 
 });
 
 test('an empty poll of a consumer does not make the waiting ones run again', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const streams = numbers(5000);
   driver.run('EVAL', "for i = 0, 4999 do redis.call('xgroup', 'create', i, 'group', '$', 'mkstream') end", '0');
   const command = commandOf('XREADGROUP', 'GROUP', 'group', 'me', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '>'));
@@ -132,7 +132,7 @@ test('an empty poll of a consumer does not make the waiting ones run again', () 
 });
 
 test('single commands share the limit for replies, but short ones always work', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.dataBytesMax = 200_000_000;
   driver.run('RPUSH', 'ring', 'x'.repeat(8_000_000));
   driver.line('RPUSH short job');
@@ -146,7 +146,7 @@ test.each([
   ['messages', `EVAL "for i = 1, 40 do redis.call('publish', 'news', string.rep('x', 1000000)) end" 0`, 1],
   ['copies', 'COPY long other REPLACE', 8],
 ])('a script does not stop halfway because of the %s of others', (_, line, count) => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SETRANGE long 8388607 x');
   driver.line('RPUSH queue job');
   const move = "local job = redis.call('lpop', 'queue') redis.call('publish', 'news', job) redis.call('setbit', 'bits', 9, 1)";
@@ -157,11 +157,11 @@ test.each([
 
 test('the code of libraries counts like scripts', () => {
   const loads = Array.from({ length: 6 }, () => commandOf('FUNCTION', 'LOAD', '#!lua name=endless\nwhile true do end'));
-  expect(new Driver(stateAt(1)).apply(...loads).at(-1)).toMatch(EXHAUSTED);
+  expect(new OldDriver().apply(...loads).at(-1)).toMatch(EXHAUSTED);
 });
 
 test('a new entry of a stream only wakes the consumer of a group that gets it', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('XGROUP CREATE stream group $ MKSTREAM');
   for (let request = 1; request <= 100; request += 1) {
     const command = commandOf(...cut(`XREADGROUP GROUP group worker${request} BLOCK 0 STREAMS stream >`));
@@ -188,7 +188,7 @@ test('SORT checks its limits before it builds the result', () => {
 });
 
 test('the messages and notifications of an entry have a limit', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const publish = "local text = string.rep('x', 1000000) for i = 1, 300 do redis.call('publish', 'news', text) end";
   expect(driver.run('EVAL', publish, '0')).toMatch(/^-ERR commands sent together publish more than/);
   expect(driver.state.announcements).toHaveLength(33);
@@ -198,8 +198,8 @@ test('the messages and notifications of an entry have a limit', () => {
 });
 
 describe('S17: when the memory is full', () => {
-  function full(): Driver {
-    const driver = new Driver(stateAt(1));
+  function full(): OldDriver {
+    const driver = new OldDriver();
     driver.line('RPUSH wait job1 job2');
     driver.run('SET', 'filler', 'x'.repeat(100_000), 'EX', '1000');
     driver.dataBytesMax = driver.state.dataBytes - 100;
@@ -230,7 +230,7 @@ describe('S17: when the memory is full', () => {
   });
 
   test.each(['XCLAIM stream group % 0 1-0 JUSTID', 'XAUTOCLAIM stream group % 0 0'])('%s adds no consumer', (line) => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     for (const each of ['XADD stream 1-0 a b', 'XGROUP CREATE stream group 0', 'XREADGROUP GROUP group known STREAMS stream >'])
       driver.line(each);
     driver.dataBytesMax = driver.state.dataBytes;
@@ -254,7 +254,7 @@ describe('every element in the replies of a transaction counts', () => {
     ['FUNCTION LIST', 100, ['FUNCTION', 'LOAD', library]],
     ['XINFO GROUPS s', 100, ['EVAL', groups, '0']],
   ])('%s', (line, count, setup) => {
-    const driver = new Driver(stateAt(1));
+    const driver = new OldDriver();
     driver.dataBytesMax = 200_000_000;
     driver.run(...setup);
     const replies = driver.exec({}, ...Array<string>(count).fill(line), 'INCR n');
@@ -265,7 +265,7 @@ describe('every element in the replies of a transaction counts', () => {
 });
 
 test('a transaction that starts below the memory limit has room for what its first command generates', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.run('SET', 'other', 'x'.repeat(4_000_000));
   driver.run('SADD', 'old', ...numbers(5000));
   driver.dataBytesMax = driver.state.dataBytes + 20_000;
@@ -274,7 +274,7 @@ test('a transaction that starts below the memory limit has room for what its fir
 });
 
 test('short commands work and notify, however much others in their entry copy and publish', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.line('SETRANGE long 8388607 x');
   const copies = Array.from({ length: 8 }, () => commandOf('COPY', 'long', 'other', 'REPLACE'));
   expect(driver.apply(...copies, commandOf('PFADD', 'seen', 'a'), commandOf('SETBIT', 'bits', '99', '1')).slice(-2)).toEqual([
@@ -288,7 +288,7 @@ test('short commands work and notify, however much others in their entry copy an
 });
 
 test('the last script of an entry does not use up the notifications of the next one', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.apply({ type: 'notify-events', flags: 'KA' });
   driver.line('SET key x PX 100');
   driver.run('EVAL', "for i = 1, 32 do redis.call('publish', 'news', string.rep('x', 1048476)) end", '0');
@@ -306,7 +306,7 @@ test.each(['SINTERCARD 2 set set LIMIT 1', 'ZINTERCARD 2 zset set LIMIT 1'])('%s
 });
 
 test('a transaction cannot repeat the search of a short list without a limit', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.run('RPUSH', 'list', ...numbers(2048));
   expect(driver.exec({}, ...Array<string>(9000).fill('LPOS list missing')).at(-1)).toMatch(TOO_MANY);
 });
@@ -321,21 +321,21 @@ test.each([
 });
 
 test('XINFO counts the fields of each group while it builds its reply, even for a script', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.dataBytesMax = 200_000_000;
   driver.run('EVAL', "for i = 1, 45000 do redis.call('xgroup', 'create', 's', i, '$', 'mkstream') end", '0');
   expect(driver.run('EVAL', "return #redis.call('xinfo', 'groups', 's')", '0')).toMatch(/^-ERR reply exceeds/);
 });
 
 test('S17: XCLAIM with FORCE adds no pending entries when the memory is full', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   for (const line of ['XADD s 1-0 a b', 'XGROUP CREATE s group 0', 'XGROUP CREATECONSUMER s group me']) driver.line(line);
   driver.dataBytesMax = driver.state.dataBytes;
   expect(driver.line('XCLAIM s group me 0 1-0 FORCE JUSTID')).toMatch(/^-OOM /);
 });
 
 test('an entry of a stream is only decoded as far as it fits into the reply', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   driver.dataBytesMax = 200_000_000;
   driver.run('XADD', 's', '1-1', ...Array<string>(100_000).fill('a'));
   driver.line('XGROUP CREATE s g 0');

@@ -1,20 +1,23 @@
 /**
- * Runs log entries of data format 2, which hold commands: those of release 0.2.0, and those of a cluster at feature level 1. Every member
+ * Runs log entries of data format 2, which hold commands: those of release 0.2.0, and those of a later release at feature level 1. Every member
  * runs them, and nothing is undone. So their results must never change, including where a limit stops them (rule S16).
  */
 import { crc32 } from 'node:zlib';
 import { assert } from '../../base/assert.ts';
 import { arrayReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { sentBytesMax } from '../command.ts';
-import type { Command, CommandArguments, ReadAction, ScanAction } from '../command.ts';
-import type { EntryStart } from '../drafts.ts';
-import { LIMIT_ERRORS, REPLY_TOO_LONG } from '../errors.ts';
-import { Executor } from '../executor.ts';
-import { KEY_STEPS } from '../limits.ts';
-import type { Batch, Operation } from '../operation.ts';
-import { ReadView } from '../read-view.ts';
-import { ScanBudget } from '../walk.ts';
+import { sentBytesMax } from '../../store/command.ts';
+import type { Command, CommandArguments, ReadAction, ScanAction } from '../../store/command.ts';
+import { decodeBatch, originsIn } from '../../store/batch-codec.ts';
+import type { AppliedCommands } from '../../store/catalog.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import { ScriptCalls } from '../../store/script-calls.ts';
+import { LIMIT_ERRORS, REPLY_TOO_LONG } from '../../store/errors.ts';
+import { Executor } from '../../store/executor.ts';
+import { KEY_STEPS } from '../../store/limits.ts';
+import type { Operation } from '../../store/operation.ts';
+import { ReadView } from '../../store/read-view.ts';
+import { ScanBudget } from '../../store/walk.ts';
 import { Format2Budget } from './budget.ts';
 import {
   BUDGET_ERRORS,
@@ -28,12 +31,30 @@ import {
   WALK_TOO_LONG,
   WASTED_REPLIES_MAX,
 } from './limits.ts';
-import type { QueuedCommands } from '../queued-commands.ts';
+import { callError } from './sizes.ts';
+import type { QueuedCommands } from '../../store/queued-commands.ts';
 
 /** If at least this much space is left, no single command can exceed the limit (rule S17). */
 const ROOM_FOR_ANY_COMMAND = 4 * COMMAND_BYTES_MAX;
 
-export class Format2Executor extends Executor {
+/** One for each keyspace that has met such an entry. */
+const executors = new WeakMap<Keyspace, Format2Executor>();
+
+/** See `Catalog.applyOldEntry`. */
+export function applyOldEntry(keyspace: Keyspace, index: number, payload: Uint8Array, isAnswered: boolean): AppliedCommands {
+  const executor = executors.get(keyspace) ?? new Format2Executor(keyspace, new ScriptCalls(keyspace));
+  executors.set(keyspace, executor);
+  const { budget } = keyspace;
+  const replies = executor.apply(index, payload, isAnswered);
+  keyspace.budget = budget;
+  const outcomes = (isAnswered ? originsIn(payload) : []).flatMap(({ position, ...origin }) => {
+    const reply = replies[position];
+    return reply ? [{ ...origin, reply: () => reply }] : [];
+  });
+  return { replies, outcomes };
+}
+
+class Format2Executor extends Executor {
   protected readonly budget = new Format2Budget(this.keyspace);
   /** Counts the steps of all transactions in the current entry. */
   #walk = new ScanBudget();
@@ -41,31 +62,36 @@ export class Format2Executor extends Executor {
   #scriptWalk: ScanBudget | null = null;
   /** Replies to the scripts of the current operation that were too long. */
   #wastedReplies = 0;
+  /** The feature level that the members had, which the hash covers. The keyspace has a higher one. */
+  #level = 1;
 
   /**
    * @param isAnswered whether a client gets the replies. If not, commands that only scan keys don't run
    * @returns one reply for each operation
    */
-  apply(index: number, payload: Uint8Array, { timeMs, dataBytesMax, operations }: Required<Batch>, isAnswered: boolean): Reply[] {
-    this.keyspace.hash.add(index);
-    this.keyspace.hash.add(crc32(payload));
-    this.beginEntry({ index, timeMs, dataBytesMax, hasTick: operations.some(({ type }) => type === 'tick') }, isAnswered);
-    return operations.map((operation) => this.run(operation));
-  }
-
-  beginEntry({ index, timeMs, dataBytesMax, hasTick }: Omit<EntryStart, 'term'>, isAnswered: boolean): void {
-    assert(index > this.keyspace.index, 'entries are applied in the order of their indexes');
-    this.keyspace.beginCommands(index);
+  apply(index: number, payload: Uint8Array, isAnswered: boolean): Reply[] {
+    const { keyspace } = this;
+    const { timeMs, dataBytesMax, operations } = decodeBatch(payload, keyspace.catalog);
+    assert(index > keyspace.index, 'entries are applied in the order of their indexes');
+    keyspace.hash.add(index);
+    keyspace.hash.add(crc32(payload));
+    keyspace.beginCommands(index);
     this.budget.beginEntry(dataBytesMax);
     this.isAnswered = isAnswered;
     this.#walk = new ScanBudget(WALK_STEPS_PER_ENTRY_MAX);
-    this.expire(timeMs, hasTick);
+    this.#level = 1;
+    this.expire(
+      timeMs,
+      operations.some(({ type }) => type === 'tick'),
+    );
+    return operations.map((operation) => this.run(operation));
   }
 
   override run(operation: Operation): Reply {
     this.#scriptWalk = null;
     this.#wastedReplies = 0;
     if (operation.type === 'forget-history') this.budget.beginEntry(Infinity);
+    if (operation.type === 'raise-feature-level') this.keyspace.hash.add((this.#level = Math.max(this.#level, operation.level)));
     return super.run(operation);
   }
 
@@ -87,7 +113,7 @@ export class Format2Executor extends Executor {
 
   protected runForScript(words: CommandArguments, database: number, isReadOnly: boolean): Reply {
     this.budget.beginCall();
-    const command = this.calls.prepare(words, database, isReadOnly, 1);
+    const command = callError(words, database) ?? this.calls.prepare(words, database, isReadOnly, 1);
     if (command.type !== 'command') return command;
     if (this.#wastedReplies >= WASTED_REPLIES_MAX) return CALL_REPLY_TOO_LONG;
     this.budget.isInScript = true;

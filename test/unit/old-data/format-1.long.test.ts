@@ -3,19 +3,19 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { StateMachine } from '../../../../src/store/state-machine.ts';
-import { migrateFolder } from '../../../../src/backup/recovery/format-1/migrate.ts';
-import { inspectFolder } from '../../../../src/backup/recovery/inspect-folder.ts';
-import { replayState } from '../../../../src/backup/recovery/recover.ts';
-import { present } from '../../../../src/base/assert.ts';
-import { SeededRandom } from '../../../../src/base/random.ts';
-import { openDataFolder } from '../../../../src/disk/data-folder.ts';
-import { writeDurably } from '../../../../src/disk/durable-file.ts';
-import { unpack } from '../../../releases/stored.ts';
-import { SimulatedDisk } from '../../../support/simulated-disk.ts';
-import { VirtualTime } from '../../../support/virtual-time.ts';
-import { CATALOG } from '../../../../src/catalog.ts';
-import { memoryPages } from '../../../support/memory-pages.ts';
+import { StateMachine } from '../../../src/store/state-machine.ts';
+import { migrateFolder } from '../../../src/old-data/format-1/migrate.ts';
+import { inspectFolder } from '../../../src/backup/recovery/inspect-folder.ts';
+import { replayState } from '../../../src/backup/recovery/recover.ts';
+import { present } from '../../../src/base/assert.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { openDataFolder } from '../../../src/disk/data-folder.ts';
+import { writeDurably } from '../../../src/disk/durable-file.ts';
+import { unpack } from '../../releases/stored.ts';
+import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import { VirtualTime } from '../../support/virtual-time.ts';
+import { CATALOG } from '../../../src/catalog.ts';
+import { memoryPages } from '../../support/memory-pages.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'quorate-format-1-'));
 unpack('0.1.0/cluster', folder);
@@ -40,7 +40,7 @@ async function start(disk: SimulatedDisk): Promise<string | null> {
   const random = new SeededRandom(1);
   let opened = await openDataFolder(disk, random);
   if (opened.ok && opened.value.identity.isFormat1)
-    opened = await migrateFolder({ disk, clock: new VirtualTime(), random }, opened.value.identity);
+    opened = await migrateFolder({ catalog: CATALOG, disk, clock: new VirtualTime(), random }, opened.value.identity);
   return opened.ok ? null : opened.reason.message;
 }
 

@@ -2,12 +2,14 @@
  * Decodes the states and log entries of data format 1, which release 0.1.0 wrote. It had only strings, in one database. The files
  * around them (segments and snapshots) have the same format as today.
  */
-import { Command, fitsArity } from '../../../store/command.ts';
-import { commandTable } from '../../../redis/command-table.ts';
-import { Key } from '../../../store/key.ts';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../store/format-2/limits.ts';
-import type { Tombstone } from '../../../store/tombstones.ts';
-import { ByteReader, MalformedBytesError } from '../../../base/bytes.ts';
+import { Command, fitsArity } from '../../store/command.ts';
+import { commandTable } from '../../redis/command-table.ts';
+import type { Catalog } from '../../store/catalog.ts';
+import { Key } from '../../store/key.ts';
+import { KEY_BYTES_MAX } from '../../store/old-limits.ts';
+import { VALUE_BYTES_MAX } from '../format-2/limits.ts';
+import type { Tombstone } from '../../store/tombstones.ts';
+import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
 import { Format1Keyspace } from './keyspace.ts';
 import type { Batch, Step } from './keyspace.ts';
 
@@ -20,7 +22,11 @@ const TRANSACTION = 2;
 const TICK = 3;
 
 /** @param watched see `Format1Keyspace`. @throws MalformedBytesError */
-export async function readState(chunks: AsyncIterator<Buffer>, watched: readonly Key[] = []): Promise<Format1Keyspace> {
+export async function readState(
+  catalog: Catalog,
+  chunks: AsyncIterator<Buffer>,
+  watched: readonly Key[] = [],
+): Promise<Format1Keyspace> {
   let unread: Buffer = Buffer.alloc(0);
   const take = async (length: number): Promise<ByteReader> => {
     const pieces = [unread];
@@ -44,7 +50,7 @@ export async function readState(chunks: AsyncIterator<Buffer>, watched: readonly
   // The feature level, which was always 1, and the state hash.
   header.skip(12);
   const [floor, youngCount, oldCount, keys] = [header.uint53(), header.uint32(), header.uint32(), header.uint53()];
-  const keyspace = new Format1Keyspace(watched);
+  const keyspace = new Format1Keyspace(catalog, watched);
   keyspace.deleted.restore(floor, await takeTombstones(youngCount), await takeTombstones(oldCount));
   if (index > 0) {
     keyspace.beginCommands(index);

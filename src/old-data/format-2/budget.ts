@@ -9,24 +9,21 @@ import type { ScriptCost } from '../../lua/cost.ts';
 import type { ScriptHost } from '../../lua/engine.ts';
 import { OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Budget, Program } from '../budget.ts';
-import { REPLY_TOO_LONG } from '../errors.ts';
-import type { Keyspace } from '../keyspace.ts';
-import { ARGUMENT_BYTES_OVERHEAD, HEADROOM_SHARE, REPLY_BYTES_MAX } from '../limits.ts';
-import { ReplyBudget } from '../reply-budget.ts';
+import type { Budget, Program } from '../../store/budget.ts';
+import { REPLY_TOO_LONG } from '../../store/errors.ts';
+import type { Keyspace } from '../../store/keyspace.ts';
+import { ARGUMENT_BYTES_OVERHEAD, HEADROOM_SHARE, REPLY_BYTES_MAX } from '../../store/limits.ts';
+import { ReplyBudget } from '../../store/reply-budget.ts';
+import { ELEMENTS_PER_ENTRY_MAX, FLOAT_DIGITS_PER_ENTRY_MAX, FREE_BYTES, SCRIPT_LIMITS } from '../../store/old-limits.ts';
 import {
   ANNOUNCED_BYTES_EXCEEDED,
   ANNOUNCED_BYTES_PER_ENTRY_MAX,
-  ELEMENTS_PER_ENTRY_MAX,
   ENTRY_EXHAUSTED,
-  FLOAT_DIGITS_PER_ENTRY_MAX,
-  FREE_BYTES,
   FREE_ELEMENTS,
   FREE_FLOAT_DIGITS,
   GENERATED_BYTES_EXCEEDED,
   GENERATED_BYTES_PER_ENTRY_MAX,
   SCRIPT_CALL_ELEMENTS_MAX,
-  SCRIPT_LIMITS,
   SCRIPT_REPLY_TOO_LONG,
   SCRIPT_STEPS_EXCEEDED,
   SCRIPT_STEPS_TOTAL_MAX,

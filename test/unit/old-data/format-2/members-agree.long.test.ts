@@ -2,15 +2,15 @@
 import { expect, test } from '@jest/globals';
 import { prepareCommand } from '../../../../src/redis/command-table.ts';
 import { commandOf, wordsOf } from '../../../support/commands.ts';
-import { Driver, restore, snapshotOf, stateAt } from '../driver.ts';
+import { OldDriver, restore, snapshotOf } from '../../store/driver.ts';
 
 /** A member, and one that started from its snapshot and answers no clients. */
 class Twins {
-  readonly first = new Driver(stateAt(1));
-  second = new Driver(stateAt(1));
+  readonly first = new OldDriver();
+  second = new OldDriver();
 
   restart(): void {
-    this.second = new Driver(restore(snapshotOf(this.first.state)), this.first.timeMs, this.first.index);
+    this.second = new OldDriver(restore(snapshotOf(this.first.state)), this.first.timeMs, this.first.index);
     this.second.isAnswered = false;
   }
 
@@ -54,18 +54,18 @@ test('the counts of a stream stop at the largest 64-bit number', () => {
 test.each(['BITOP AND target', 'SINTERSTORE target'])('%s takes 165,000 keys', (start) => {
   const words = start.split(' ').concat(new Array<string>(165_000).fill('key'));
   const prepared = prepareCommand(wordsOf(words), 1);
-  expect(prepared.type === 'command' && new Driver(stateAt(1)).apply(prepared)).toEqual([':0']);
+  expect(prepared.type === 'command' && new OldDriver().apply(prepared)).toEqual([':0']);
 });
 
 test('a client that is blocked forever, or almost, is part of a snapshot', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const waiter = { member: '0'.repeat(16), process: 1, request: 1 };
   driver.apply({ type: 'blocking', waiter, command: commandOf('BLPOP', 'queue', '9007199254740') });
   expect(restore(snapshotOf(driver.state)).isWaiting(waiter)).toBe(true);
 });
 
 test('a large script runs again after another one has used much memory', () => {
-  const driver = new Driver(stateAt(1));
+  const driver = new OldDriver();
   const large = `local words = {${Array.from({ length: 30_000 }, (_, word) => `"w${word}"`).join(',')}} return #words`;
   const greedy = 'local parts = {} for i = 1, 25 do parts[i] = string.rep(string.char(64 + i), 1000000) end return #parts';
   expect(['EVAL', 'EVAL', 'EVAL'].map((name, at) => driver.run(name, at === 1 ? greedy : large, '0'))).toEqual([
