@@ -56,7 +56,7 @@
   as: merge
   body:
     status:
-      backup: { archive: a, warning: tight }
+      backup: { state: Archiving, archive: a, warning: tight }
       restore: { state: Refused, clusterId: earlier, origin: b, surveyed: c }
       restoreInPlace: { state: Deleting, request: d, confirm: g, point: {}, kept: { volumeSize: 3Gi, template: e, podSpec: f } }
   unseen: true
