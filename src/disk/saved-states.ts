@@ -1,13 +1,10 @@
-/** The files from which a member's log continues: snapshots, and from feature level 4 on, checkpoints. Both have the same framing. */
+/** The files from which a member's log continues: checkpoints, and the snapshots of earlier releases. Both have the same framing. */
 import { SNAPSHOTS_FOLDER } from './data-folder.ts';
 import type { Disk } from './disk.ts';
 import { openSnapshotFiles, SnapshotFiles } from './snapshot-files.ts';
 import type { SnapshotFilesOptions, StoredSnapshot } from './snapshot-files.ts';
 
 export const CHECKPOINT_SUFFIX = '.checkpoint';
-
-/** Release 0.4.0 can't read checkpoints, so below this level, a member keeps writing snapshots (rule S16). */
-export const CHECKPOINT_LEVEL = 4;
 
 export class SavedStates {
   readonly snapshots: SnapshotFiles;

@@ -36,24 +36,6 @@ export interface StoredSnapshot {
   readonly file: string;
 }
 
-/** The raw content of a snapshot file. It stays readable if the file is deleted in the meantime. */
-export interface SnapshotSource {
-  /** The result is shorter than `length` only at the end of the file. */
-  read(offset: number, length: number): Promise<Buffer>;
-  close(): Promise<void>;
-}
-
-/** Receives the raw content of a snapshot file from a peer, in order. */
-export interface SnapshotSink {
-  readonly receivedBytes: number;
-  /** @throws SnapshotDamagedError if `offset` is not the end of the last write, or if the file gets longer than announced */
-  write(offset: number, bytes: Uint8Array): Promise<void>;
-  /** Verifies the whole file and makes it durable. @throws SnapshotDamagedError */
-  complete(): Promise<StoredSnapshot>;
-  /** Deletes what was received. Can also be called after an error; does nothing after `complete`. */
-  abandon(): Promise<void>;
-}
-
 export class SnapshotDamagedError extends Error {
   override readonly name = 'SnapshotDamagedError';
   readonly code = 'SNAPSHOT_DAMAGED';
@@ -90,7 +72,6 @@ export class SnapshotFiles {
   /** Snapshots that this process has verified, by name. `retainNewest` and `newest` remove those that no longer exist. */
   readonly #verified = new Map<string, StoredSnapshot>();
   readonly #reported = new Set<string>();
-  #unfinishedBytes = 0;
   #temporaries = 0;
 
   /** Use `openSnapshotFiles`. */
@@ -101,17 +82,12 @@ export class SnapshotFiles {
     this.#damaged = options.damaged ?? ((): void => undefined);
   }
 
-  /** Current size of the snapshot that is being written. */
-  get unfinishedBytes(): number {
-    return this.#unfinishedBytes;
-  }
-
   /**
    * Empty chunks are omitted. A chunk may be overwritten once the next one is requested.
    * @throws DiskError
    */
   async write(header: SnapshotHeader, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>): Promise<StoredSnapshot> {
-    return this.#write(header, (file) => writeAll(file, header, chunks, (bytes) => (this.#unfinishedBytes = bytes)));
+    return this.#write(header, (file) => writeAll(file, header, chunks));
   }
 
   /** Like `write`, and then again as a spare, which `newest` returns if the first file is damaged. The spare may fail unnoticed. */
@@ -119,7 +95,7 @@ export class SnapshotFiles {
     await this.#disk.remove(pathIn(this.#folder, this.#nameOf(header, SPARE_MARK)));
     const stored = await this.write(header, chunks);
     try {
-      await this.#write(header, (file) => writeAll(file, header, this.chunks(stored), () => undefined), SPARE_MARK);
+      await this.#write(header, (file) => writeAll(file, header, this.chunks(stored)), SPARE_MARK);
     } catch (error) {
       if (!(error instanceof DiskError || error instanceof SnapshotDamagedError)) throw error;
     }
@@ -138,7 +114,6 @@ export class SnapshotFiles {
       await this.#disk.remove(pathIn(this.#folder, temporaryName));
       throw error;
     } finally {
-      this.#unfinishedBytes = 0;
       await file.close();
     }
   }
@@ -187,18 +162,6 @@ export class SnapshotFiles {
       if (snapshot) return snapshot;
     }
     return null;
-  }
-
-  /** @throws DiskError */
-  async open(snapshot: StoredSnapshot): Promise<SnapshotSource> {
-    const file = await this.#disk.open(pathIn(this.#folder, snapshot.file));
-    const read = async (offset: number, length: number): Promise<Buffer> => {
-      const bytes = await file.read(offset, length);
-      if (bytes.length < Math.min(length, snapshot.fileBytes - offset))
-        throw new DiskError('EIO', `${snapshot.file} is truncated`);
-      return bytes;
-    };
-    return { read, close: () => file.close() };
   }
 
   /** Returns the chunks as they were written, each after verifying it. @throws SnapshotDamagedError, DiskError */
@@ -260,19 +223,6 @@ export class SnapshotFiles {
     } finally {
       await file?.close();
     }
-  }
-
-  /** @param totalBytes size of the file that will arrive. @throws DiskError with ENOSPC if there is no space for it */
-  async receive(totalBytes: number): Promise<SnapshotSink> {
-    const { freeBytes } = await this.#disk.space();
-    if (totalBytes > freeBytes)
-      throw new DiskError('ENOSPC', `not enough space for a snapshot of ${totalBytes} bytes (${freeBytes} bytes free)`);
-    const temporaryName = this.#temporaryName();
-    const file = await this.#create(temporaryName);
-    return new ReceivingFile(file, totalBytes, {
-      publish: (header) => this.#publish(temporaryName, header, totalBytes),
-      remove: () => this.#disk.remove(pathIn(this.#folder, temporaryName)),
-    });
   }
 
   /**
@@ -381,7 +331,6 @@ async function writeAll(
   file: DiskFile,
   header: SnapshotHeader,
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
-  progress: (bytes: number) => void,
 ): Promise<number> {
   const gathered = Buffer.allocUnsafeSlow(WRITE_BYTES);
   let gatheredBytes = 0;
@@ -389,7 +338,6 @@ async function writeAll(
   const flush = async (): Promise<void> => {
     await writePart(file, offset, gathered.subarray(0, gatheredBytes));
     offset += gatheredBytes;
-    progress(offset);
     gatheredBytes = 0;
   };
   for await (const piece of encodeSnapshot(header, chunks)) {
@@ -408,67 +356,4 @@ async function writeAll(
 async function writePart(file: DiskFile, offset: number, bytes: Uint8Array): Promise<void> {
   await file.write(offset, [bytes]);
   if (Math.floor((offset + bytes.length) / SYNC_BYTES) > Math.floor(offset / SYNC_BYTES)) await file.datasync();
-}
-
-interface ReceiveActions {
-  readonly publish: (header: SnapshotHeader) => Promise<StoredSnapshot>;
-  readonly remove: () => Promise<void>;
-}
-
-class ReceivingFile implements SnapshotSink {
-  readonly #file: DiskFile;
-  readonly #totalBytes: number;
-  readonly #end: ReceiveActions;
-  #receivedBytes = 0;
-  #closed = false;
-
-  constructor(file: DiskFile, totalBytes: number, end: ReceiveActions) {
-    this.#file = file;
-    this.#totalBytes = totalBytes;
-    this.#end = end;
-  }
-
-  get receivedBytes(): number {
-    return this.#receivedBytes;
-  }
-
-  async write(offset: number, bytes: Uint8Array): Promise<void> {
-    if (this.#closed) throw new SnapshotDamagedError('the transfer has ended');
-    if (offset !== this.#receivedBytes) {
-      throw new SnapshotDamagedError(`unexpected offset ${offset} (expected ${this.#receivedBytes})`);
-    }
-    if (offset + bytes.length > this.#totalBytes) throw new SnapshotDamagedError('received more bytes than announced');
-    this.#receivedBytes += bytes.length;
-    await writePart(this.#file, offset, bytes);
-  }
-
-  async complete(): Promise<StoredSnapshot> {
-    if (this.#receivedBytes !== this.#totalBytes) {
-      throw new SnapshotDamagedError(`received ${this.#receivedBytes} of ${this.#totalBytes} bytes`);
-    }
-    const header = await this.#verify();
-    await this.#file.datasync();
-    const stored = await this.#end.publish(header);
-    this.#closed = true;
-    await this.#file.close();
-    return stored;
-  }
-
-  async #verify(): Promise<SnapshotHeader> {
-    try {
-      return await verifyFile(this.#file);
-    } catch (error) {
-      if (error instanceof MalformedBytesError || error instanceof UnknownSnapshotFormatError) {
-        throw new SnapshotDamagedError(error.message, { cause: error });
-      }
-      throw error;
-    }
-  }
-
-  async abandon(): Promise<void> {
-    if (this.#closed) return;
-    this.#closed = true;
-    await this.#file.close();
-    await this.#end.remove();
-  }
 }

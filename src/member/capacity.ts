@@ -1,6 +1,6 @@
 /**
- * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. If that is unset or 0, the limit follows the volume
- * from feature level 4 on, and also the compression from level 5 on. So does a chosen limit that the volume can't promise, up to its value.
+ * How much a member may store (rule S17), and all else that follows from `limits.dataBytesMax`. If that is unset or 0, the limit follows the
+ * volume and the compression. So does a chosen limit that the volume can't promise, up to its value.
  */
 import {
   DATA_MEMORY_FRACTION,
@@ -11,29 +11,26 @@ import {
   sharesOf,
   PAGE_BYTES_PER_DATA_BYTE,
   STORED_SHARE,
-  VOLUME_LEVEL,
   volumeBytesMin,
 } from '../api/sizing.ts';
 import type { SiteAnswer } from '../api/site-calls.ts';
-import { FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import type { MemoryShares } from '../base/memory/budget.ts';
 import { MEMORY_BYTES_DEFAULT } from './limits.ts';
 import type { NodeConfig } from './node-config.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import { UNLIMITED_BYTES } from '../store/eviction/settings.ts';
-import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 import { CompressedLimit, dataBytesAt, storedBytesOf } from './compressed-limit.ts';
 import type { Usage } from './compressed-limit.ts';
 
 /** A limit that follows the free space changes in this many steps. They are rounded up, so the disk is full first. */
 const STEPS = 128;
 
-type Stored = Pick<StateMachine, 'featureLevel' | 'dataBytes' | 'eviction'>;
+type Stored = Pick<StateMachine, 'dataBytes' | 'eviction'>;
 
 /** Whether the state may exceed a cache's share of the memory. It has a `maxmemory`, or gets one with eviction (store/executor.ts). */
-export function keepsLimit({ featureLevel, eviction }: Stored): boolean {
-  return featureLevel >= VOLUME_LEVEL && (!eviction.isEnabled || eviction.bytesMax > 0);
+export function keepsLimit({ eviction }: Stored): boolean {
+  return !eviction.isEnabled || eviction.bytesMax > 0;
 }
 
 export class Capacity {
@@ -53,7 +50,7 @@ export class Capacity {
   }
 
   /**
-   * The default limit of a cache, and that of all data below feature level 4. By default, it is what both the memory and the volume have room for. A member
+   * The default limit of a cache. By default, it is what both the memory and the volume have room for. A member
    * that stores objects keeps the least default, because they would lose three times as much of the volume.
    */
   get baseBytes(): number {
@@ -88,7 +85,6 @@ export class Capacity {
     // Garbage has already left `dataBytes`, but still has its pages.
     const mayFall = state.pages.garbage.count === 0;
     this.measured(totalBytes, spareBytes, state.dataBytes, mayFall);
-    if (state.featureLevel < LAYERS_LEVEL) return;
     if (this.#compressed?.state !== state) this.#compressed = { state, limit: new CompressedLimit(state.dataBytes) };
     this.#compressed.limit.measured(this.#usageOf(state, spareBytes), state.eviction.isEnabled, mayFall);
   }
@@ -104,44 +100,42 @@ export class Capacity {
   }
 
   /** The highest `maxmemory`, which is also the limit without eviction. */
-  ceilingAt(featureLevel: number): number {
-    if (!this.#usesVolumeAt(featureLevel)) return this.baseBytes;
-    const onVolumeBytes = Math.max(this.#onVolumeBytes, featureLevel < LAYERS_LEVEL ? 0 : this.#compressedBytes);
-    return Math.min(this.#chosenBytes || Infinity, Math.max(this.#defaultBaseBytes, onVolumeBytes));
+  get ceilingBytes(): number {
+    if (this.#promisedBytes > 0) return this.#chosenBytes;
+    return Math.min(this.#chosenBytes || Infinity, Math.max(this.#defaultBaseBytes, this.#onVolumeBytes, this.#compressedBytes));
   }
 
-  /** Like `ceilingAt`, but lower while a cache has to make room on a disk. */
-  allowedAt(featureLevel: number): number {
-    return Math.min(this.ceilingAt(featureLevel), this.#crowdedBytes());
+  /** Like `ceilingBytes`, but lower while a cache has to make room on a disk. */
+  get allowedBytes(): number {
+    return Math.min(this.ceilingBytes, this.#crowdedBytes());
   }
 
   /** The limit of a cache without a `maxmemory`. */
-  evictionBytesAt(featureLevel: number): number {
-    return this.#config.limits.dataBytesMax === 0 ? this.ceilingAt(featureLevel) : this.baseBytes;
+  get evictionBytes(): number {
+    return this.#config.limits.dataBytesMax === 0 ? this.ceilingBytes : this.baseBytes;
   }
 
   /** The limit that is in force. */
-  limitOf({ featureLevel, eviction }: Stored): number {
-    return eviction.limit(this.allowedAt(featureLevel), this.evictionBytesAt(featureLevel));
+  limitOf({ eviction }: Stored): number {
+    return eviction.limit(this.allowedBytes, this.evictionBytes);
   }
 
   /** Whether a larger volume would raise it. */
-  followsVolume({ featureLevel, eviction }: Stored): boolean {
+  followsVolume({ eviction }: Stored): boolean {
     const isDefault = eviction.bytesMax === 0 && (!eviction.isEnabled || this.#config.limits.dataBytesMax !== undefined);
-    const isBelowChosen = this.ceilingAt(featureLevel) !== this.#chosenBytes;
-    return this.#usesVolumeAt(featureLevel) && isBelowChosen && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
+    return this.ceilingBytes !== this.#chosenBytes && (isDefault || eviction.bytesMax === UNLIMITED_BYTES);
   }
 
   /** For data whose settings are not known yet. A cache would evict what exceeds it. */
   get incomingBytesMax(): number {
-    return this.#isCacheInMemory ? this.baseBytes : this.ceilingAt(FEATURE_LEVEL_MAX);
+    return this.#isCacheInMemory ? this.baseBytes : this.ceilingBytes;
   }
 
   /** What a standby accepts. The data of the primary brings its own settings for eviction, so the link decides whether it is a cache. */
   get following(): Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax'> {
     if (this.#chosenBytes > 0) return { dataBytesMax: this.#chosenBytes, storedBytesMax: 0 };
     return {
-      dataBytesMax: this.ceilingAt(FEATURE_LEVEL_MAX),
+      dataBytesMax: this.ceilingBytes,
       storedBytesMax: Math.floor(STORED_SHARE.incoming * this.#totalBytes),
       cacheBytesMax: this.#isCacheInMemory ? this.baseBytes : undefined,
     };
@@ -149,7 +143,7 @@ export class Capacity {
 
   /** A restore may bring its own `maxmemory`, so it is received up to these limits. `restoredBytesMax` decides in the end. */
   get restoring(): { readonly dataBytesMax: number; readonly followsVolume: boolean } {
-    return { dataBytesMax: this.ceilingAt(FEATURE_LEVEL_MAX), followsVolume: this.#usesVolumeAt(LAYERS_LEVEL) };
+    return { dataBytesMax: this.ceilingBytes, followsVolume: this.#promisedBytes === 0 };
   }
 
   /** A cache would evict the rest. */
@@ -160,7 +154,7 @@ export class Capacity {
   /** The free space that objects leave: for the log and the changed pages, and for the data that a chosen limit promises. */
   reserveBytes(state: Stored | undefined): number {
     const { limits } = this.#config;
-    if (!state || state.featureLevel < VOLUME_LEVEL) return volumeBytesMin(this.baseBytes);
+    if (!state) return volumeBytesMin(this.baseBytes);
     const changingBytes = Math.min(state.dataBytes, this.baseBytes, limits.cacheBytesMax);
     return volumeBytesMin(Math.max(changingBytes, this.#promisedBytes - state.dataBytes));
   }
@@ -184,7 +178,6 @@ export class Capacity {
   get #compressedBytes(): number {
     const state = this.#currentState();
     if (!state || state === this.#compressed?.state) return this.#compressed?.limit.bytes ?? 0;
-    if (state.featureLevel < LAYERS_LEVEL) return 0;
     return Math.max(state.dataBytes, dataBytesAt(STORED_SHARE.full, this.#usageOf(state, this.#totalBytes)));
   }
 
@@ -192,9 +185,5 @@ export class Capacity {
     const storedBytes = storedBytesOf(state);
     const outdatedBytes = state.pages.counts.own * PAGE_BYTES - storedBytes;
     return { totalBytes: this.#totalBytes, spareBytes: spareBytes + outdatedBytes, dataBytes: state.dataBytes, storedBytes };
-  }
-
-  #usesVolumeAt(featureLevel: number): boolean {
-    return this.#promisedBytes === 0 && featureLevel >= VOLUME_LEVEL;
   }
 }

@@ -1,8 +1,7 @@
-/** The default limit for data from feature level 5 on: how much would fit on the volume if further data compressed like the data so far. */
+/** The default limit for data: how much would fit on the volume if further data compressed like the data so far. */
 import { DATA_SHARE_OF_FILE_SYSTEM, STORED_SHARE } from '../api/sizing.ts';
 import { PAGE_BYTES } from '../pages/layout.ts';
 import type { StateMachine } from '../store/state-machine.ts';
-import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 import type { DataSize } from '../api/sizing.ts';
 
 /** The limit changes in steps of this share of the file system. Much less data than that says little about compression. */
@@ -30,7 +29,7 @@ export function storedBytesOf(
 
 /** For reports to other processes. */
 export function dataSizeOf(state: StateMachine): DataSize {
-  return { dataBytes: state.dataBytes, ...(state.featureLevel >= LAYERS_LEVEL && { storedBytes: storedBytesOf(state) }) };
+  return { dataBytes: state.dataBytes, storedBytes: storedBytesOf(state) };
 }
 
 /** How much data there would be when its pages take this share of the file system, or when the disk is full. */

@@ -86,8 +86,6 @@ export const RESEND_MS = 50;
 export const FULL_DISK_TRANSFER_INTERVAL_MS_MIN = 300_000;
 /** How long a member without a leader stays ready (rule S21). */
 export const LEADERLESS_READY_MS = 10_000;
-/** A leader that has restarted since the cluster was created doesn't raise the feature level, so the wait for that must end. */
-export const FEATURE_LEVEL_WAIT_MS = 5000;
 /**
  * A member is recovered alone only after this long without a leader. If there is a quorum, it elects one within a few seconds.
  */
@@ -114,7 +112,7 @@ export const FRAME_BYTES_WAITING_MAX = 64 * 1024 * 1024;
  */
 export const APPLY_BYTES_PER_TURN = 256 * 1024;
 
-/** Likewise for the time: in an entry of format 2, a script can take a thousand times as long as a SET of the same size. */
+/** Likewise for the time: a short entry can change a large value. */
 export const APPLY_MS_PER_TURN = 5;
 
 /** If applying takes this long, an extra turn is worth its cost, so that the disk and the network don't wait. */

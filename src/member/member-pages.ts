@@ -179,17 +179,6 @@ export class MemberPages {
     return this.store.cache.isClosed ? 0 : this.#file.occupiedBytes();
   }
 
-  /** A snapshot with this index is durable. The level of a standby falls if it copies a site with a lower one. */
-  dropCheckpointsThrough(index: number): Promise<void> {
-    return this.#turns.run(async () => {
-      if (!this.checkpointPin || index < this.#attemptedIndex) return;
-      await this.#saved.checkpoints.removeThrough(index);
-      this.checkpointPin.release();
-      this.checkpointPin = null;
-      await this.#rename(UNSAVED_PAGES_FILE);
-    });
-  }
-
   /** Call this once the log has opened. Until then, a damaged checkpoint and its pages may be all that is left of the data (rule S11). */
   async dropDamagedCheckpoints(): Promise<void> {
     if (this.checkpointPin || !((await this.#disk.exists(PAGES_FILE)) || (await this.#saved.checkpoints.hasAny()))) return;

@@ -98,7 +98,7 @@ export class MemoryKeeper implements ReplicaComponent {
   report(nowMs: number, limit: WriteLimit | null): void {
     const { budget, replica, isLimited } = this.#parts;
     const [told, writeBytesPerSecondMax] = [this.#told, limit?.bytesPerSecond ?? Infinity];
-    const isCongested = budget.replies.isCongested && replica.state.featureLevel >= 4;
+    const { isCongested } = budget.replies;
     const hasChanged = writeBytesPerSecondMax !== told.writeBytesPerSecondMax || isCongested !== told.isCongested;
     const slowsOthers = (limit !== null && limit.reason !== 'memory') || told.writeBytesPerSecondMax < Infinity;
     const matters = isLimited || slowsOthers || isCongested || told.isCongested;

@@ -43,7 +43,6 @@ export function readinessOf(node: StorageNode): Readiness {
   }
   if (status.term === 0 || (!status.leader && appliedIndex === 0))
     return { ready: false, reason: 'no leader has been elected yet' };
-  if (!serving.knowsFeatureLevel) return { ready: false, reason: 'waiting for a leader to confirm its log' };
   if (serving.isWarming) return { ready: false, reason: 'filling its cache' };
   const { problem } = serving.shards;
   if (problem !== null) return { ready: false, reason: problem };

@@ -16,7 +16,7 @@ import { SubscriberCounts } from './channels/subscriber-counts.ts';
 import { BlockedPart } from './writes/blocked-part.ts';
 import { CommandHandler } from './writes/command-handler.ts';
 import { CommitTimes } from './writes/commit-times.ts';
-import { FEATURE_LEVEL_WAIT_MS, HOLD_MS, TICK_MS } from './limits.ts';
+import { HOLD_MS, TICK_MS } from './limits.ts';
 import { routeFrame } from './frame-routes.ts';
 import { MembershipWatch } from './membership/membership-watch.ts';
 import { isOutdatedVolume } from './membership/peer-memories.ts';
@@ -77,7 +77,6 @@ import type { Space } from './volume/space.ts';
 import { Tidier } from './volume/tidier.ts';
 import { VolumeKeeper } from './volume/volume-keeper.ts';
 import type { Overflow } from './volume/volume-keeper.ts';
-import { CHECKPOINT_LEVEL } from '../disk/saved-states.ts';
 import { UNCLAIMED_SECONDS_MIN } from '../pages/leases.ts';
 import { ContentCheck } from './integrity/content-check.ts';
 import { DamageKeeper } from './integrity/damage-keeper.ts';
@@ -134,7 +133,7 @@ export interface RunningMemberParts {
   readonly subscriptions: Subscriptions;
   readonly spaceListeners: ReadonlySet<() => void>;
   readonly target: LocalNode;
-  /** The level that a new cluster starts with, if this process has helped to create it; otherwise 1 (rule S16). */
+  /** The level that a new cluster starts with, if this process has helped to create it; otherwise 0 (rule S16). */
   readonly firstFeatureLevel: number;
   readonly damage: Damage;
   /** Why the data is being opened again, if that is the reason. */
@@ -210,9 +209,7 @@ export class RunningMember implements PeerHandler {
   #healed = false;
   /** The last index of the log when it was complete again. */
   #repairedIndex: number | null = null;
-  readonly #lastIndexAtStart: number;
   #replayed = false;
-  #levelDueAtMs = Infinity;
   #stopped = false;
 
   constructor(parts: RunningMemberParts, opened: OpenedParts) {
@@ -243,7 +240,7 @@ export class RunningMember implements PeerHandler {
     this.#adopt(opened.state);
     const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
     const checkpointer = new Checkpointer(replica);
-    const writers = { saved, checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#sender.indexes };
+    const writers = { checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#sender.indexes };
     this.tail = new LogTail({ replica, kept: opened.log.kept, bytesMax: limits.trailingBytesMax, clock, log: parts.log });
     const beforeSave = (index: number): Promise<void> => this.tail.saveThrough(index);
     this.#taker = new SnapshotTaker({ replica, ...writers, beforeSave, log: opened.log, limits, memory, report: parts.log });
@@ -252,7 +249,6 @@ export class RunningMember implements PeerHandler {
       replica,
       pages,
       log: opened.log,
-      snapshots: saved.snapshots,
       segmentBytes,
     });
     this.#peerVolumes = new PeerVolumes(replica, this.volume);
@@ -310,7 +306,6 @@ export class RunningMember implements PeerHandler {
       ports: parts.ports,
     });
     this.commands = new CommandHandler(this.leader, leaderParts, parts.firstFeatureLevel);
-    this.#lastIndexAtStart = this.replica.status.lastIndex;
     this.commitTimes = new CommitTimes(clock);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
     this.leader.probes.confirmOwn = (waiters, done) => this.blocked.confirm(waiters, done);
@@ -443,7 +438,7 @@ export class RunningMember implements PeerHandler {
     this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });
     this.replica.register(this.catchUp);
     const installer = new SnapshotInstaller({
-      ...{ ...copying, files: saved.snapshots, pages, catalog: parts.catalog, clock, taker: this.#taker },
+      ...{ ...copying, pages, catalog: parts.catalog, clock, taker: this.#taker },
       segmentBytes,
       roomBytes: () => this.space.roomFor('received-pages'),
       deflate: deflateOf(parts.ports),
@@ -484,18 +479,8 @@ export class RunningMember implements PeerHandler {
 
   /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
   get isLoading(): boolean {
-    if (this.replica.status.leader) return this.replay !== null || !this.knowsFeatureLevel;
+    if (this.replica.status.leader) return this.replay !== null;
     return !this.#replayed && this.leaderlessMs < HOLD_MS;
-  }
-
-  /** False after a start, while level 1 may only mean that the entry that raises it isn't applied yet (rule S16). */
-  get knowsFeatureLevel(): boolean {
-    const { state, status, appliedIndex } = this.replica;
-    if (state.featureLevel > 1) return true;
-    if ((!this.#replayed && !status.leader) || this.replay || this.needsSnapshot) return false;
-    const hasAppliedOwnLog = appliedIndex > 0 && appliedIndex >= Math.min(this.#lastIndexAtStart, status.lastIndex);
-    const awaitsFirstEntry = this.#parts.firstFeatureLevel > 1 && state.timeMs === 0;
-    return (hasAppliedOwnLog && !awaitsFirstEntry) || this.#parts.ports.clock.monotonicMs() >= this.#levelDueAtMs;
   }
 
   get electionsStarted(): number {
@@ -522,7 +507,7 @@ export class RunningMember implements PeerHandler {
     return this.#log.syncs;
   }
 
-  /** Takes a snapshot now, regardless of the size of the log. */
+  /** Takes a checkpoint now, regardless of the size of the log. */
   async takeSnapshot(): Promise<void> {
     await this.#taker.take();
   }
@@ -535,7 +520,7 @@ export class RunningMember implements PeerHandler {
     });
   }
 
-  /** Takes a snapshot or checkpoint unless the newest one has this index. False if that fails. */
+  /** Takes a checkpoint unless the newest one has this index. False if that fails. */
   saveThrough(index: number): Promise<boolean> {
     return this.#taker.saveThrough(index);
   }
@@ -656,8 +641,7 @@ export class RunningMember implements PeerHandler {
     this.#parts.memory.holders.endReaders();
     this.#pages.store.leases.endUnclaimed(UNCLAIMED_SECONDS_MIN);
     this.#sender.endStreams();
-    const keepsFiles = this.replica.state.featureLevel < CHECKPOINT_LEVEL;
-    void (keepsFiles ? this.saver.cancelOlderThan(this.#taker.newestFileIndex) : this.saver.cancelOldest());
+    void this.saver.cancelOldest();
   }
 
   /** The next replay stops before the entry, until it can be applied. */
@@ -732,7 +716,6 @@ export class RunningMember implements PeerHandler {
     if (replay) this.#parts.log.info({ event: 'log-replaying', ...replay }, 'applying the log');
     if (replay || this.#replayed || this.replica.status.leader === null) return;
     this.#replayed = true;
-    this.#levelDueAtMs = this.#parts.ports.clock.monotonicMs() + FEATURE_LEVEL_WAIT_MS;
     // Users restart the members to clear this count.
     this.replica.state.resetCrossSlotCalls();
   }
@@ -750,15 +733,10 @@ export class RunningMember implements PeerHandler {
   }
 
   async #checkDisk(): Promise<void> {
-    const { volume, replica } = this;
-    if (!this.#taker.isReplacingFile) await volume.measure();
-    // A snapshot file that was replaced keeps its space while a backup reads it.
-    const keepsFiles = replica.state.featureLevel < CHECKPOINT_LEVEL;
-    if (keepsFiles && volume.isFull && (await this.saver.cancelOlderThan(this.#taker.newestFileIndex))) await volume.measure();
+    const { volume } = this;
+    await this.volumeKeeper.measure();
     if (this.#stopped) return;
-    if (volume.totalBytes !== null) this.#parts.capacity.measuredWith(replica.state, volume.totalBytes, volume.growthBytes);
-    void this.#parts.makeRoom(Math.min(volume.growthBytes, (volume.freeBytes ?? Infinity) - volume.reservedFreeBytes));
-    this.#taker.check(volume.isFull);
+    this.#taker.check();
     const couldOthersWrite = this.#peerVolumes.fullMember === null && !this.#peerVolumes.isBinding;
     if (this.volumeKeeper.stopReason !== null || (volume.isFull && couldOthersWrite && !this.#taker.mayFreeSpace))
       await this.#fullHandover.attempt();

@@ -8,8 +8,6 @@ import { Scripts } from '../store/scripts.ts';
 import type { Replica } from './replica.ts';
 import type { ReplicaComponent } from './replica-component.ts';
 
-/** Members that don't support it don't know the frame. */
-const FEATURE_LEVEL = 4;
 /** To one member at a time. The rest follows on later ticks. */
 const SENT_BYTES_MAX = 256 * 1024;
 
@@ -79,7 +77,7 @@ export class StandbyScripts implements ReplicaComponent {
     const { loadedBytes } = this.#scripts;
     if (loadedBytes !== this.#listedBytes) [this.#sources, this.#listedBytes] = [this.#scripts.loaded(), loadedBytes];
     for (const member of status.configuration.members) {
-      if (member.id === status.id || (network.supportedLevels(member.id)?.max ?? 0) < FEATURE_LEVEL) continue;
+      if (member.id === status.id || !network.supportedLevels(member.id)) continue;
       let [count, sentBytes] = [this.#sent.get(member.id) ?? 0, 0];
       for (const bytes of this.#sources.slice(count)) {
         if (sentBytes >= SENT_BYTES_MAX || !network.send(member, 'bulk', { type: 'standby-script', index, bytes })) break;

@@ -96,7 +96,7 @@ export class StorageNode {
   #failed: Error | null = null;
   #poison: Poison | null = null;
   #divergence: string | null = null;
-  #firstFeatureLevel = 1;
+  #firstFeatureLevel = 0;
   /** The last queued operation. Operations that open, close or change the serving member run one at a time. */
   #last: Promise<unknown> = Promise.resolve();
 

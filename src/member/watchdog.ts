@@ -237,11 +237,8 @@ export class Watchdog implements Supervisor {
   #announce(forMs: number): void {
     if (this.#replica.isStopped) return;
     const { network, status } = this.#replica;
-    for (const member of status.configuration.members) {
-      // Release 0.2.0 doesn't know the frame.
-      if (member.id !== status.id && (network.supportedLevels(member.id)?.max ?? 0) > 1)
-        network.send(member, 'control', { type: 'busy', forMs });
-    }
+    for (const member of status.configuration.members)
+      if (member.id !== status.id) network.send(member, 'control', { type: 'busy', forMs });
     network.flush();
   }
 

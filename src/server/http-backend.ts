@@ -102,7 +102,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'more-damage': 'further pages are damaged, so nothing was changed; see the status, and ask again to give up those, too',
   'no-lasting-damage': 'the leader knows of no damaged page, or can still be repaired',
   'cannot-give-up':
-    'only ranges of Redis keys can be given up: at feature level 5, without a slot move, on a primary that serves, and with up to 2 MiB of ' +
+    'only ranges of Redis keys can be given up: without a slot move, on a primary that serves, and with up to 2 MiB of ' +
     'names that have deadlines. If the status names one key, delete that. Otherwise restore a backup, or save the rest with `quorate check`',
   'time-not-settable': `setting the time back needs feature level ${TIME_BACK_LEVEL}, the primary site, and a shard whose slots are not moving (S13)`,
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
@@ -276,8 +276,7 @@ export class NodeHttpBackend implements HttpBackend {
     if (!serving) return notServing(node);
     const copy = await serving.saver.save(wantsDigest);
     if (copy.ok) {
-      const { index, bytes, digest, end } = copy.value;
-      const stateHash = copy.value.stateHash ?? serving.tail.stateHashAt(index) ?? '';
+      const { index, stateHash, bytes, digest, end } = copy.value;
       const headers = { [SNAPSHOT_HEADERS.index]: String(index), [SNAPSHOT_HEADERS.stateHash]: stateHash };
       return { ok: true, headers, bytes, digest, end };
     }

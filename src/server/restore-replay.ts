@@ -21,7 +21,7 @@ import type { RestoreScratch } from './restore-scratch.ts';
 import { isPageError } from '../pages/page-file.ts';
 
 const LENGTH_BYTES = 4;
-/** Entries of feature level 1 hold commands, so a few bytes can take long. Probes are answered after each slice. */
+/** Old archives hold commands, so a few bytes can take long. Probes are answered after each slice. */
 const SLICE_MS = 50;
 
 export interface ReplayRefusal {
@@ -120,7 +120,7 @@ export class RestoreReplay {
   }
 
   #fits(openBytes: number, dataBytesMax: number): boolean {
-    return openBytes + this.#keptBytes <= dataBytesMax || this.#scratch.hasRoomFor(this.#open?.keyspace ?? null);
+    return openBytes + this.#keptBytes <= dataBytesMax || this.#scratch.hasRoom;
   }
 
   #refusalOf(openBytes: number, dataBytesMax: number): Answer | null {
@@ -152,7 +152,7 @@ export class RestoreReplay {
       await nextTurn();
       if (this.#open !== open) return outOfOrder('a new backup');
       // Until the last key is copied, the disk holds them twice.
-      if (this.#scratch.isLimitedByDisk(kept) && !this.#scratch.hasRoomFor(kept))
+      if (this.#scratch.followsVolume && !this.#scratch.hasRoom)
         return this.#tooLarge(kept.dataBytes + keys.dataBytes, dataBytesMax);
     }
     this.#open = null;

@@ -11,7 +11,7 @@ import { Bitmap } from '../pages/bitmap.ts';
 import { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
 import { reachableFrom } from '../pages/references.ts';
-import { LAYERS_LEVEL, rootsOf } from '../store/checkpoint.ts';
+import { rootsOf } from '../store/checkpoint.ts';
 import type { StateMachine } from '../store/state-machine.ts';
 import { STORED_SHARE } from '../api/sizing.ts';
 import { deflateOf } from '../member/ports.ts';
@@ -68,14 +68,9 @@ export class RestoreScratch {
     this.#pageBytesMax = Math.min(STORED_SHARE.incoming * totalBytes, bytes - Math.min(RESERVE_BYTES_MAX, RESERVE_SHARE * bytes));
   }
 
-  /** Whether only the disk limits this keyspace. Before its header has arrived, that is assumed. */
-  isLimitedByDisk(keyspace: Keyspace | null): boolean {
-    return this.followsVolume && (keyspace?.featureLevel ?? LAYERS_LEVEL) >= LAYERS_LEVEL;
-  }
-
-  /** Whether the keyspace may grow beyond the limit for data. */
-  hasRoomFor(keyspace: Keyspace | null): boolean {
-    return this.isLimitedByDisk(keyspace) && this.#roomBytes >= 0;
+  /** Whether the data may grow beyond its limit. */
+  get hasRoom(): boolean {
+    return this.followsVolume && this.#roomBytes >= 0;
   }
 
   /** While this is true, no other request may use the pages. */

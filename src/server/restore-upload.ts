@@ -26,7 +26,6 @@ import { RestoreReplay } from './restore-replay.ts';
 import { isPageError } from '../pages/page-file.ts';
 import type { Pages } from '../pages/pages.ts';
 import type { RestoreScratch } from './restore-scratch.ts';
-import { LAYERS_LEVEL } from '../store/checkpoint.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 const BUSY = 'an earlier request is still running; another restore may be in progress';
@@ -72,7 +71,7 @@ export class RestoreUpload {
     } catch (error) {
       return this.#fail(error);
     }
-    if (dataBytes <= dataBytesMax || scratch.hasRoomFor(keyspace)) return added;
+    if (dataBytes <= dataBytesMax || scratch.hasRoom) return added;
     const problem = this.#misfitText(dataBytes, dataBytesMax);
     this.#reset();
     return refuse(problem);
@@ -80,7 +79,7 @@ export class RestoreUpload {
 
   #misfitText(dataBytes: number, dataBytesMax: number): string {
     const { keyspace } = this.#reader;
-    if (!keyspace || !this.scratch.isLimitedByDisk(keyspace)) return tooLargeText(dataBytes, dataBytesMax);
+    if (!keyspace || !this.scratch.followsVolume) return tooLargeText(dataBytes, dataBytesMax);
     // A collection only counts once it is complete.
     const loadedBytes = Math.min(dataBytes - 1, Math.max(keyspace.dataBytes, this.#offset));
     const storedBytes = Math.ceil((keyspace.pages.store.usedBytes * dataBytes) / loadedBytes);
@@ -141,8 +140,7 @@ function joined(uploaded: Keyspace, replayed: Keyspace | null): StateMachine {
   if (replayed) {
     if (uploaded.size > 0 || uploaded.spaces.view('etcd').bytes > 0)
       throw new MalformedBytesError('the data has keys besides the replayed ones');
-    // The keys may be in layers, which a checkpoint of a lower level can't hold.
-    if (replayed.featureLevel >= LAYERS_LEVEL) uploaded.featureLevel = Math.max(uploaded.featureLevel, replayed.featureLevel);
+    uploaded.featureLevel = Math.max(uploaded.featureLevel, replayed.featureLevel);
     uploaded.takeKeysOf(replayed);
     uploaded.spaces.takeFrom(replayed.spaces, 'etcd');
   }

@@ -96,7 +96,7 @@ async function change(member: RunningMember, request: RequestOf<'follow' | 'reco
   }
   const { record, expected } = request;
   const isCurrent = isDeepStrictEqual(withoutAwaits(state.latestPrimarySite), withoutAwaits(expected));
-  if (!isCurrent || state.featureLevel < 2) return 'site-changed';
+  if (!isCurrent) return 'site-changed';
   // Clients of the etcd API may have seen later revisions on the previous primary.
   const isPromotion = state.isStandby && record.cluster !== null && record.history !== expected?.history;
   const [jump] = isPromotion ? revisionJumpOperations(state, replica.timeMs()) : [];

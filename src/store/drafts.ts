@@ -53,8 +53,6 @@ export interface EntryFacts {
 
 export interface EntryStart {
   readonly term: number;
-  /** The index that it is expected to get. */
-  readonly index: number;
   readonly timeMs: number;
   readonly dataBytesMax: number;
   /** From the leader's configuration. */
@@ -70,8 +68,6 @@ export interface EntryStart {
 export interface SealedEntry {
   /** For consecutive entries of the log. */
   readonly payloads: readonly Buffer[];
-  /** It is only valid at this index; null if any will do. */
-  readonly index: number | null;
   /** That of the state after it. */
   readonly hash: StateHash;
   /** See `Warmth.changedBytes`. */
@@ -273,7 +269,6 @@ export class Drafts {
     });
     return {
       payloads,
-      index: null,
       hash: facts.hash,
       changedBytes: this.#warmth.changedBytes - this.#changedBytesBefore,
     };

@@ -185,7 +185,7 @@ export class SingleMemberService implements CommandService {
     this.#index += 1;
     const { drafts } = this.state;
     const hasTick = operation.type === 'tick';
-    drafts.begin({ term: 1, index: this.#index, timeMs: this.nowMs(), dataBytesMax: Number.MAX_SAFE_INTEGER, hasTick });
+    drafts.begin({ term: 1, timeMs: this.nowMs(), dataBytesMax: Number.MAX_SAFE_INTEGER, hasTick });
     const reply = drafts.run(operation);
     for (const payload of drafts.seal(Infinity).payloads) {
       this.state.apply(this.#index, payload);

@@ -6,7 +6,6 @@ import { isHandedOver, isPrimary, isSource, roleOf } from './roles.ts';
 import { fencingEpoch, followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
 import type { ShardStates } from './shard-states.ts';
 import { obstacleOf } from './site-state.ts';
-import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
 
 /** A primary only stops its writes for a standby that is this close, so that the pause is short. */
@@ -107,12 +106,12 @@ export function misfitOf(
 }
 
 /**
- * Why a copy must not begin to replace the data of this shard; null if it may. Its pages have to fit on the disk, below feature level 4 with
- * the next snapshot (rule S17). A copy that stops halfway leaves a standby that can neither serve reads nor be promoted.
+ * Why a copy must not begin to replace the data of this shard; null if it may. Its pages have to fit on the disk (rule S17).
+ * A copy that stops halfway leaves a standby that can neither serve reads nor be promoted.
  */
 export function diskShortageOf({ state, diskSpareBytes = Infinity }: SiteAnswer, source: SiteState): string | null {
   if (state.isEmpty || state.record?.isCopying) return null;
-  const plainBytes = (source.featureLevel < CHECKPOINT_LEVEL ? 2 : PAGE_BYTES_PER_DATA_BYTE) * source.dataBytes;
+  const plainBytes = PAGE_BYTES_PER_DATA_BYTE * source.dataBytes;
   const lackingBytes =
     Math.min(plainBytes, source.storedBytes ?? Infinity) - (state.storedBytes ?? state.dataBytes) - diskSpareBytes;
   if (lackingBytes <= 0) return null;

@@ -13,10 +13,7 @@ import { isQuorum } from '../quorum.ts';
 import type { Leadership, Peer } from './peer.ts';
 import type { MemberState } from './state.ts';
 
-/**
- * The request and the promise are added to the round number of a heartbeat and of its answer. Release 0.2.0 returns the number
- * unchanged, so its answer confirms the round, but promises nothing.
- */
+/** The request and the promise are added to the round number of a heartbeat and of its answer. */
 const ASKED = 2 ** 50;
 const PROMISED = 2 * ASKED;
 

@@ -200,7 +200,7 @@ export interface ShardService {
   close(): void;
   /** Null while the member has no open data (no cluster yet, halted, starting). */
   facts(): NodeFacts | null;
-  /** Much cheaper than `facts`, because every command needs it. Also null until the feature level is known, and whether clients are paused. */
+  /** Much cheaper than `facts`, because every command needs it. Also null until it is known whether clients are paused. */
   capabilities(): Capabilities | null;
   /** Why this member is halted; null if it is not. */
   halt(): Halt | null;

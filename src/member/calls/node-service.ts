@@ -117,7 +117,7 @@ export class NodeService implements RequestTarget, LocalNode {
 
   capabilities(): Capabilities | null {
     const { serving, subscriptions } = this.#node;
-    return serving?.knowsFeatureLevel && subscriptions.firstQuestion === null ? serving.replica.state : null;
+    return serving && subscriptions.firstQuestion === null ? serving.replica.state : null;
   }
 
   facts(): NodeFacts | null {
@@ -149,7 +149,7 @@ export class NodeService implements RequestTarget, LocalNode {
       dataBytes: state.dataBytes,
       evictableBytes: state.evictableBytes,
       dataBytesMax: serving.space.dataBytesMax,
-      memberDataBytesMax: this.#node.capacity.ceilingAt(state.featureLevel),
+      memberDataBytesMax: this.#node.capacity.ceilingBytes,
       evictionBytes: this.#node.capacity.baseBytes,
       evictionPolicy: state.eviction.policy,
       ...state.counts,

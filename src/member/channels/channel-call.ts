@@ -29,9 +29,9 @@ export type ChannelCall =
   | { readonly type: 'channels'; readonly isSharded: boolean; readonly pattern: Buffer | null }
   /** Returns the patterns with subscribers. */
   | { readonly type: 'patterns' }
-  /** See delivery-watch.ts. It is sent as a `clients` call without an origin, which earlier releases pass on and ignore. */
+  /** See delivery-watch.ts. It is sent as a `clients` call without an origin, which release 0.6.0 passes on and ignores. */
   | { readonly type: 'positions'; readonly bytes: Buffer }
-  /** Returns the number of scripts that were stopped. It is sent as a `clients` call without words, which release 0.2.0 answers with 0. */
+  /** Returns the number of scripts that were stopped. It is sent as a `clients` call without words. */
   | { readonly type: 'kill-scripts' }
   | ClientsCall;
 

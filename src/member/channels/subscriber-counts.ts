@@ -136,10 +136,10 @@ export class SubscriberCounts implements ReplicaComponent, SubscriptionsObserver
     return waiters !== undefined;
   }
 
-  /** Null if the member needn't be told anything. At feature level 1, scripts don't count, and release 0.2.0 can't read the frames. */
+  /** Null if the member needn't be told anything. */
   #listenerOf(id: MemberId): Listener | null {
     const known = this.#listeners.get(id);
-    if (known || this.#subscriptions.size === 0 || this.#replica.state.featureLevel < 2) return known ?? null;
+    if (known || this.#subscriptions.size === 0) return known ?? null;
     const listener = new Listener(this.#subscriptions.ids());
     this.#listeners.set(id, listener);
     return listener;

@@ -1,6 +1,6 @@
 /**
  * Passes through all content (rule S33). The leader names one range after the other in the log, and each member walks it in the state after
- * that entry. On a standby, and below feature level 5, each member runs its own pass, which only finds damage.
+ * that entry. On a standby, each member runs its own pass, which only finds damage.
  */
 import type { CheckReport } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -8,7 +8,7 @@ import type { MemberId } from '../../base/ids.ts';
 import type { Entry } from '../../consensus/core.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
-import { CHECK_LEVEL, checkNoteIn, checkProgress } from '../../store/content/check-note.ts';
+import { checkNoteIn, checkProgress } from '../../store/content/check-note.ts';
 import type { CheckNote, CheckProgress } from '../../store/content/check-note.ts';
 import { CONTENT_START } from '../../store/content/walk.ts';
 import { TICK_MS } from '../limits.ts';
@@ -134,8 +134,7 @@ export class ContentCheck implements ReplicaComponent {
   }
 
   get #isLogged(): boolean {
-    const { state } = this.#parts.replica;
-    return state.featureLevel >= CHECK_LEVEL && !state.isStandby;
+    return !this.#parts.replica.state.isStandby;
   }
 
   get #isInCharge(): boolean {

@@ -7,7 +7,6 @@ import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { isQuorum, voterIds } from '../../consensus/quorum.ts';
 import type { HealthFrame } from '../../net/peer/frame.ts';
-import { CHECK_LEVEL } from '../../store/content/check-note.ts';
 import { CONTENT_START } from '../../store/content/walk.ts';
 import type { ContentMark } from '../../store/content/walk.ts';
 import type { MemberPages } from '../member-pages.ts';
@@ -148,13 +147,7 @@ export class DamageKeeper {
   #tell(nowMs: number): void {
     const { network, status } = this.#parts.replica;
     this.#toldAtMs = nowMs;
-    for (const member of status.configuration.members) {
-      const levels = member.id === status.id ? null : network.supportedLevels(member.id);
-      if (levels && levels.max >= CHECK_LEVEL) network.send(member, 'control', this.#own);
-      // Release 0.5.0 doesn't know the frame, and exits if it finds damage.
-      else if (levels && network.isConnected?.(member.id) !== false)
-        this.#reports.set(member.id, { type: 'health', health: 'intact', wantsRepair: false, atMs: nowMs });
-    }
+    for (const member of status.configuration.members) if (member.id !== status.id) network.send(member, 'control', this.#own);
   }
 
   #peersThatAre(health: HealthFrame['health']): MemberId[] {

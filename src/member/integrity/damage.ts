@@ -11,7 +11,6 @@ import type { Log } from '../log.ts';
 import { NoteFile } from './note-file.ts';
 import { contentParts } from '../../store/content/parts.ts';
 
-/** Release 0.5.0 repairs its pages at the start if this file exists. */
 const FILE = 'pages-damaged';
 const PAGES_MAX = 64;
 const SHOWN_PAGES_MAX = 3;

@@ -9,7 +9,6 @@ import type { Gap } from '../../pages/walk.ts';
 import { sealEntry } from '../../store/changes/entry.ts';
 import { CHANGE } from '../../store/changes/kinds.ts';
 import { ChangeRecorder } from '../../store/changes/recorder.ts';
-import { CHECK_LEVEL } from '../../store/content/check-note.ts';
 import { currentLoss, findLoss } from '../../store/content/find-loss.ts';
 import { applyLoss, recordLoss } from '../../store/content/loss.ts';
 import type { Loss } from '../../store/content/loss.ts';
@@ -50,12 +49,10 @@ export class GiveUp {
 
   get #refusal(): Outcome | null {
     const { replica, damageKeeper } = this.#parts;
-    const { featureLevel, isStandby, shard } = replica.state;
+    const { isStandby, shard } = replica.state;
     if (replica.isStopped || replica.status.role !== 'leader') return refuse('not-leader');
     if (!damageKeeper.isDamaged || damageKeeper.step !== 'no-intact-member') return refuse('no-lasting-damage');
-    return featureLevel < CHECK_LEVEL || isStandby || shard?.incoming || shard?.outgoing || damageKeeper.isStopped
-      ? refuse('cannot-give-up')
-      : null;
+    return isStandby || shard?.incoming || shard?.outgoing || damageKeeper.isStopped ? refuse('cannot-give-up') : null;
   }
 
   async #run(): Promise<Outcome> {

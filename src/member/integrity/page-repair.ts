@@ -5,11 +5,11 @@
  *
  * A member that has discarded its outdated data to make room for a snapshot (rule S17) gets that in the same way.
  */
-import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
+import { ACTIVE_LEVEL_MIN, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import type { LogBase, Member } from '../../consensus/core.ts';
 import { PAGES_FILE } from '../../disk/data-folder.ts';
 import type { Disk } from '../../disk/disk.ts';
-import { CHECKPOINT_LEVEL, SavedStates } from '../../disk/saved-states.ts';
+import { SavedStates } from '../../disk/saved-states.ts';
 import type { Identity, Membership } from '../../disk/types.ts';
 import type { Log } from '../log.ts';
 import type { NodePorts, PeerHandler, PeerNetwork } from '../ports.ts';
@@ -21,8 +21,8 @@ import { MemberPages } from '../member-pages.ts';
 import type { MemberPagesParts } from '../member-pages.ts';
 import type { NodeConfig } from '../node-config.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
-import { acceptSnapshot, trySnapshot } from '../snapshots/incoming.ts';
-import type { IncomingParts, IncomingSnapshot } from '../snapshots/incoming.ts';
+import { IncomingSnapshot, trySnapshot } from '../snapshots/incoming.ts';
+import type { IncomingParts } from '../snapshots/incoming.ts';
 import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import { deflateOf } from '../ports.ts';
 
@@ -48,7 +48,7 @@ export async function discardData(disk: Disk): Promise<void> {
   const { source } = await saved.newest();
   const header = source?.header ?? {
     base: { index: 0, term: 0, configuration: EMPTY_CONFIGURATION },
-    featureLevel: CHECKPOINT_LEVEL,
+    featureLevel: ACTIVE_LEVEL_MIN,
   };
   await saved.discarded.write(header, []);
   await saved.snapshots.removeThrough(Infinity);
@@ -100,7 +100,7 @@ async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: L
     // The start that follows needs a segment.
     const bytesMax = (await ports.disk.space()).freeBytes + pages.occupiedBytes() - config.limits.segmentBytes;
     const roomBytes = (): number => bytesMax - pages.store.usedBytes;
-    const target = { files: saved.snapshots, pages, catalog, clock: ports.clock, roomBytes, deflate: deflateOf(ports) };
+    const target = { pages, catalog, clock: ports.clock, roomBytes, deflate: deflateOf(ports) };
     return await new SnapshotFetch(parts, target, base).run(source ? 0 : DISCARDED_WAIT_MS);
   } finally {
     await pages.close();
@@ -132,12 +132,12 @@ class SnapshotFetch {
 
   async #accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
     const target = this.#target;
-    const hasOldPages = target.pages.store.usedBytes > 0 && offer.totalBytes === 0;
+    const hasOldPages = target.pages.store.usedBytes > 0;
     if (this.#asked) this.#asked.offers += 1;
-    this.#isTrial = hasOldPages && (this.#isTrial || (offer.pageBytes ?? 0) > target.roomBytes());
+    this.#isTrial = hasOldPages && (this.#isTrial || offer.pageBytes > target.roomBytes());
     return this.#isTrial
       ? trySnapshot(target)
-      : acceptSnapshot({ ...target, filledDisk: () => (this.#isTrial = hasOldPages) }, offer);
+      : new IncomingSnapshot({ ...target, filledDisk: () => (this.#isTrial = hasOldPages) });
   }
 
   #newReceiver(): SnapshotReceiver {
@@ -147,7 +147,7 @@ class SnapshotFetch {
       clock: parts.ports.clock,
       reply: (to, receipt) => void this.#network?.send(to, 'control', receipt),
       received: async (snapshot, from) => {
-        if ('state' in snapshot) snapshot.state.end();
+        snapshot.state.end();
         const { index, term } = snapshot.base;
         const installed = index >= base.index;
         parts.log.info({ event: 'snapshot-received', index, term, installed, from: from.name }, 'received a snapshot');
@@ -207,7 +207,7 @@ class SnapshotFetch {
   #handler(): PeerHandler {
     const { config, identity, membership, ownCatchUp } = this.#parts;
     const { clusterId, generation } = membership;
-    const levels = { featureLevelMin: FEATURE_LEVEL_MIN, featureLevelMax: FEATURE_LEVEL_MAX, featureLevel: CHECKPOINT_LEVEL };
+    const levels = { featureLevelMin: FEATURE_LEVEL_MIN, featureLevelMax: FEATURE_LEVEL_MAX, featureLevel: ACTIVE_LEVEL_MIN };
     const ignore = (): void => undefined;
     return {
       identity: () => ({ clusterId, generation, id: identity.memberId, name: config.name, ...levels }),

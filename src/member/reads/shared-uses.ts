@@ -7,7 +7,7 @@ import type { Replica } from '../replica.ts';
 
 const ID_BYTES = 4;
 
-/** Call this on every tick. Eviction needs feature level 2, so no member of release 0.2.0 gets the frame. */
+/** Call this on every tick. */
 export function shareUses({ state, status, network }: Replica): void {
   const ids = state.usage?.takeUnshared();
   if (!ids || ids.length === 0) return;

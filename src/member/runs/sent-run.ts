@@ -36,7 +36,7 @@ export function readRun(reader: ByteReader, input: Buffer, syntax: RunSyntax): R
   return new Run({ syntax, input, database, protocol }, commands);
 }
 
-/** The only command of a run, as an operation in order with writes. Members of release 0.4.0 know nothing else (rule S16). */
+/** The only command of a run, as an operation in order with writes. */
 export function withoutRun(single: Run): Command | ReadAfterWrite {
   const command = single.commandAt(0);
   return command.action.type === 'write' ? command : { type: 'read-after-write', command };

@@ -11,8 +11,7 @@ import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts, runOf 
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import type { KeyChanges } from '../key-changes.ts';
-import { forPart } from '../calls/command-service.ts';
-import { Unanswered, WHOLE, withoutRun } from '../runs/sent-run.ts';
+import { Unanswered, WHOLE } from '../runs/sent-run.ts';
 
 export interface LinkParts {
   readonly network: PeerNetwork;
@@ -71,7 +70,7 @@ export class LinkClient implements ShardLinkEvents {
 
   /** Asks for the changes of keys while this member's clients need them. */
   updateWatch(): void {
-    const isWanted = this.#changes.wantsAllShards && this.notice?.sendsChanges === true;
+    const isWanted = this.#changes.wantsAllShards && this.notice !== null;
     if (isWanted !== this.isWatching) this.#send({ type: 'watch-changes', isWanted });
     this.isWatching = isWanted;
   }
@@ -90,19 +89,9 @@ export class LinkClient implements ShardLinkEvents {
 
   #request(stream: number, request: ShardRequest, round: number, done: ShardCallback): void {
     const run = runOf(request);
-    if (!run || this.notice?.takesRuns) {
-      const id = (this.#requests += 1);
-      this.#open.set(id, { request, stream, done, parts: run && new Unanswered(run) });
-      this.#send({ type: 'request', id, stream, round, request });
-      return;
-    }
-    for (const single of run.singles()) {
-      const older: ShardRequest =
-        request.type === 'read-run'
-          ? { type: 'read', command: single.commandAt(0), replyBytesMax: request.replyBytesMax }
-          : withoutRun(single);
-      this.#request(stream, older, round, forPart(done, single));
-    }
+    const id = (this.#requests += 1);
+    this.#open.set(id, { request, stream, done, parts: run && new Unanswered(run) });
+    this.#send({ type: 'request', id, stream, round, request });
   }
 
   /** Called on every tick. */

@@ -92,10 +92,9 @@ export interface Notice {
   readonly isStopping: boolean;
   /** Empty if they haven't changed. */
   readonly claims: readonly SlotClaim[];
-  /** It knows the message `watch-changes`, unlike release 0.2.0 (rule S16). */
-  readonly sendsChanges?: boolean;
-  /** It knows runs, unlike release 0.4.0. */
-  readonly takesRuns?: boolean;
+  /** Only for release 0.6.0, which would otherwise use neither `watch-changes` nor runs (rule S16). */
+  readonly sendsChanges: true;
+  readonly takesRuns: true;
   /** It knows the message `probe`, unlike release 0.6.0. */
   readonly sendsProbes?: boolean;
 }

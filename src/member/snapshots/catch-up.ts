@@ -10,7 +10,6 @@ import type { CatchUpProgress, WriteLimit } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Entry } from '../../consensus/core.ts';
-import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { Replica } from '../replica.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 import type { LogKeeper } from './log-keeper.ts';
@@ -77,15 +76,14 @@ export class CatchUp implements ReplicaComponent {
   }
 
   onTick(nowMs: number): void {
-    const { status, state, network } = this.#parts.replica;
+    const { status, network } = this.#parts.replica;
     this.#sizes.mark();
     const laggards = new Map<MemberId, Laggard>();
     for (const member of status.configuration.members) {
       const before = this.#laggards.get(member.id);
       const now = this.#observe(member.id, before, nowMs);
       if (now) laggards.set(member.id, now);
-      if (now !== before && state.featureLevel >= CHECKPOINT_LEVEL)
-        network.send(member, 'control', { type: 'catch-up', progress: now?.progress ?? null });
+      if (now !== before) network.send(member, 'control', { type: 'catch-up', progress: now?.progress ?? null });
     }
     this.#laggards = laggards;
     for (const id of this.#firstSnapshots.keys())

@@ -1,12 +1,10 @@
-/** Where the bytes of a received snapshot go. A stream is loaded into pages as it arrives, and becomes a checkpoint. A file stays a file. */
+/** Where the bytes of a received snapshot go. It is loaded into pages as it arrives, and becomes a checkpoint. */
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { LogBase } from '../../consensus/core.ts';
 import { DiskError } from '../../disk/disk.ts';
 import { ChecksummedReader, readChunks, readHeader } from '../../disk/snapshot-codec.ts';
 import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
-import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import type { Catalog } from '../../store/catalog.ts';
 import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
 import { StateMachine } from '../../store/state-machine.ts';
@@ -15,24 +13,13 @@ import { restoreState } from './state.ts';
 import { Pages } from '../../pages/pages.ts';
 import type { LoadCooling } from '../../store/load-cooler.ts';
 
-/** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets a state must end it. */
-export type DurableSnapshot = { readonly base: LogBase } & (
-  | { readonly state: StateMachine }
-  | { readonly stored: StoredSnapshot }
-);
-
-/** One call at a time, except for `abandon`. */
-export interface IncomingSnapshot {
-  readonly receivedBytes: number;
-  readonly isComplete: boolean;
-  write(bytes: Uint8Array): Promise<void>;
-  complete(): Promise<DurableSnapshot>;
-  /** Deletes what was received. Does nothing after `complete`. */
-  abandon(): Promise<void>;
+/** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets it must end its state. */
+export interface DurableSnapshot {
+  readonly base: LogBase;
+  readonly state: StateMachine;
 }
 
 export interface IncomingParts extends LoadCooling {
-  readonly files: SnapshotFiles;
   readonly pages: Pick<MemberPages, 'store' | 'save'>;
   readonly catalog: Catalog;
   readonly clock: Clock;
@@ -40,38 +27,18 @@ export interface IncomingParts extends LoadCooling {
   readonly filledDisk?: () => void;
 }
 
-/** @throws DiskError */
-export async function acceptSnapshot(parts: IncomingParts, { totalBytes }: SnapshotOffer): Promise<IncomingSnapshot> {
-  if (totalBytes === 0) return new IncomingStream(parts);
-  const sink = await parts.files.receive(totalBytes);
-  return {
-    get receivedBytes() {
-      return sink.receivedBytes;
-    },
-    get isComplete() {
-      return sink.receivedBytes === totalBytes;
-    },
-    write: (bytes) => sink.write(sink.receivedBytes, bytes),
-    complete: async () => {
-      const stored = await sink.complete();
-      await parts.files.retainNewest();
-      return { base: stored.header.base, stored };
-    },
-    abandon: () => sink.abandon(),
-  };
-}
-
 /** Checks a stream without storing it. Its result has an empty state. */
 export function trySnapshot(parts: IncomingParts): IncomingSnapshot {
-  return new IncomingStream({ ...parts, roomBytes: () => Infinity }, true);
+  return new IncomingSnapshot({ ...parts, roomBytes: () => Infinity }, true);
 }
 
-class IncomingStream implements IncomingSnapshot {
+/** One call at a time, except for `abandon`. */
+export class IncomingSnapshot {
   receivedBytes = 0;
   readonly #parts: IncomingParts;
   readonly #isTrial: boolean;
   readonly #loading: Promise<void>;
-  #loaded: { readonly base: LogBase; readonly state: StateMachine } | null = null;
+  #loaded: DurableSnapshot | null = null;
   #unread: Uint8Array = Buffer.alloc(0);
   #isAbandoned = false;
   /** The loader and the caller of `write` take turns. */
@@ -116,6 +83,7 @@ class IncomingStream implements IncomingSnapshot {
     }
   }
 
+  /** Deletes what was received. Does nothing after `complete`. */
   async abandon(): Promise<void> {
     this.#isAbandoned = true;
     this.#wakeLoader();

@@ -5,10 +5,8 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import type { Log } from '../log.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica.ts';
-import { acceptSnapshot } from './incoming.ts';
-import type { DurableSnapshot, IncomingParts, IncomingSnapshot } from './incoming.ts';
-import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
-import { restoreState } from './state.ts';
+import { IncomingSnapshot } from './incoming.ts';
+import type { DurableSnapshot, IncomingParts } from './incoming.ts';
 import type { SnapshotTaker } from './taker.ts';
 import type { BackgroundSpace } from '../volume/space.ts';
 
@@ -33,40 +31,29 @@ export class SnapshotInstaller {
   }
 
   /** @throws DiskError */
-  async accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
+  async accept({ pageBytes, position }: SnapshotOffer): Promise<IncomingSnapshot> {
     const { replica, pages, needsReopening } = this.#parts;
-    const { pageBytes, position } = offer;
-    const missingBytes = pageBytes === undefined ? 0 : await this.#missingBytes(Math.max(pageBytes, this.#pageBytesMin));
+    const missingBytes = await this.#missingBytes(Math.max(pageBytes, this.#pageBytesMin));
     this.#pageBytesMin = 0;
     const { usedBytes } = pages.store;
     const filledDisk = (): void => void (this.#pageBytesMin = pages.store.usedBytes - usedBytes);
-    if (missingBytes <= 0) return acceptSnapshot({ ...this.#parts, filledDisk }, offer);
+    if (missingBytes <= 0) return new IncomingSnapshot({ ...this.#parts, filledDisk });
     // A majority has committed a later entry without this member. The sender's estimate may be too high.
-    if (position.index > replica.status.lastIndex && missingBytes <= usedBytes + (pageBytes ?? 0) / 4) needsReopening(true);
+    if (position.index > replica.status.lastIndex && missingBytes <= usedBytes + pageBytes / 4) needsReopening(true);
     throw new DiskError('ENOSPC', `the disk lacks ${Math.ceil(missingBytes)} bytes for a second copy of the data`);
   }
 
   /** Whether the snapshot has become the member's state. */
-  async install(snapshot: DurableSnapshot, from: PeerAddress, leaderTerm: number): Promise<boolean> {
-    const { replica, files, clock, catalog, pages, taker, log, adopt, needsReopening } = this.#parts;
-    const { base } = snapshot;
-    const isFile = 'stored' in snapshot;
-    const lacksRoom = isFile && (await this.#missingBytes(PAGE_BYTES_PER_DATA_BYTE * snapshot.stored.fileBytes)) > 0;
-    if (lacksRoom && base.index > replica.appliedIndex) {
-      needsReopening(false);
-      return true;
-    }
-    const state = isFile
-      ? await restoreState(files.chunks(snapshot.stored), clock, catalog, pages.store, this.#parts)
-      : snapshot.state;
+  async install({ base, state }: DurableSnapshot, from: PeerAddress, leaderTerm: number): Promise<boolean> {
+    const { replica, taker, log, adopt, needsReopening } = this.#parts;
     adopt(state);
     const earlier = replica.state;
     const installed = replica.offerSnapshot({ from, leaderTerm, base, state });
     (installed ? earlier : state).end();
     // The term may have changed during a long transfer. The data is committed all the same, and a start begins with it.
-    const reopens = !installed && !isFile && !replica.isStopped && base.index > replica.lastIndex;
+    const reopens = !installed && !replica.isStopped && base.index > replica.lastIndex;
     if (reopens) needsReopening(false);
-    else if (!installed && !isFile) taker.replaceCheckpointSoon();
+    else if (!installed) taker.replaceCheckpointSoon();
     log.info(
       { event: 'snapshot-received', index: base.index, term: base.term, installed, from: from.name },
       'received a snapshot',

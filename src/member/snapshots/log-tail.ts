@@ -115,15 +115,13 @@ export class LogTail implements ReplicaComponent {
     return index === this.#baseIndex ? this.#baseHash : this.#entries.get(index)?.hash;
   }
 
-  /** Only for the entries in memory. */
-  stateHashAt(index: number): string | null {
-    return this.#hashAt(index)?.toString() ?? null;
-  }
-
   /** Null if the next entry is gone. A reader without a hold gets one here. */
   async read(after: number, reader: LogReader): Promise<AppliedPage | null> {
     const { kept, replica } = this.#parts;
-    const page = after < this.#baseIndex ? await this.#held.read(after, this.lastIndex, replica.status.durableIndex) : this.#pageAfter(after);
+    const page =
+      after < this.#baseIndex
+        ? await this.#held.read(after, this.lastIndex, replica.status.durableIndex)
+        : this.#pageAfter(after);
     if (page && !kept.holds.has(reader)) this.hold(reader, after);
     return page;
   }

@@ -1,9 +1,8 @@
-/** A snapshot for another member or a backup. From feature level 4 on, it is encoded from a fork as it is read. Below, it is a file. */
+/** A snapshot for another member or a backup. It is encoded from a fork as it is read. */
 import type { Random } from '../../base/random.ts';
 import type { LogBase } from '../../consensus/core.ts';
 import { DiskError } from '../../disk/disk.ts';
 import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
 import type { SnapshotHeader } from '../../disk/types.ts';
 import type { SnapshotOffer } from '../../net/peer/frame.ts';
 import { isPageError } from '../../pages/page-file.ts';
@@ -16,27 +15,22 @@ import { walkContent } from '../../store/content/walk.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
 import { scannedShareOf } from '../../layers/walks.ts';
 
-/** The size of the checksum at the end of a snapshot file. */
-const CHECKSUM_BYTES = 4;
 /** The walk for a digest runs this much faster than the stream would by `dataBytes`, so that the reader rarely waits for it in the end. */
 const DIGEST_LEAD = 3;
 
 /** Its owner must close it. */
 export interface OutgoingSnapshot {
   readonly base: LogBase;
-  /** Null if it is unknown. */
-  readonly stateHash: string | null;
-  readonly offer: Pick<SnapshotOffer, 'totalBytes' | 'checksum' | 'pageBytes'>;
+  readonly stateHash: string;
+  readonly offer: Pick<SnapshotOffer, 'checksum' | 'pageBytes'>;
   readonly estimatedBytes: number;
   /** The next bytes, in a buffer of their own. Fewer than `length` only at the end. One call at a time. @throws see `isUnreadable` */
   read(length: number): Promise<Buffer>;
   /**
-   * Call this before the first read, so that the content is digested along the way (rule S33). Only a stream can do that. The result returns the
+   * Call this before the first read, so that the content is digested along the way (rule S33). The result returns the
    * digest after the last read; null if a page is damaged.
    */
-  digest?(pause: () => Promise<void>): () => string | null;
-  /** Continues at another offset. Only a file can do that. */
-  seek?(offset: number): void;
+  digest(pause: () => Promise<void>): () => string | null;
   close(): Promise<void>;
 }
 
@@ -44,35 +38,7 @@ export function isUnreadable(error: unknown): boolean {
   return error instanceof DiskError || isPageError(error);
 }
 
-/** @throws DiskError */
-export async function outgoingFile(
-  files: SnapshotFiles,
-  stored: StoredSnapshot,
-  stateHash: string | null,
-): Promise<OutgoingSnapshot> {
-  const { header, fileBytes } = stored;
-  const source = await files.open(stored);
-  const checksum = await source.read(fileBytes - CHECKSUM_BYTES, CHECKSUM_BYTES).catch(async (error: unknown) => {
-    await source.close();
-    throw error;
-  });
-  let offset = 0;
-  return {
-    base: header.base,
-    stateHash,
-    offer: { totalBytes: fileBytes, checksum: checksum.readUInt32LE(0) },
-    estimatedBytes: fileBytes,
-    read: async (length) => {
-      const start = offset;
-      offset = Math.min(fileBytes, start + length);
-      return offset > start ? source.read(start, offset - start) : Buffer.alloc(0);
-    },
-    seek: (wanted) => (offset = wanted),
-    close: () => source.close(),
-  };
-}
-
-export interface StreamParts {
+interface StreamParts {
   /** The stream ends it. */
   readonly fork: Keyspace;
   readonly header: SnapshotHeader;
@@ -114,7 +80,6 @@ export function outgoingStream({ fork, header, stateHash, pageBytes, random }: S
   };
   const { dataBytes } = fork;
   const offer = {
-    totalBytes: 0,
     checksum: random.uint32(),
     pageBytes: Math.min(pageBytes, Math.ceil(PAGE_BYTES_PER_DATA_BYTE * dataBytes)),
   };

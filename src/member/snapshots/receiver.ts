@@ -1,7 +1,7 @@
 /**
  * Receives a snapshot from another member: an offer, then chunks in order. The whole is verified and made durable; only then is it
  * passed on. A newer offer replaces an older one. If it offers the same snapshot, the transfer
- * continues after the bytes already written, even with another sender. A chunk out of order is dropped, and the sender is told
+ * continues after the bytes already written. A chunk out of order is dropped, and the sender is told
  * where to continue.
  */
 import type { LogBase } from '../../consensus/core.ts';
@@ -125,7 +125,7 @@ export class SnapshotReceiver {
     const current = this.#incoming;
     const isStalled = this.#parts.clock.monotonicMs() - this.#progressAtMs > TRANSFER_STALL_MS;
     // A member that missed a switch of protocols asks everybody, and their streams differ.
-    const isRival = current?.offer.term === offer.term && current.from.id !== from.id && offer.totalBytes === 0;
+    const isRival = current?.offer.term === offer.term && current.from.id !== from.id;
     if (current && (offer.term < current.offer.term || isRival) && !isStalled) {
       this.#reply(from, offer.transfer, 0, 'refused');
       return;
@@ -196,5 +196,5 @@ export class SnapshotReceiver {
 
 function isSameSnapshot(left: SnapshotOffer, right: SnapshotOffer): boolean {
   const samePosition = left.position.term === right.position.term && left.position.index === right.position.index;
-  return samePosition && left.totalBytes === right.totalBytes && left.checksum === right.checksum;
+  return samePosition && left.checksum === right.checksum;
 }

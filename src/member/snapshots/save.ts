@@ -26,8 +26,8 @@ const APPLIED_CHECK_MS = 10;
 export interface SnapshotCopy {
   /** The copy contains all entries up to this index. */
   readonly index: number;
-  /** Of the state in memory from which the snapshot was taken; null if this process didn't take it. */
-  readonly stateHash: string | null;
+  /** Of the state in memory from which the snapshot was taken. */
+  readonly stateHash: string;
   /** The complete file. A piece is only valid until the next one is requested. */
   readonly bytes: AsyncIterable<Uint8Array>;
   /** That of the content, once all bytes are read; null if it wasn't asked for, or is unknown. */
@@ -45,7 +45,7 @@ export interface SnapshotSaverParts {
   readonly taker: Pick<SnapshotTaker, 'open'>;
 }
 
-/** `snapshot-failed`: the snapshot could not be written to the disk, or not be read. */
+/** `snapshot-failed`: the member has stopped, or its entry was replaced, before the snapshot could begin. */
 export type SaveRefusalReason = 'not-leader' | 'busy' | 'snapshot-failed' | 'standby-copying';
 
 export class SnapshotSaver {
@@ -75,15 +75,10 @@ export class SnapshotSaver {
     if (confirmedIndex === null || replica.isStopped) return refuse(replica.status.role === 'leader' ? 'busy' : 'not-leader');
     const awaitsCopy = (): boolean => replica.state.awaitsCopy;
     if (awaitsCopy()) return refuse('standby-copying');
-    try {
-      const snapshot = await taker.open(confirmedIndex);
-      if (!awaitsCopy()) return snapshot ? succeed(this.#copyOf(snapshot, wantsDigest)) : refuse('snapshot-failed');
-      await snapshot?.close();
-      return refuse('standby-copying');
-    } catch (error) {
-      if (error instanceof DiskError) return refuse('snapshot-failed');
-      throw error;
-    }
+    const snapshot = await taker.open(confirmedIndex);
+    if (!awaitsCopy()) return snapshot ? succeed(this.#copyOf(snapshot, wantsDigest)) : refuse('snapshot-failed');
+    await snapshot?.close();
+    return refuse('standby-copying');
   }
 
   #copyOf(source: OutgoingSnapshot, wantsDigest: boolean): SnapshotCopy {
@@ -95,7 +90,7 @@ export class SnapshotSaver {
       void this.#close(source);
     };
     const digest = wantsDigest
-      ? source.digest?.(() => new Promise((resolve) => this.#parts.clock.schedule(0, resolve)))
+      ? source.digest(() => new Promise((resolve) => this.#parts.clock.schedule(0, resolve)))
       : undefined;
     const bytes = this.#read(source, digest ? DIGESTED_READ_BYTES : READ_BYTES);
     return { index: source.base.index, stateHash: source.stateHash, bytes, digest: () => digest?.() ?? null, end };
@@ -114,19 +109,10 @@ export class SnapshotSaver {
     }
   }
 
-  /**
-   * A file or pages that were replaced still use disk space while they are being sent. If the disk is full, writes come
-   * first (rule S17). Returns whether this freed any space.
-   */
-  async cancelOlderThan(index: number): Promise<boolean> {
-    const outdated = [...this.#sources].filter(({ base }) => base.index < index);
-    await Promise.all(outdated.map((source) => this.#close(source)));
-    return outdated.length > 0;
-  }
-
-  /** The oldest backups hold the most replaced pages, so their end may be enough. */
-  cancelOldest(): Promise<boolean> {
-    return this.cancelOlderThan(1 + Math.min(...[...this.#sources].map(({ base }) => base.index)));
+  /** Replaced pages use disk space while they are being sent. Writes come first (rule S17), and the oldest backups hold the most. */
+  async cancelOldest(): Promise<void> {
+    const oldest = Math.min(...[...this.#sources].map(({ base }) => base.index));
+    await Promise.all([...this.#sources].filter(({ base }) => base.index === oldest).map((source) => this.#close(source)));
   }
 
   async #close(source: OutgoingSnapshot): Promise<void> {

@@ -125,7 +125,7 @@ export class SnapshotSender {
   onReceipt(from: MemberId, { transfer: number, state, receivedBytes }: SnapshotReceipt): void {
     const copy = this.#copies.get(from);
     if (copy?.transfer?.number !== number) return;
-    const { transfer, chunks, snapshot } = copy;
+    const { transfer, chunks } = copy;
     copy.progressAtMs = this.#parts.clock.monotonicMs();
     if (state === 'installed' || state === 'refused') {
       if (state === 'refused' && copy.isRead) this.#parts.suspectedDamage?.();
@@ -133,7 +133,6 @@ export class SnapshotSender {
       return;
     }
     const isFirst = transfer.sentChunks === null;
-    if (isFirst && snapshot.seek) snapshot.seek((copy.receivedBytes = receivedBytes));
     let sentChunks = state === 'missing' ? 0 : (transfer.sentChunks ?? 0);
     for (; chunks[0] && copy.receivedBytes + chunks[0].length <= receivedBytes; sentChunks -= 1) {
       copy.receivedBytes += chunks[0].length;
@@ -164,7 +163,7 @@ export class SnapshotSender {
 
   /** Frees the pages that only the streams keep. */
   endStreams(): void {
-    for (const copy of this.#copies.values()) if (!copy.snapshot.seek && !copy.isRead) this.#end(copy, false);
+    for (const copy of this.#copies.values()) if (!copy.isRead) this.#end(copy, false);
   }
 
   stop(): void {
@@ -212,9 +211,8 @@ export class SnapshotSender {
     }
   }
 
-  /** A file can be opened again, so only a stream is kept. */
   #interrupt(copy: Copy): void {
-    if (copy.snapshot.seek || copy.receivedBytes === 0) this.#end(copy, false);
+    if (copy.receivedBytes === 0) this.#end(copy, false);
     else this.#endTransfer(copy, false);
   }
 

@@ -1,6 +1,6 @@
 /**
- * Decides when the state is saved: as a checkpoint, or below feature level 4 as a snapshot. Commands continue meanwhile. When it is durable,
- * the log up to it is only kept for other members (log-keeper.ts). The newest entries also stay in memory.
+ * Decides when the state is saved as a checkpoint. Commands continue meanwhile. When it is durable, the log up to it is only kept for
+ * others (log-keeper.ts). The newest entries also stay in memory.
  */
 import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
 import type { CoreStatus, Entry } from '../../consensus/core.ts';
@@ -13,36 +13,28 @@ import { LogWindow, TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { LogBase } from '../../consensus/core.ts';
-import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
-import type { SavedStates } from '../../disk/saved-states.ts';
 import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
-import { keyspaceChunks } from '../../store/snapshot/writer.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import type { Random } from '../../base/random.ts';
 import { PAGE_BYTES } from '../../pages/layout.ts';
 import type { MemberPages } from '../member-pages.ts';
-import { outgoingFile, outgoingStream } from './outgoing.ts';
-import type { OutgoingSnapshot, StreamParts } from './outgoing.ts';
+import { outgoingStream } from './outgoing.ts';
+import type { OutgoingSnapshot } from './outgoing.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
 
 /** A restart applies the log again. A log of scripts takes minutes long before it is large. */
-export const REPLAY_MS_MAX = 3000;
-/** With a checkpoint, whose cost doesn't depend on the data. */
-const CHECKPOINT_REPLAY_MS_MAX = 1500;
+const REPLAY_MS_MAX = 1500;
 /** A planned stop writes a checkpoint if that spares the next start this much, and if a cloud's disk takes its pages in two seconds. */
 const STOP_REPLAY_MS_MIN = 150;
 const STOP_PAGE_BYTES_MAX = 256 * 1024 * 1024;
-/** With more data, the limit for snapshots rises, so that they take a small part of the time. */
-const REPLAY_MS_PER_BYTE = 1000 / (16 * 1024 * 1024);
 
 /** A snapshot has about this share of the accounted size of the data. */
 const SNAPSHOT_SHARE_OF_DATA = 1 / 2;
 
 export interface SnapshotTakerParts {
   readonly replica: Replica;
-  readonly saved: SavedStates;
   readonly checkpointer: Checkpointer;
   readonly pages: MemberPages;
   readonly random: Random;
@@ -60,15 +52,12 @@ export class SnapshotTaker implements ReplicaComponent {
   readonly #parts: SnapshotTakerParts;
   #running: Promise<void> | null = null;
   #lastIndex: number;
-  /** That of the last snapshot that this process has written. */
-  #lastWritten: { readonly index: number; readonly stateHash: string } | null = null;
   /** The state has been loaded from a snapshot. The next start would have to do that again, and an older checkpoint may hold pages. */
   #lacksCheckpoint: boolean;
   /** The replica's `applyingMs` when the last snapshot began. */
   #lastApplyingMs = 0;
   /** The memory of the entries after the last snapshot. */
   #laterBytes = 0;
-  #savedDataBytes: number;
   #stopped = false;
   #hasFailed = false;
   /** Each is called with true once its index is committed, or with false when the member stops. */
@@ -80,13 +69,8 @@ export class SnapshotTaker implements ReplicaComponent {
     this.#parts = parts;
     this.#trailing = new TrailingLog(parts.limits.trailingEntries, parts.limits.trailingBytesMax);
     this.#lastIndex = parts.replica.status.firstIndex - 1;
-    this.#savedDataBytes = parts.replica.state.dataBytes;
     this.#lacksCheckpoint =
       parts.replica.state.pages.counts.pins === 0 && parts.replica.state.dataBytes > parts.limits.segmentBytes;
-  }
-
-  get #keepsCheckpoints(): boolean {
-    return this.#parts.replica.state.featureLevel >= CHECKPOINT_LEVEL;
   }
 
   get isRunning(): boolean {
@@ -98,19 +82,9 @@ export class SnapshotTaker implements ReplicaComponent {
     return this.isRunning && !this.#hasFailed;
   }
 
-  /** Whether the new snapshot may be complete while the previous one is still there. */
-  get isReplacingFile(): boolean {
-    return this.isRunning && !this.#keepsCheckpoints && this.#parts.saved.snapshots.unfinishedBytes === 0;
-  }
-
   /** After a failure, only `check` tries again. */
   get mayRetry(): boolean {
     return !this.#hasFailed && !this.#stopped;
-  }
-
-  /** Older snapshots only take space because somebody still reads them. */
-  get newestFileIndex(): number {
-    return Math.max(this.#lastIndex, this.#lastWritten?.index ?? 0);
   }
 
   /** The checkpoint is that of a received snapshot which wasn't installed, so the disk has the data twice. */
@@ -133,7 +107,6 @@ export class SnapshotTaker implements ReplicaComponent {
   installed(): void {
     this.#lacksCheckpoint = true;
     this.#laterBytes = 0;
-    this.#savedDataBytes = this.#parts.replica.state.dataBytes;
     // What waits for its commit may have been replaced by another entry with the same index.
     for (const resolve of this.#awaited.keys()) resolve(false);
   }
@@ -160,56 +133,34 @@ export class SnapshotTaker implements ReplicaComponent {
     if (this.#awaited.size > 0) for (const [resolve, index] of this.#awaited) if (index <= commitIndex) resolve(true);
   }
 
-  /** Called once a second. Saves the state if the log has grown enough, if the last attempt failed, or if a snapshot would be much smaller. */
-  check(isDiskFull: boolean): void {
+  /** Called once a second. Saves the state if the log has grown enough, or if the last attempt failed. */
+  check(): void {
     const { replica, log, limits } = this.#parts;
     const entries = replica.appliedIndex - this.#lastIndex;
-    if (!this.#stopped && (this.#hasFailed || (this.#keepsCheckpoints && this.#lacksCheckpoint))) void this.take();
+    if (!this.#stopped && (this.#hasFailed || this.#lacksCheckpoint)) void this.take();
     if (this.#running || this.#stopped || entries <= 0) return;
-    const deletedBytes = this.#keepsCheckpoints ? 0 : this.#savedDataBytes - replica.state.dataBytes;
-    if (deletedBytes > (isDiskFull ? 0 : limits.segmentBytes) + replica.state.dataBytes / (isDiskFull ? 16 : 2)) {
-      void this.take();
-      return;
-    }
     const logBytes = Math.max(limits.snapshotLogBytes, Math.min(replica.state.dataBytes, 4 * limits.logMemoryBytesMax));
     const longEnough = log.diskBytes > logBytes + 2 * limits.segmentBytes;
-    const snapshotMsMax = Math.max(REPLAY_MS_MAX, replica.state.dataBytes * REPLAY_MS_PER_BYTE);
-    const isSlow =
-      replica.applyingMs - this.#lastApplyingMs > (this.#keepsCheckpoints ? CHECKPOINT_REPLAY_MS_MAX : snapshotMsMax);
+    const isSlow = replica.applyingMs - this.#lastApplyingMs > REPLAY_MS_MAX;
     if (longEnough || isSlow || this.unreplayableBytes > 0 || entries >= ENTRIES_BETWEEN_SNAPSHOTS_MAX) void this.take();
   }
 
-  /** A snapshot for another member or a backup, with at least this index. Null if none can be taken that is new enough. */
+  /** A snapshot of the applied state for another member or a backup, once a majority has it. Null if it lacks this index. */
   async open(indexMin: number): Promise<OutgoingSnapshot | null> {
-    const { replica, saved, random } = this.#parts;
-    if (!this.#keepsCheckpoints) {
-      const stored = await this.#newestFrom(indexMin);
-      const written = this.#lastWritten;
-      return (
-        stored && outgoingFile(saved.snapshots, stored, written?.index === stored.header.base.index ? written.stateHash : null)
-      );
-    }
+    const { replica, random } = this.#parts;
     // The core asks within a turn, which may be about to apply that entry.
     await Promise.resolve();
-    const pageBytes = replica.state.pages.counts.own * PAGE_BYTES;
-    const forked = replica.appliedIndex < indexMin || replica.isStopped ? null : await this.#fork();
-    return forked && outgoingStream({ ...forked, pageBytes, random });
-  }
-
-  async #newestFrom(indexMin: number): Promise<StoredSnapshot | null> {
-    const { replica, saved } = this.#parts;
-    for (let taken = 0; ; taken += 1) {
-      const newest = await saved.snapshots.newest();
-      if (newest && newest.header.base.index >= indexMin) return newest;
-      // The first one may have started earlier, and also be too old.
-      if (taken === 2 || replica.appliedIndex < indexMin || this.#stopped) return null;
-      await this.take();
-    }
+    const { state, appliedIndex } = replica;
+    if (appliedIndex < indexMin || replica.isStopped || replica.isBroken) return null;
+    const [{ featureLevel, stateHash }, pageBytes] = [state, state.pages.counts.own * PAGE_BYTES];
+    const fork = state.fork();
+    const base = await this.#committedBase(appliedIndex);
+    if (!base) fork.end();
+    return base && outgoingStream({ fork, header: { base, featureLevel }, stateHash, pageBytes, random });
   }
 
   /** Saves the state unless that was done at this index or later. False if it fails. */
   async saveThrough(index: number): Promise<boolean> {
-    if (!this.#keepsCheckpoints) return (await this.#newestFrom(index)) !== null;
     for (let taken = 0; this.#lastIndex < index && taken < 2; taken += 1) await this.take();
     return this.#lastIndex >= index;
   }
@@ -221,7 +172,7 @@ export class SnapshotTaker implements ReplicaComponent {
   /** For a planned stop, so that the next start replays little. */
   async takeIfWorthwhile(): Promise<void> {
     const { applyingMs, state } = this.#parts.replica;
-    const isQuick = this.#keepsCheckpoints && state.pages.cache.dirtyFrames * PAGE_BYTES <= STOP_PAGE_BYTES_MAX;
+    const isQuick = state.pages.cache.dirtyFrames * PAGE_BYTES <= STOP_PAGE_BYTES_MAX;
     if (isQuick && this.mayRetry && applyingMs - this.#lastApplyingMs >= STOP_REPLAY_MS_MIN) await this.takeNew();
   }
 
@@ -240,12 +191,10 @@ export class SnapshotTaker implements ReplicaComponent {
 
   async #take(): Promise<void> {
     const { replica, log, report } = this.#parts;
-    const isCheckpoint = this.#keepsCheckpoints;
     const coveredBytes = this.#laterBytes;
-    this.#savedDataBytes = replica.state.dataBytes;
     this.#lastApplyingMs = replica.applyingMs;
     try {
-      const stored = this.#stopped ? null : await (isCheckpoint ? this.#writeCheckpoint() : this.#writeOwnSnapshot());
+      const stored = this.#stopped ? null : await this.#writeCheckpoint();
       if (!stored) return;
       const { index, term } = stored.header.base;
       this.#lastIndex = index;
@@ -254,8 +203,7 @@ export class SnapshotTaker implements ReplicaComponent {
       if (this.#stopped) return;
       replica.enqueue({ type: 'compact', through: Math.min(this.#trailing.through(index), this.#lastIndexOnAllMembers()) });
       await log.compact(index);
-      const what = isCheckpoint ? 'took a checkpoint' : 'took a snapshot';
-      report.info({ event: 'snapshot-taken', index, term, bytes: stored.fileBytes, isCheckpoint }, what);
+      report.info({ event: 'snapshot-taken', index, term, bytes: stored.fileBytes, isCheckpoint: true }, 'took a checkpoint');
     } catch (error) {
       this.#hasFailed = true;
       this.#reportFailure(error);
@@ -283,30 +231,6 @@ export class SnapshotTaker implements ReplicaComponent {
     const stored = await this.#parts.pages.save(captured.checkpoint, base);
     if (stored && replica.state === state) this.#lacksCheckpoint = false;
     return stored;
-  }
-
-  async #writeOwnSnapshot(): Promise<StoredSnapshot | null> {
-    const { saved, pages } = this.#parts;
-    const forked = await this.#fork();
-    if (!forked) return null;
-    const { fork, header, stateHash } = forked;
-    await this.#parts.beforeSave(header.base.index);
-    const stored = await saved.snapshots.write(header, keyspaceChunks(fork, true)).finally(() => fork.end());
-    this.#lastWritten = { index: header.base.index, stateHash };
-    await saved.snapshots.retainNewest();
-    await pages.dropCheckpointsThrough(header.base.index);
-    return stored;
-  }
-
-  /** The applied state, once a majority has it. The caller must end the fork. */
-  async #fork(): Promise<Pick<StreamParts, 'fork' | 'header' | 'stateHash'> | null> {
-    if (this.#parts.replica.isBroken) return null;
-    const { state, appliedIndex } = this.#parts.replica;
-    const { featureLevel, stateHash } = state;
-    const fork = state.fork();
-    const base = await this.#committedBase(appliedIndex);
-    if (!base) fork.end();
-    return base && { fork, header: { base, featureLevel }, stateHash };
   }
 
   /**

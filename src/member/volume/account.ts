@@ -6,7 +6,6 @@
  */
 import type { BallastNeeds } from '../../disk/ballast.ts';
 import type { Disk } from '../../disk/disk.ts';
-import { CHECKPOINT_LEVEL } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import { FILE_BYTES_MAX, PAGE_BYTES } from '../../pages/layout.ts';
 import type { MemberPages } from '../member-pages.ts';
@@ -34,7 +33,6 @@ export interface VolumeAccountParts {
   readonly replica: Pick<Replica, 'state' | 'appliedIndex'>;
   readonly pages: Pick<MemberPages, 'store' | 'occupiedBytes' | 'keepsOverwritten'>;
   readonly log: WriteAheadLog;
-  readonly snapshots: { readonly unfinishedBytes: number };
   readonly segmentBytes: number;
 }
 
@@ -86,13 +84,13 @@ export class VolumeAccount {
 
   /** @throws DiskError */
   #takenBytes(): number {
-    const { pages, log, snapshots } = this.#parts;
+    const { pages, log } = this.#parts;
     this.#occupiedBytes = pages.occupiedBytes();
     const pageBytes = this.keepsOverwritten ? this.#writtenBytes : this.#occupiedBytes;
-    return pageBytes + log.diskBytes + log.spareBytes + log.kept.bytes + snapshots.unfinishedBytes;
+    return pageBytes + log.diskBytes + log.spareBytes + log.kept.bytes;
   }
 
-  /** What the pages, the log and the next snapshot or checkpoint can have together. */
+  /** What the pages, the log and the next checkpoint can have together. */
   get #ownBytes(): number {
     if (this.#measuredBytes === Infinity) return Infinity;
     const lostBytes = this.keepsOverwritten ? this.#writtenBytes + this.#changedBytes - this.liveBytes : 0;
@@ -192,10 +190,9 @@ export class VolumeAccount {
 
   /** The free space that a new segment has to leave. That is less than `logRoomBytes` leaves, so that admitted entries get through. */
   get neededFreeBytes(): number {
-    const { snapshots } = this.#parts;
     if (this.#ownBytes === Infinity) return this.#savedBytes;
     const unwrittenBytes = this.#promisedFileBytes(PAGES_SHARE / 2) - this.#placedBytes;
-    return unwrittenBytes + Math.max(this.#checkpointBytes, this.#savedBytes - snapshots.unfinishedBytes);
+    return unwrittenBytes + this.#savedBytes;
   }
 
   /** The free space that objects have to leave. */
@@ -209,7 +206,7 @@ export class VolumeAccount {
     return this.#parts.replica.state.pages.heldForReadersCount * PAGE_BYTES;
   }
 
-  /** The segments that a checkpoint or snapshot would free now. */
+  /** The segments that a checkpoint would free now. */
   get appliedLogBytes(): number {
     const { log, replica } = this.#parts;
     let bytes = 0;
@@ -225,10 +222,10 @@ export class VolumeAccount {
     return this.#parts.replica.state.pages.heldCount * PAGE_BYTES - this.copiesBytes;
   }
 
-  /** The file of the next checkpoint or snapshot. */
+  /** The file of the next checkpoint. */
   get #savedBytes(): number {
     const { state } = this.#parts.replica;
-    return this.#checkpointBytes + state.partsBytes + (state.featureLevel < CHECKPOINT_LEVEL ? state.dataBytes : 0);
+    return this.#checkpointBytes + state.partsBytes;
   }
 
   get #besideLogBytes(): number {

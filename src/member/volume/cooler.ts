@@ -4,7 +4,6 @@ import type { Room } from '../../layers/policy.ts';
 import type { Replica } from '../replica.ts';
 import { deflateOf } from '../ports.ts';
 import { Warmth } from '../../layers/warmth.ts';
-import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
 import type { Leader } from '../writes/leader.ts';
 import type { VolumeKeeper } from './volume-keeper.ts';
 import type { NodePorts } from '../ports.ts';
@@ -72,7 +71,7 @@ export class Cooler {
     const { account, replica, ports } = this.#parts;
     const { changedBytes } = Warmth.of(replica.state.pages);
     const fits = (): boolean => changedBytes - this.#settledBytes <= Math.max(account.stepBytes, account.growthBytes);
-    if (replica.state.featureLevel < LAYERS_LEVEL || (this.#current?.state === replica.state && fits())) return true;
+    if (this.#current?.state === replica.state && fits()) return true;
     this.#settle(0);
     if (fits()) return true;
     this.#maybeRun(ports.clock.monotonicMs());
@@ -99,7 +98,6 @@ export class Cooler {
   onTick(nowMs: number): void {
     const { state } = this.#parts.replica;
     this.writeLimit = null;
-    if (state.featureLevel < LAYERS_LEVEL) return;
     const [{ totals }, room, warmth] = [this.#hand, this.#room, Warmth.of(state.pages)];
     this.#parts.replica.applyingMs += REPLAYED_COLD_CHANGE_MS * warmth.coldChanges;
     warmth.coldChanges = 0;
@@ -164,7 +162,7 @@ export class Cooler {
 
   #isCurrent(state: StateMachine): boolean {
     const { replica } = this.#parts;
-    return !replica.isStopped && replica.state === state && state.featureLevel >= LAYERS_LEVEL;
+    return !replica.isStopped && replica.state === state;
   }
 
   #change<Value>(state: StateMachine, work: () => Value): Value | null {

@@ -6,9 +6,7 @@ import type { Replica } from '../replica.ts';
 import type { VolumeAccount } from './account.ts';
 import type { Fullness } from './fullness.ts';
 
-/** Members that support this feature level can read the reports. */
-const REPORTS_LEVEL = 5;
-/** The same for what they say about refused writes. */
+/** Members that support this feature level can read what the reports say about refused writes. */
 const REFUSALS_LEVEL = 6;
 /** A change by this share is reported at once. */
 const CHANGED_SHARE = 1 / 8;
@@ -73,8 +71,8 @@ export class PeerVolumes {
     const { network, status } = this.#replica;
     this.#told = { ...frame, atMs: this.#nowMs };
     for (const member of status.configuration.members) {
-      const level = member.id === status.id ? 0 : (network.supportedLevels(member.id)?.max ?? 0);
-      if (level >= REPORTS_LEVEL)
+      const level = network.supportedLevels(member.id)?.max ?? 0;
+      if (member.id !== status.id)
         network.send(member, 'control', level >= REFUSALS_LEVEL ? frame : { ...frame, refuses: undefined });
     }
   }

@@ -14,7 +14,6 @@ import { PAGE_BYTES } from '../../pages/layout.ts';
 import { isPageError } from '../../pages/page-file.ts';
 import { tidy } from '../../pages/tidy.ts';
 import type { Bookmark } from '../../pages/tidy.ts';
-import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
 import { weighElement } from '../../store/element-tree.ts';
 import type { StateMachine } from '../../store/state-machine.ts';
 import type { Log } from '../log.ts';
@@ -49,8 +48,8 @@ export interface RescueParts {
  * @throws DiskError
  */
 export async function rescueFullVolume(parts: RescueParts): Promise<boolean> {
-  const { disk, pages, state, segmentBytes, log } = parts;
-  const space = state.featureLevel < LAYERS_LEVEL || pages.keepsOverwritten ? null : await disk.space().catch(() => null);
+  const { disk, pages, segmentBytes, log } = parts;
+  const space = pages.keepsOverwritten ? null : await disk.space().catch(() => null);
   if (!space || pages.store.fileBytes < FILE_SHARE_MIN * space.totalBytes) return true;
   await removeTemporaries(disk, parts.logFolder);
   const bytesBefore = pages.store.usedBytes;

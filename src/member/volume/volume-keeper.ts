@@ -118,10 +118,8 @@ export class VolumeKeeper implements Space {
   }
 
   get entryLimits(): Space['entryLimits'] {
-    const { capacity, replica } = this.#parts;
-    const { featureLevel } = replica.state;
-    const evictionBytes = capacity.evictionBytesAt(featureLevel);
-    return { dataBytesMax: capacity.allowedAt(featureLevel), evictionBytes, room: this.#entryRoom };
+    const { allowedBytes, evictionBytes } = this.#parts.capacity;
+    return { dataBytesMax: allowedBytes, evictionBytes, room: this.#entryRoom };
   }
 
   get #entryRoom(): EntryRoom {
@@ -206,7 +204,7 @@ export class VolumeKeeper implements Space {
       });
   }
 
-  /** Starts a checkpoint or snapshot if that frees anything. */
+  /** Starts a checkpoint if that frees anything. */
   save(): void {
     const { taker, replica } = this.#parts;
     if (!taker.mayRetry || taker.isRunning || this.#savableBytes === 0) return;
@@ -219,6 +217,15 @@ export class VolumeKeeper implements Space {
         if (this.stopReason === null) this.#waitingSinceMs = null;
         replica.wake();
       });
+  }
+
+  /** Call this once a second. It never rejects. */
+  async measure(): Promise<void> {
+    const { account, capacity, replica, makeRoom } = this.#parts;
+    await account.measure();
+    if (replica.isStopped) return;
+    if (account.totalBytes !== null) capacity.measuredWith(replica.state, account.totalBytes, account.growthBytes);
+    void makeRoom(Math.min(account.growthBytes, (account.freeBytes ?? Infinity) - account.reservedFreeBytes));
   }
 
   onTick(nowMs: number): void {

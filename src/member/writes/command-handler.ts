@@ -62,7 +62,7 @@ export class CommandHandler implements ReplicaComponent {
   /** Nothing that waits here has to go first, and no write needs a check. */
   #mayOvertake = false;
 
-  /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 1 */
+  /** @param firstFeatureLevel for a cluster that this process has helped to create; otherwise 0 */
   constructor(leader: Leader, parts: LeaderParts, firstFeatureLevel: number) {
     const { replica, ports, freeze, space, damageKeeper } = parts;
     this.forwarder = new Forwarder(parts);
@@ -251,11 +251,11 @@ export class CommandHandler implements ReplicaComponent {
     return message !== null && addsData(operation, this.#replica.state) ? { type: 'refused', code: 'OOM', message } : null;
   }
 
-  /** A new cluster has no earlier version to go back to, so its first entry raises the feature level (rule S16). */
+  /** A new cluster has no earlier version to go back to, so its first entry sets the feature level, which a member of 0.6.0 waits for (rule S16). */
   #beginCluster(): void {
     const { commonFeatureLevel, state } = this.#replica;
     const level = Math.min(this.#firstFeatureLevel, commonFeatureLevel);
-    if (level > 1 && state.drafts.isEmpty)
+    if (level > 0 && state.drafts.isEmpty)
       this.#leader.execute({ operation: { type: 'raise-feature-level', level }, done: () => undefined });
   }
 

@@ -7,17 +7,13 @@ import type { LeaderParts } from './leader.ts';
 import type { ForwardedRequest } from './forwarding.ts';
 import type { Replica } from '../replica.ts';
 import { ForwardTable } from './forward-table.ts';
-import { withoutRun } from '../runs/sent-run.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { operationBytes } from './operations.ts';
-import { forPart } from '../calls/command-service.ts';
 import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
 import type { Clock } from '../../base/clock.ts';
 import { forwardedBytesMax } from './forwarded-writes.ts';
 import type { ReplicaComponent } from '../replica-component.ts';
 
-/** From this feature level on, every member knows runs and tickets. */
-const RUNS_LEVEL = 4;
 /** While fewer requests are open, short writes don't wait for the share that long ones have used up. They then take 1 MiB at most. */
 const SHORT_REQUESTS_MAX = 1024;
 
@@ -39,8 +35,7 @@ export class Forwarder implements ReplicaComponent {
   /** Returns the writes that have to wait for room at the leader. */
   send(writes: WaitingOperation[], leader: Member, status: CoreStatus): WaitingOperation[] {
     if (writes.length === 0) return writes;
-    const isOld = this.#replica.state.featureLevel < RUNS_LEVEL;
-    const waiting = shortFirst(isOld ? writes.flatMap(withoutRuns) : writes);
+    const waiting = shortFirst(writes);
     const nowMs = this.#clock.monotonicMs();
     const { term } = status;
     const shareBytes = forwardedBytesMax(this.#parts, status);
@@ -62,7 +57,7 @@ export class Forwarder implements ReplicaComponent {
       const { operation, done, ticket } = write;
       sent += 1;
       const { request } = this.#forwards.begin(operation, leader.id, term, nowMs, done);
-      requests.push({ request, operation, ticket: isOld ? undefined : ticket });
+      requests.push({ request, operation, ticket });
       bytes += operationBytes(operation);
       if (bytes >= this.#parts.limits.entryBytesMax) flush();
     }
@@ -120,10 +115,4 @@ export class Forwarder implements ReplicaComponent {
   installed(): void {
     this.#forwards.covered();
   }
-}
-
-function withoutRuns(waiting: WaitingOperation): WaitingOperation | WaitingOperation[] {
-  const { operation, done } = waiting;
-  if (operation.type !== 'run') return waiting;
-  return operation.run.singles().map((single) => ({ operation: withoutRun(single), done: forPart(done, single) }));
 }

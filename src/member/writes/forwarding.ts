@@ -34,10 +34,10 @@ export interface ForwardedAnswer {
   readonly span?: number;
 }
 
-/** From feature level 4 on: the kind of a request that is a run, and that of an outcome that begins with a span. */
+/** The kind of a request that is a run, and that of an outcome that begins with a span. */
 const RUN = 2;
 const PART = 3;
-/** Likewise: the kind of a request that begins with a ticket, and that of its rejection for the length of its reply. */
+/** The kind of a request that begins with a ticket, and that of its rejection for the length of its reply. */
 const TICKET = 4;
 
 /** The order defines their codes in frames. */

@@ -166,7 +166,7 @@ export class Leader implements ReplicaComponent {
   get mustEvict(): boolean {
     const { state } = this.#replica;
     const { eviction, dataBytes } = state;
-    if (eviction.origin !== this.#parts.eviction.origin) return state.featureLevel > 1;
+    if (eviction.origin !== this.#parts.eviction.origin) return true;
     return eviction.isEnabled && dataBytes > this.#parts.space.dataBytesMax && state.evictableBytes > 0;
   }
 
@@ -248,7 +248,7 @@ export class Leader implements ReplicaComponent {
   #outcomeOfDamage(error: PageDamagedError): Outcome | undefined {
     const { state } = this.#replica;
     if (this.#isBeginning) state.pauseUpkeep();
-    const mayRepeat = error instanceof WaiterMetDamage || (this.#isBeginning && state.featureLevel > 1);
+    const mayRepeat = error instanceof WaiterMetDamage || this.#isBeginning;
     this.#isBeginning = false;
     if (mayRepeat) return undefined;
     return this.#parts.damageKeeper.expectsHandover ? HANDING_OVER : { type: 'replied', reply: damagedDisk(error) };
@@ -490,7 +490,7 @@ export class Leader implements ReplicaComponent {
     const { hash } = this.#replica.state.drafts.committed;
     for (const [position, payload] of payloads.entries()) {
       const round = new Round(this.#term ?? 0);
-      round.entry = { payloads: [payload], index: null, hash };
+      round.entry = { payloads: [payload], hash };
       this.#throttle.proposed(payload.length);
       this.#holdUntil(round);
       if (position === payloads.length - 1) round.waiters.push(done);
@@ -500,8 +500,7 @@ export class Leader implements ReplicaComponent {
   }
 
   #begin(hasTick: boolean): void {
-    const { state, lastIndex } = this.#replica;
-    const unproposed = this.#closed.reduce((sum, { entry, proposed }) => sum + (entry?.payloads.length ?? 0) - proposed, 0);
+    const { state } = this.#replica;
     const { dataBytesMax, evictionBytes, room } = this.#parts.space.entryLimits;
     const timeMs = this.#replica.stampMs();
     const { eviction } = this.#parts;
@@ -510,7 +509,6 @@ export class Leader implements ReplicaComponent {
     this.#isBeginning = true;
     state.drafts.begin({
       term: this.round.term,
-      index: lastIndex + unproposed + 1,
       timeMs,
       dataBytesMax,
       hasTick,
@@ -747,10 +745,7 @@ export class Leader implements ReplicaComponent {
 
   /** False if it has to wait, or was undone. */
   #proposePayload(round: Round, payload: Buffer, position: number): boolean {
-    const expectedIndex = round.entry?.index ?? null;
-    // A change of the members has taken its place.
-    const isMisplaced = expectedIndex !== null && expectedIndex !== this.#replica.lastIndex + 1;
-    const answer = isMisplaced ? null : this.#ask(payload);
+    const answer = this.#ask(payload);
     if (answer?.type === 'proposed') {
       round.proposed += 1;
       if (round.proposed === round.entry?.payloads.length) round.index = answer.index;

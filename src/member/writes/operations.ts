@@ -70,12 +70,11 @@ export function operationBytes(operation: OrderedOperation): number {
   }
 }
 
-/** Whether the operation may need more space for its data. From feature level 2 on, a script is only stopped once it does. */
-export function addsData(operation: OrderedOperation, state: Pick<StateMachine, 'catalog' | 'featureLevel'>): boolean {
+/** Whether the operation may need more space for its data. A script is only stopped once it does. */
+export function addsData(operation: OrderedOperation, state: Pick<StateMachine, 'catalog'>): boolean {
   switch (operation.type) {
     case 'command':
-      if (operation.action.type !== 'write') return false;
-      if (operation.definition.isScript) return state.featureLevel === 1;
+      if (operation.action.type !== 'write' || operation.definition.isScript) return false;
       return operation.action.grows || operation.definition.categories.includes('scripting');
     case 'shard':
       return operation.step.type === 'chunk';

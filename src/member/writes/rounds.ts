@@ -77,16 +77,13 @@ export class Orphans {
   /** @param isGapless if so, an entry also rules out later ones of an earlier term */
   applied({ index, term }: Entry, state: StateMachine, isGapless: boolean): void {
     // Each entry of changes depends on its predecessor. If one is lost, so are all later entries of its term.
-    const replaced = this.#open.filter(
-      ({ round }) => round.index === index && round.term !== term && round.entry?.index === null,
-    );
+    const replaced = this.#open.filter(({ round }) => round.index === index && round.term !== term);
     this.#decide((round) => {
       if (round.index > index && replaced.some((lost) => lost.round.term === round.term)) return LOST;
       if (round.index !== index) return isGapless && round.index > index && round.term < term ? LOST : undefined;
       if (round.term !== term || !round.entry) return LOST;
-      if (state.hasHash(round.entry.hash)) return null;
-      // Its predecessor was dropped. Changes then have no effect, but commands run on another state than they did here.
-      return round.entry.index === null ? LOST : { type: 'unknown', message: 'an earlier write was lost in a failover' };
+      // If its predecessor was dropped, it has had no effect.
+      return state.hasHash(round.entry.hash) ? null : LOST;
     });
   }
 

@@ -29,8 +29,7 @@ export class UpkeepTicks {
     this.#tickInFlight = true;
     const done = ({ type }: Outcome): void => {
       this.#tickInFlight = false;
-      if (type === 'replied' && state === this.#replica.state && state.featureLevel > 1 && state.hasBacklog)
-        this.#clock.schedule(0, () => this.check());
+      if (type === 'replied' && state === this.#replica.state && state.hasBacklog) this.#clock.schedule(0, () => this.check());
     };
     const propose = (): void => {
       if (this.#replica.status.role === 'leader') this.#commands.proposeOperation({ type: 'tick' }, done);

@@ -130,7 +130,7 @@ export class WaiterProbes {
   /** It takes the lane of the entries, because the elements will. */
   #send(to: Member, request: number, waiters: WaiterProbe['waiters']): boolean {
     const { network } = this.#replica;
-    // Earlier releases don't know probes, but they reject this request at once, which shows that they run.
+    // Release 0.6.0 doesn't know probes, but it rejects this request at once, which shows that it runs.
     if ((network.supportedLevels(to.id)?.max ?? 0) < DELIVERY_LEVEL)
       return network.send(to, 'bulk', { type: 'read-index-request', term: 0, request, mayWaitForStream: false });
     return network.send(to, 'bulk', { type: 'waiter-probe', request, appliedIndexMin: this.#applied.older, waiters });

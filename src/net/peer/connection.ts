@@ -22,7 +22,7 @@ import { FrameSplitter, lengthPrefixed } from './length-prefix.ts';
 import type { PeerLink } from './link.ts';
 import type { MemberNetworkOptions } from './network.ts';
 import type { OutgoingFrame, PeerAddress, PeerHandler } from './peer-network.ts';
-import { SIGN_OF_LIFE_LEVEL, signOfLifeFor } from './sign-of-life.ts';
+import { signOfLifeFor } from './sign-of-life.ts';
 import type { SignOfLife } from './sign-of-life.ts';
 
 export const DIAL_TIMEOUT_MS = 2000;
@@ -104,9 +104,9 @@ export class PeerConnection {
     return this.#isRefused;
   }
 
-  /** Null unless the connection is open, and the peer understands it. */
+  /** Null unless the connection is open. */
   get signOfLife(): SignOfLife | null {
-    const endpoint = this.isOpen && (this.#identity?.featureLevelMax ?? 0) >= SIGN_OF_LIFE_LEVEL ? this.#link?.endpoint : null;
+    const endpoint = this.isOpen ? this.#link?.endpoint : null;
     return endpoint ? signOfLifeFor(endpoint, this.#proof) : null;
   }
 

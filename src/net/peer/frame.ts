@@ -13,7 +13,7 @@ import type { MemberId } from '../../base/ids.ts';
 import { WRITE_LIMIT_REASONS } from '../../api/node-status.ts';
 import type { CatchUpProgress, WriteLimit } from '../../api/node-status.ts';
 
-/** The largest frame at feature level 1: one entry (a transaction of up to 16 MiB) and its envelope. Release 0.2.0 accepts no more. */
+/** The largest frame on the control lane. */
 export const FRAME_BYTES_MAX = 32 * 1024 * 1024;
 
 /** The largest frame on the bulk lane: a command or reply of 1 GiB and its envelope. A longer frame ends the connection. */
@@ -23,8 +23,7 @@ export const LONG_FRAME_BYTES_MAX = (1024 + 64) * 1024 * 1024;
 export type Lane = 'control' | 'bulk';
 
 /**
- * Announces a snapshot. The receiver answers with the first byte that it needs, so an interrupted transfer of the same file
- * resumes. Files are identical if position, length and checksum are equal.
+ * Announces a snapshot. The receiver answers with the first byte that it needs, so an interrupted transfer of the same stream resumes.
  */
 export interface SnapshotOffer {
   readonly type: 'snapshot-offer';
@@ -33,15 +32,13 @@ export interface SnapshotOffer {
   /** The term under which it is sent. */
   readonly term: number;
   readonly position: LogPosition;
-  /** 0 for a stream, which ends with its trailer. Since feature level 4. */
-  readonly totalBytes: number;
-  /** The checksum at the end of the file, or a random number that names the stream. */
+  /** A random number that names the stream. */
   readonly checksum: number;
-  /** Only for a stream: about how much its pages will take. */
-  readonly pageBytes?: number;
+  /** About how much its pages will take. */
+  readonly pageBytes: number;
 }
 
-/** How far the receiver has caught up. Its sender repeats this every second, and ends with null. Since feature level 4. */
+/** How far the receiver has caught up. Its sender repeats this every second, and ends with null. */
 export interface CatchUpFrame {
   readonly type: 'catch-up';
   readonly progress: CatchUpProgress | null;
@@ -145,7 +142,7 @@ export interface ChannelCallsFrame {
   readonly bytes: Uint8Array;
 }
 
-/** The numbers of subscribers that have changed: see src/member/channels/subscriber-counts.ts. Since feature level 2. */
+/** The numbers of subscribers that have changed: see src/member/channels/subscriber-counts.ts. */
 export interface SubscribersFrame {
   readonly type: 'subscribers';
   readonly request: number;
@@ -167,7 +164,7 @@ export interface ChannelAnswerFrame {
   readonly bytes: Uint8Array;
 }
 
-/** The source of a script: see src/member/standby-scripts.ts. Since release 0.5.0. */
+/** The source of a script: see src/member/standby-scripts.ts. */
 export interface StandbyScriptFrame {
   readonly type: 'standby-script';
   /** The sender has applied this entry, and is a standby. */
@@ -197,7 +194,7 @@ export type PeerFrame =
   | SnapshotChunk
   | SnapshotReceipt
   | CatchUpFrame
-  /** The sender has damaged pages, and needs a snapshot with at least this index (rule S32). Since feature level 4. */
+  /** The sender has damaged pages, and needs a snapshot with at least this index (rule S32). */
   | { readonly type: 'snapshot-request'; readonly indexMin: number }
   | ReadIndexRequest
   | ReadIndexAnswer
@@ -216,10 +213,10 @@ export type PeerFrame =
   | DigestFrame
   | WaiterProbe
   | { readonly type: 'waiter-answer'; readonly request: number; readonly isAlive: boolean }
-  /** The keys that clients have used: see src/member/reads/shared-uses.ts. Since feature level 2. */
+  /** The keys that clients have used: see src/member/reads/shared-uses.ts. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
   | StandbyScriptFrame
-  /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). Since release 0.3.0. */
+  /** The sender runs a slow command, and may be silent for this long; 0 when it is done (rule S18). */
   | { readonly type: 'busy'; readonly forMs: number };
 
 /** What a member can take (src/member/memory-keeper.ts). It is encoded as the answer to a channel call that was never made. */
@@ -234,7 +231,7 @@ export interface MemoryFrame {
   readonly isCongested?: boolean;
 }
 
-/** The disk space of a member (src/member/volume/peer-volumes.ts). Since release 0.6.0. */
+/** The disk space of a member (src/member/volume/peer-volumes.ts). */
 export interface VolumeFrame {
   readonly type: 'volume';
   readonly spareBytes: number;
@@ -248,14 +245,14 @@ export interface VolumeFrame {
 /** `stopped`: it applies no entries. `congested`: it soon takes none either. The order defines their codes. */
 const healths = ['intact', 'damaged', 'stopped', 'congested', 'repairing'] as const;
 
-/** See src/member/integrity/damage-keeper.ts. Since release 0.6.0. */
+/** See src/member/integrity/damage-keeper.ts. */
 export interface HealthFrame {
   readonly type: 'health';
   readonly health: (typeof healths)[number];
   readonly wantsRepair: boolean;
 }
 
-/** See src/member/integrity/digest-votes.ts. From feature level 5 on. */
+/** See src/member/integrity/digest-votes.ts. */
 export interface DigestFrame {
   readonly type: 'digest';
   readonly stateHash: string;
@@ -267,6 +264,8 @@ export interface DigestFrame {
 }
 
 const NO_REQUEST = 0;
+/** A stream ends with its trailer. Any other length announces a file, as below feature level 4. */
+const STREAM_LENGTH = 0;
 
 const typeCodes = {
   protocol: 1,
@@ -368,8 +367,7 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'snapshot-offer':
       writer.uint53(frame.transfer).uint53(frame.term).uint53(frame.position.term).uint53(frame.position.index);
-      writer.uint53(frame.totalBytes).uint32(frame.checksum);
-      if (frame.totalBytes === 0) writer.uint53(frame.pageBytes ?? 0);
+      writer.uint53(STREAM_LENGTH).uint32(frame.checksum).uint53(frame.pageBytes);
       return;
     case 'catch-up':
       writeProgress(writer, frame.progress);
@@ -594,15 +592,8 @@ function readMemory(reader: ByteReader): MemoryFrame {
 function readSnapshotOffer(reader: ByteReader): SnapshotOffer {
   const [transfer, term] = [reader.uint53(), reader.uint53()];
   const position = { term: reader.uint53(), index: reader.uint53() };
-  const offer = {
-    type: 'snapshot-offer',
-    transfer,
-    term,
-    position,
-    totalBytes: reader.uint53(),
-    checksum: reader.uint32(),
-  } as const;
-  return offer.totalBytes === 0 ? { ...offer, pageBytes: reader.uint53() } : offer;
+  if (reader.uint53() !== STREAM_LENGTH) throw new MalformedBytesError('a snapshot is offered as a file, not as a stream');
+  return { type: 'snapshot-offer', transfer, term, position, checksum: reader.uint32(), pageBytes: reader.uint53() };
 }
 
 function writeProgress(writer: ByteWriter, progress: CatchUpProgress | null): void {

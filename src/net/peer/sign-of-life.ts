@@ -7,8 +7,6 @@ import { lengthPrefixed } from './length-prefix.ts';
 
 /** The first byte, in place of the format of a hello. */
 export const SIGN_OF_LIFE = 0x4c;
-/** Members that only support lower feature levels would log it as a malformed handshake. */
-export const SIGN_OF_LIFE_LEVEL = 5;
 
 export interface LinkEndpoint {
   readonly host: string;

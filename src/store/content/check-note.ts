@@ -3,9 +3,6 @@ import { z } from 'zod';
 import type { Announcement } from '../announcement.ts';
 import type { Mark } from './walk.ts';
 
-/** Older releases can't read such entries (rule S16). */
-export const CHECK_LEVEL = 5;
-
 const count = z.int().min(0);
 const mark: z.ZodType<Mark> = z.object({
   ...{ order: count, key: z.base64(), skip: count, left: count },

@@ -5,8 +5,6 @@
 import { SeededRandom } from '../../../src/base/random.ts';
 import { CURRENT_FOLDER, NEXT_FOLDER, openDataFolder } from '../../../src/disk/data-folder.ts';
 import type { Disk } from '../../../src/disk/disk.ts';
-import { openSnapshotFiles } from '../../../src/disk/snapshot-files.ts';
-import type { StoredSnapshot } from '../../../src/disk/snapshot-files.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import type { CrashMode, Operation } from '../../support/simulated-disk.ts';
 import { entry, fingerprint, bootstrap, History, memberId, memoryOf, TestMember, baseAt } from './member.ts';
@@ -250,7 +248,7 @@ export const fullLife: Life = async (disk, promises) => {
   promises.snapshotIndex = (await member.snapshot(9, 3)).header.base.index;
   await member.log.compact(9);
   await member.persist({ entries: [entry(13, 3, 300)] });
-  await receiveSnapshot(member, 100, 5);
+  await member.snapshots.write({ base: baseAt(100, 5), featureLevel: 5 }, [Buffer.alloc(700, 1)]);
   promises.snapshotIndex = 100;
   await member.persist({ hardState: { term: 5, vote: null }, base: baseAt(100, 5) });
   await member.snapshots.retainNewest();
@@ -265,22 +263,6 @@ export const fullLife: Life = async (disk, promises) => {
   });
   await again.log.close();
 };
-
-/** Receives a snapshot in pieces, as from a leader. */
-async function receiveSnapshot(member: TestMember, index: number, term: number): Promise<StoredSnapshot> {
-  const leader = await openSnapshotFiles({ disk: await diskWithFolder(), folder: 'snapshots' });
-  const sent = await leader.write({ base: baseAt(index, term), featureLevel: 1 }, [Buffer.alloc(700, 1)]);
-  const source = await leader.open(sent);
-  const sink = await member.snapshots.receive(sent.fileBytes);
-  for (let offset = 0; offset < sent.fileBytes; offset += 300) await sink.write(offset, await source.read(offset, 300));
-  return sink.complete();
-}
-
-async function diskWithFolder(): Promise<Disk> {
-  const disk = new SimulatedDisk(HOP);
-  await disk.makeFolder('snapshots');
-  return disk;
-}
 
 /** Bootstraps a member and sets its folder aside, twice (rule S3). */
 export const asideLife: Life = async (disk, promises) => {

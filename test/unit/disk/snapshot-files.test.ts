@@ -37,13 +37,6 @@ async function bodyOf(files: SnapshotFiles, snapshot: StoredSnapshot): Promise<B
   return chunks;
 }
 
-async function rawBytes(files: SnapshotFiles, snapshot: StoredSnapshot): Promise<Buffer> {
-  const source = await files.open(snapshot);
-  const bytes = await source.read(0, snapshot.fileBytes + 1);
-  await source.close();
-  return bytes;
-}
-
 describe('writing and reading', () => {
   test('the chunks can be read as they were written, and survive a power failure', async () => {
     const { disk, files } = await fresh();
@@ -93,15 +86,12 @@ describe('writing and reading', () => {
     expect(await disk.list('snapshots')).toEqual([]);
   });
 
-  test('only the retained snapshot stays, but an open one can still be read', async () => {
+  test('only the retained snapshot stays', async () => {
     const { disk, files } = await fresh();
-    const old = await files.write(header(1), [Buffer.from('old')]);
-    const source = await files.open(old);
-    const expected = await rawBytes(files, old);
+    await files.write(header(1), [Buffer.from('old')]);
     const kept = await files.write(header(2), [Buffer.from('new')]);
     await files.retainNewest();
     expect(await disk.list('snapshots')).toEqual([kept.file]);
-    expect(await source.read(0, old.fileBytes)).toEqual(expected);
   });
 });
 
@@ -217,80 +207,6 @@ describe('a failing disk', () => {
     expect(await files.newest()).toEqual(newer);
     await disk.remove(`snapshots/${newer.file}`);
     expect(await files.newest()).toEqual(older);
-  });
-});
-
-describe('receiving a snapshot', () => {
-  async function sent(): Promise<{ readonly bytes: Buffer; readonly stored: StoredSnapshot }> {
-    const { files } = await fresh();
-    const stored = await files.write(header(9), [Buffer.alloc(5000, 7), Buffer.from('end')]);
-    return { bytes: await rawBytes(files, stored), stored };
-  }
-
-  test('the bytes of a peer become the same snapshot, durable when `complete` resolves', async () => {
-    const { bytes, stored } = await sent();
-    const { disk, files } = await fresh();
-    const sink = await files.receive(bytes.length);
-    for (let offset = 0; offset < bytes.length; offset += 999) await sink.write(offset, bytes.subarray(offset, offset + 999));
-    expect(sink.receivedBytes).toBe(bytes.length);
-    expect(await sink.complete()).toEqual(stored);
-    await sink.abandon();
-    const after = await openOn(disk.afterCrash(new SeededRandom(1), 'lose-all', HOP));
-    expect(await after.files.newest()).toEqual(stored);
-  });
-
-  test.each([
-    ['a gap', 10, 20],
-    ['a repeat', 10, 5],
-  ])('%s in the offsets is rejected', async (_what, first, second) => {
-    const { bytes } = await sent();
-    const { disk, files } = await fresh();
-    const sink = await files.receive(bytes.length);
-    await sink.write(0, bytes.subarray(0, first));
-    await expect(sink.write(second, bytes.subarray(second, second + 5))).rejects.toMatchObject({ code: 'SNAPSHOT_DAMAGED' });
-    await sink.abandon();
-    expect(await disk.list('snapshots')).toEqual([]);
-  });
-
-  test('too many, too few or changed bytes are rejected, and the file never gets its final name', async () => {
-    const { bytes } = await sent();
-    const { disk, files } = await fresh();
-    const tooSmall = await files.receive(bytes.length - 1);
-    await expect(tooSmall.write(0, bytes)).rejects.toMatchObject({ code: 'SNAPSHOT_DAMAGED' });
-    await expect(tooSmall.complete()).rejects.toMatchObject({ code: 'SNAPSHOT_DAMAGED' });
-    const changed = await files.receive(bytes.length);
-    await changed.write(0, Buffer.from(bytes.map((byte, at) => (at === 2000 ? byte ^ 1 : byte))));
-    await expect(changed.complete()).rejects.toMatchObject({ code: 'SNAPSHOT_DAMAGED' });
-    await tooSmall.abandon();
-    await changed.abandon();
-    expect(await disk.list('snapshots')).toEqual([]);
-  });
-
-  test('a finished transfer accepts no more bytes', async () => {
-    const { bytes } = await sent();
-    const { files } = await fresh();
-    const sink = await files.receive(bytes.length);
-    await sink.write(0, bytes);
-    await sink.complete();
-    await expect(sink.write(bytes.length, Buffer.from('x'))).rejects.toThrow('the transfer has ended');
-    const abandoned = await files.receive(bytes.length);
-    await abandoned.abandon();
-    await abandoned.abandon();
-    await expect(abandoned.write(0, bytes)).rejects.toThrow('the transfer has ended');
-  });
-
-  test('a disk error during verification is reported as such, not as a damaged snapshot', async () => {
-    const { bytes } = await sent();
-    const fault = ({ kind, path }: Operation) => (kind === 'read' && path.endsWith('.new') ? 'EIO' : null);
-    const { files } = await openOn(new SimulatedDisk({ ...HOP, fault }));
-    const sink = await files.receive(bytes.length);
-    await sink.write(0, bytes);
-    await expect(sink.complete()).rejects.toMatchObject({ name: 'DiskError', code: 'EIO' });
-  });
-
-  test('S17: a snapshot without enough space is rejected before its first byte is accepted', async () => {
-    const { files } = await openOn(new SimulatedDisk({ ...HOP, capacityBytes: 1000 }));
-    await expect(files.receive(2000)).rejects.toMatchObject({ code: 'ENOSPC' });
   });
 });
 

@@ -121,7 +121,7 @@ const frames: fc.Arbitrary<PeerFrame> = fc.oneof(
     transfer: number,
     term: number,
     position: fc.record({ term: number, index: number }),
-    totalBytes: number,
+    pageBytes: number,
     checksum: fc.nat(0xffff_ffff),
   }),
   fc.record({

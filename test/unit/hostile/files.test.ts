@@ -9,7 +9,7 @@ import { BATCH_ALIGNMENT, BATCH_HEADER_BYTES, findBatchHeaders, readBatch } from
 import { decodeIdentity, encodeIdentity } from '../../../src/disk/identity-file.ts';
 import { readSegmentHeader, SEGMENT_HEADER_BYTES } from '../../../src/disk/segment.ts';
 import { PREFIX_BYTES, TRAILER_BYTES } from '../../../src/disk/snapshot-codec.ts';
-import { openSnapshotFiles, SnapshotDamagedError } from '../../../src/disk/snapshot-files.ts';
+import { openSnapshotFiles } from '../../../src/disk/snapshot-files.ts';
 import { assertForHostile, assertForHostileAsync, describeBytes, FUZZ_RUNS, readHostile } from '../../support/hostile-bytes.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { segmentFiles } from '../disk/batch-places.ts';
@@ -223,25 +223,5 @@ describe('snapshots', () => {
     await assertForHostileAsync(fc.constant(file), check, FILE_RUNS);
     expect(seen.whole).toBeGreaterThan(5);
     expect(seen.damaged).toBeGreaterThan(20);
-  });
-
-  test('random bytes from a peer become a snapshot, or are rejected and leave nothing behind', async () => {
-    const file = await snapshotFile();
-    const check = async (bytes: Buffer): Promise<void> => {
-      const disk = new SimulatedDisk({ ...HOP, beforeOperation: boundedOperations() });
-      await disk.makeFolder('snapshots');
-      const files = await openSnapshotFiles({ disk, folder: 'snapshots' });
-      const sink = await files.receive(file.length);
-      try {
-        for (let offset = 0; offset < bytes.length; offset += 100) await sink.write(offset, bytes.subarray(offset, offset + 100));
-        await sink.complete();
-        expect(bytes).toEqual(file);
-      } catch (error) {
-        if (!(error instanceof SnapshotDamagedError)) throw error;
-        await sink.abandon();
-        expect(await disk.list('snapshots')).toEqual([]);
-      }
-    };
-    await assertForHostileAsync(fc.constant(file), check, FILE_RUNS);
   });
 });

@@ -162,7 +162,7 @@ class Model {
   async #entry(): Promise<void> {
     const [state, index] = [this.#state, this.#index + 1];
     const draft: Databases = [new Map(this.#model[0]), new Map(this.#model[1])];
-    state.drafts.begin({ term: 1, index, timeMs: new Driver(state).timeMs, dataBytesMax: 2 ** 40, hasTick: false });
+    state.drafts.begin({ term: 1, timeMs: new Driver(state).timeMs, dataBytesMax: 2 ** 40, hasTick: false });
     for (let left = this.#random.below(20); left >= 0; left -= 1) {
       const [words, effect] = this.#command();
       expect([words[0], await this.#run(words)]).toEqual([words[0], effect(draft)]);

@@ -1,7 +1,6 @@
 /** Rule S17: a snapshot needs no memory beside the cache, whether a member writes it or receives it. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { CHECKPOINT_LEVEL } from '../../../src/disk/saved-states.ts';
 import { NodeGroup } from '../../support/node-group.ts';
 import { SMALL_CACHE_BYTES } from '../../support/memory-pages.ts';
 import { stateProblems } from '../../support/state-problems.ts';
@@ -48,7 +47,7 @@ test.each(['Raft', 'MultiPaxos', 'PrimaryReplica', 'ThreePhaseCommit'] as const)
     await group.servingOf(follower).takeSnapshot();
     expect(follower.logged).toContain('snapshot-received');
     const { state } = group.servingOf(follower).replica;
-    expect(stateProblems(state, state.featureLevel >= CHECKPOINT_LEVEL ? 1 : 0)).toEqual([]);
+    expect(stateProblems(state, 1)).toEqual([]);
     expect(follower.fatal).toEqual([]);
   },
 );

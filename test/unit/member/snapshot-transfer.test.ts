@@ -11,20 +11,15 @@ import {
 } from '../../../src/member/snapshots/sender.ts';
 import { SnapshotReceiver } from '../../../src/member/snapshots/receiver.ts';
 import type { ReceivedSnapshot } from '../../../src/member/snapshots/receiver.ts';
-import { openSnapshotFiles } from '../../../src/disk/snapshot-files.ts';
-import type { SnapshotFiles } from '../../../src/disk/snapshot-files.ts';
 import type { PeerFrame, SnapshotChunk } from '../../../src/net/peer/frame.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import type { Operation } from '../../support/simulated-disk.ts';
 import { idOf } from '../../support/raft-member.ts';
 import { settle, VirtualTime } from '../../support/virtual-time.ts';
 import { commandOf } from '../../support/commands.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
-import { restoreState } from '../../../src/member/snapshots/state.ts';
-import { assert, present } from '../../../src/base/assert.ts';
-import { outgoingFile } from '../../../src/member/snapshots/outgoing.ts';
-import { acceptSnapshot } from '../../../src/member/snapshots/incoming.ts';
+import { SeededRandom } from '../../../src/base/random.ts';
+import { outgoingStream } from '../../../src/member/snapshots/outgoing.ts';
+import { IncomingSnapshot } from '../../../src/member/snapshots/incoming.ts';
 import { deflateOf } from '../../../src/member/ports.ts';
 
 const SENDER = { id: idOf(1), name: 'm-1' };
@@ -39,15 +34,10 @@ function stateOf(...values: string[]): StateMachine {
   return state;
 }
 
-async function filesOn(disk: SimulatedDisk): Promise<SnapshotFiles> {
-  await disk.makeFolder('snapshots');
-  return openSnapshotFiles({ disk, folder: 'snapshots' });
-}
-
 class Stream {
   readonly time = new VirtualTime();
-  /** While set, the receiver waits for this promise before it gives the file its name. */
-  held: Promise<void> | null = null;
+  /** While set, the receiver waits for this promise before it saves its checkpoint. */
+  held: Promise<null> | null = null;
   readonly chunks: SnapshotChunk[] = [];
   readonly outcomes: { readonly index: number; readonly delivered: boolean }[] = [];
   readonly received: ReceivedSnapshot[] = [];
@@ -55,12 +45,24 @@ class Stream {
   passes: (frame: PeerFrame) => boolean = () => true;
   sender: SnapshotSender;
   receiver: SnapshotReceiver;
-  readonly sending: SnapshotFiles;
+  /** What the sender offers next. */
+  source: { readonly state: StateMachine; readonly index: number };
 
-  private constructor(sending: SnapshotFiles, receiving: SnapshotFiles, bytesPerSecond: number) {
-    this.sending = sending;
+  constructor(state: StateMachine, bytesPerSecond = 1e9) {
+    this.source = { state, index: 10 };
+    const random = new SeededRandom(1);
     this.sender = new SnapshotSender({
-      open: async () => outgoingFile(sending, present(await sending.newest(), 'written'), null),
+      open: async () => {
+        const { stateHash, featureLevel } = this.source.state;
+        const base = { index: this.source.index, term: 2, configuration: { index: 0, members: [RECEIVER], removed: [] } };
+        return outgoingStream({
+          fork: this.source.state.fork(),
+          header: { base, featureLevel },
+          stateHash,
+          pageBytes: 0,
+          random,
+        });
+      },
       network: () => ({
         send: (_to, _lane, frame) => this.#toReceiver(frame),
         dialShard: () => null,
@@ -73,47 +75,20 @@ class Stream {
       bytesPerSecond,
       finished: (_to, index, delivered) => void this.outcomes.push({ index, delivered }),
     });
-    const pages = { store: memoryPages().store, save: () => Promise.reject(new Error('a file needs no checkpoint')) };
+    const pages = { store: memoryPages().store, save: async () => this.held };
     this.receiver = new SnapshotReceiver({
-      accept: (offer) =>
-        acceptSnapshot(
-          { files: receiving, pages, catalog: CATALOG, clock: this.time, deflate: deflateOf({}), roomBytes: () => Infinity },
-          offer,
-        ),
+      accept: async () =>
+        new IncomingSnapshot({ pages, catalog: CATALOG, clock: this.time, deflate: deflateOf({}), roomBytes: () => Infinity }),
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));
       },
       received: async (snapshot, from, leaderTerm) => {
-        assert('stored' in snapshot, 'a file was offered');
-        const state = await restoreState(receiving.chunks(snapshot.stored), this.time, CATALOG, memoryPages().store, {
-          deflate: deflateOf({}),
-          roomBytes: () => Infinity,
-        });
-        this.received.push({ from, leaderTerm, base: snapshot.base, state });
+        this.received.push({ from, leaderTerm, ...snapshot });
         return true;
       },
       failed: () => undefined,
     });
-  }
-
-  static async open(state: StateMachine, bytesPerSecond = 1e9): Promise<Stream> {
-    const late: { stream: Stream | null } = { stream: null };
-    const hop = async ({ kind }: Operation): Promise<void> => {
-      await new Promise<void>((resolve) => setImmediate(resolve));
-      if (kind === 'rename') await late.stream?.held;
-    };
-    const receiving = await filesOn(new SimulatedDisk({ hop }));
-    const stream = new Stream(await filesOn(new SimulatedDisk()), receiving, bytesPerSecond);
-    late.stream = stream;
-    await stream.write(state, 10);
-    return stream;
-  }
-
-  async write(state: StateMachine, index: number): Promise<void> {
-    const base = { index, term: 2, configuration: { index: 0, members: [RECEIVER], removed: [] } };
-    await this.sending.write({ base, featureLevel: 1 }, state.chunks());
-    await this.sending.retainNewest();
   }
 
   #toReceiver(frame: PeerFrame): boolean {
@@ -125,7 +100,7 @@ class Stream {
   }
 
   async start(term = 3): Promise<void> {
-    void this.sender.send({ to: RECEIVER, term, indexMin: 0 });
+    void this.sender.send({ to: RECEIVER, term, indexMin: this.source.index });
     await settle();
   }
 
@@ -145,7 +120,7 @@ const BIG = stateOf(...Array.from({ length: 10 }, (_, position) => String(positi
 
 describe('a snapshot in chunks', () => {
   test('§7: arrives complete and can be restored', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     await stream.start();
     await stream.until(() => stream.outcomes.length === 1);
     expect(stream.outcomes).toEqual([{ index: 10, delivered: true }]);
@@ -155,7 +130,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('S18: only a few chunks are in flight', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-receipt' || stream.chunks.length === 0;
     await stream.start();
     await stream.time.advance(1000);
@@ -163,7 +138,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('the rate is limited, however fast the receiver is', async () => {
-    const stream = await Stream.open(BIG, CHUNK_BYTES);
+    const stream = new Stream(BIG, CHUNK_BYTES);
     await stream.start();
     const startedMs = stream.time.monotonicMs();
     await stream.until(() => stream.outcomes.length === 1);
@@ -173,8 +148,8 @@ describe('a snapshot in chunks', () => {
     expect(seconds).toBeLessThan(dueSeconds + 1);
   });
 
-  test('an interrupted transfer of the same snapshot continues, even with a new leader', async () => {
-    const stream = await Stream.open(BIG);
+  test('an interrupted transfer of the same snapshot continues, even in a later term', async () => {
+    const stream = new Stream(BIG);
     let passed = 0;
     stream.passes = ({ type }) => type !== 'snapshot-chunk' || (passed += 1) <= 3;
     await stream.start();
@@ -191,13 +166,13 @@ describe('a snapshot in chunks', () => {
   });
 
   test('a transfer of another snapshot starts from the beginning', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-chunk' || stream.chunks.length <= 3;
     await stream.start();
     await stream.time.advance(500);
     stream.sender.onUnreachable(RECEIVER.id);
     const other = stateOf(...Array.from({ length: 10 }, (_, position) => String(9 - position).repeat(200_000)));
-    await stream.write(other, 11);
+    stream.source = { state: other, index: 11 };
     stream.chunks.length = 0;
     stream.passes = () => true;
     await stream.start();
@@ -207,7 +182,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('a lost chunk is requested again, but not those before it', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     let lost = false;
     stream.passes = (frame) => {
       if (lost || frame.type !== 'snapshot-chunk' || frame.offset !== 2 * CHUNK_BYTES) return true;
@@ -221,8 +196,8 @@ describe('a snapshot in chunks', () => {
     expect(stream.offsets.filter((offset) => offset === 2 * CHUNK_BYTES)).toHaveLength(2);
   });
 
-  test('a transfer without progress is aborted, and its file closed', async () => {
-    const stream = await Stream.open(BIG);
+  test('a transfer without progress is aborted, and its fork ended', async () => {
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-offer';
     await stream.start();
     stream.sender.expire(TRANSFER_STALL_MS + 1);
@@ -231,9 +206,9 @@ describe('a snapshot in chunks', () => {
   });
 
   test('the sender waits for a receiver that takes long to install the snapshot', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     let release = (): void => undefined;
-    stream.held = new Promise((resolve) => (release = resolve));
+    stream.held = new Promise((resolve) => (release = () => resolve(null)));
     await stream.start();
     for (let waitedMs = 0; waitedMs < 3 * TRANSFER_STALL_MS; waitedMs += 1000) {
       await stream.time.advance(1000);
@@ -247,7 +222,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('a partial snapshot is deleted if nobody continues it', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-chunk' || stream.chunks.length <= 3;
     await stream.start();
     await stream.time.advance(500);
@@ -258,7 +233,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('an offer of an older term does not replace a newer one', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-chunk';
     await stream.start(5);
     await stream.time.advance(10);
@@ -270,7 +245,7 @@ describe('a snapshot in chunks', () => {
   });
 
   test('but it does once the newer one has stalled, because its sender may be dead', async () => {
-    const stream = await Stream.open(BIG);
+    const stream = new Stream(BIG);
     stream.passes = ({ type }) => type !== 'snapshot-chunk';
     await stream.start(5);
     await stream.until(() => stream.chunks.length > 0);
@@ -281,4 +256,15 @@ describe('a snapshot in chunks', () => {
     await stream.until(() => stream.outcomes.length === 2);
     expect(stream.received).toHaveLength(1);
   });
+});
+
+test('a snapshot with a changed byte is refused', async () => {
+  const stream = new Stream(BIG);
+  stream.passes = (frame) => {
+    if (frame.type === 'snapshot-chunk' && frame.offset === CHUNK_BYTES) frame.bytes.fill(0xff, 100, 101);
+    return true;
+  };
+  await stream.start();
+  await stream.until(() => stream.outcomes.length === 1);
+  expect([stream.outcomes, stream.received]).toEqual([[{ index: 10, delivered: false }], []]);
 });

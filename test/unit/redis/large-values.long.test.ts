@@ -196,7 +196,7 @@ async function blockingReadsOf(call: string): Promise<number> {
   const state = new StateMachine(fork);
   state.superviseBy({ ...UNSUPERVISED, commandBytes: () => WORKING_BYTES }, dataBytesMax);
   const isWrite = command.action.type === 'write';
-  if (isWrite) state.drafts.begin({ term: 1, index: index + 1, timeMs, dataBytesMax, hasTick: false });
+  if (isWrite) state.drafts.begin({ term: 1, timeMs, dataBytesMax, hasTick: false });
   for (const bytes of [0, ROOMY_CACHE_BYTES]) store.cache.resize(bytes);
   const { misses } = store.cache.counts;
   const run = (attempts?: Attempts): Reply | Attempts | null =>

@@ -21,9 +21,9 @@ async function withKeys(lines: (key: string) => readonly string[], isCold = true
   return driver;
 }
 
-function runUncommitted({ state, timeMs, index }: Driver, line: string, isExhausted = false) {
+function runUncommitted({ state, timeMs }: Driver, line: string, isExhausted = false) {
   const room = { ...ANY_ROOM, isFull: isExhausted, isExhausted };
-  state.drafts.begin({ term: 1, index: index + 1, timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, hasTick: false, room });
+  state.drafts.begin({ term: 1, timeMs, dataBytesMax: Number.MAX_SAFE_INTEGER, hasTick: false, room });
   return show(state.drafts.run(commandOf(...cut(line))));
 }
 

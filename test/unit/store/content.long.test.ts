@@ -86,7 +86,7 @@ test.each([1, 2])('an entry that meets a damaged page is undone without a trace 
     cache.drop(number);
     cache.onDamage(number, stamp, 'for the test');
     try {
-      state.drafts.begin({ term: 1, index, timeMs: state.timeMs + 10, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
+      state.drafts.begin({ term: 1, timeMs: state.timeMs + 10, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
       for (let left = 4; left > 0; left -= 1) state.drafts.run(operations.next());
       for (const payload of state.drafts.seal(16_000).payloads) state.apply((index += 1), payload);
       cache.damaged.clear();

@@ -23,8 +23,7 @@ describe.each([
       for (const state of [leader, follower]) if (state.drafts.isEmpty && random.below(3) === 0) await coolAll(state);
       if (leader.tables.some(({ top, size }) => 2 * top.size < size)) coldSteps += 1;
       timeMs += random.below(100);
-      const next = index + 1 + sealed.length;
-      leader.drafts.begin({ term, index: next, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
+      leader.drafts.begin({ term, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
       for (let left = random.below(8); left > 0; left -= 1) leader.drafts.run(operations.next());
       if (random.below(8) === 0) leader.drafts.undo(0);
       else sealed.push(leader.drafts.seal(16_000));

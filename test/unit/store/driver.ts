@@ -81,7 +81,6 @@ export class Driver {
     this.index += 1;
     state.drafts.begin({
       term: 1,
-      index: this.index,
       timeMs,
       dataBytesMax,
       hasTick: operations.some(({ type }) => type === 'tick'),

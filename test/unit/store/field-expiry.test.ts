@@ -98,7 +98,7 @@ describe('the deadlines of hash fields', () => {
     const driver = new Driver();
     driver.run('HSET', 'h', ...names(5000).flatMap((name) => [name, 'v']));
     const { drafts } = driver.state;
-    drafts.begin({ term: 1, index: 2, timeMs: driver.timeMs, dataBytesMax: Infinity, hasTick: false });
+    drafts.begin({ term: 1, timeMs: driver.timeMs, dataBytesMax: Infinity, hasTick: false });
     drafts.run(commandOf(...cut('HEXPIRE h 9 FIELDS 1 f7')));
     expect(Buffer.concat(drafts.seal(Infinity).payloads).length).toBeLessThan(100);
   });

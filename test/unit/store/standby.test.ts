@@ -44,7 +44,7 @@ test.each([1, 2, 3])('a copy replaces all other data, and the entries of the pri
   const operations = new Operations(random, 2);
   const [east, other] = [primary(), primary()];
   const write = ({ state }: Driver, timeMs: number): readonly Buffer[] => {
-    state.drafts.begin({ term: 1, index: 0, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
+    state.drafts.begin({ term: 1, timeMs, dataBytesMax: DATA_BYTES_MAX, hasTick: false });
     for (let left = 4; left > 0; left -= 1) state.drafts.run(operations.next());
     const { payloads } = state.drafts.seal(16_000);
     applyAll(state, payloads);

@@ -317,7 +317,7 @@ test.each([5, 6])(
     ];
     const commands = steps.map(([line]) => ({ isRead: /^(GET|DBSIZE)/.test(line), command: commandOf(...cut(line)) }));
     const [leader, follower] = [stateAt(level), stateAt(level)];
-    leader.drafts.begin({ term: 1, index: 1, timeMs: 1, dataBytesMax: 2 ** 40, hasTick: false });
+    leader.drafts.begin({ term: 1, timeMs: 1, dataBytesMax: 2 ** 40, hasTick: false });
     const replies = commands.map(({ isRead, command }) => (isRead ? leader.read(command, 1) : leader.drafts.run(command)));
     expect(replies.map(show)).toEqual(steps.map(([, reply]) => reply));
     for (const payload of leader.drafts.seal(Infinity).payloads) for (const state of [leader, follower]) state.apply(1, payload);

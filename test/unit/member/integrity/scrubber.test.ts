@@ -81,7 +81,7 @@ describe('the scrubber', () => {
     const pace = async (bytes: number): Promise<void> => void paces.push(bytes);
     const path = present(cold, 'a segment');
     const fileBytes = member.disk.contents(path).length;
-    await scrubSegment(member.disk, { path, fileBytes, highestIndex: 1, lastBatch: 1 }, { min: 1, max: 1 }, pace);
+    await scrubSegment(member.disk, { path, fileBytes, highestIndex: 1, lastBatch: 1 }, { min: 1, max: 6 }, pace);
     expect(paces.reduce((sum, bytes) => sum + bytes, 0)).toBe(fileBytes);
     const slow = await withSegments({ scrubBytesPerSecond: 6400 });
     await slow.group.time.advance(SCRUB_FIRST_MS + 5000);
@@ -96,7 +96,7 @@ describe('the scrubber', () => {
     const names = await segmentsOf(member);
     const path = `${WAL}/${present(names[0], 'a segment')}`;
     const bytes = member.disk.contents(path);
-    const levels = { min: 1, max: 1 };
+    const levels = { min: 1, max: 6 };
     const pace = async (): Promise<void> => undefined;
     const cold = present(member.node?.serving?.coldSegments[0], 'a full segment');
     expect(cold.path).toBe(path);

@@ -91,19 +91,13 @@ describe('a saved snapshot of a running cluster', () => {
     expect(typeof (await saveAt(group, leader))).toBe('object');
   });
 
-  test.each([3, 4])('S17: at level %i, a download is cancelled if a full disk needs the space of its old data', async (level) => {
+  test('S17: a download is cancelled if a full disk needs the space of its old data', async () => {
     let capacityBytes = 2 ** 40;
-    const group = await NodeGroup.create(
-      1,
-      {},
-      () => ({
-        get capacityBytes() {
-          return capacityBytes;
-        },
-      }),
-      undefined,
-      level,
-    );
+    const group = await NodeGroup.create(1, {}, () => ({
+      get capacityBytes() {
+        return capacityBytes;
+      },
+    }));
     const leader = present(group.leader(), 'a leader');
     await group.run(leader, 'SET', 'a', 'old');
     const [outdated, newest] = [copyOf(await saveAt(group, leader)), await replaced()];

@@ -25,7 +25,7 @@ class Cluster {
   run(...words: string[]): readonly number[] {
     const { state, timeMs } = this.leader;
     const index = (this.leader.index += 1);
-    state.drafts.begin({ term: 1, index, timeMs, dataBytesMax: 2 ** 30, hasTick: false });
+    state.drafts.begin({ term: 1, timeMs, dataBytesMax: 2 ** 30, hasTick: false });
     expect(String(show(state.drafts.run(commandOf(...words))))).not.toMatch(/^-ERR/);
     const [payload = Buffer.alloc(0)] = state.drafts.seal(Infinity).payloads;
     for (const each of [state, this.follower]) each.apply(index, payload);

@@ -78,7 +78,7 @@ test('a sweep can be undone, and follows its set to another key', () => {
   const driver = withMembers(3000);
   driver.line('ZREMRANGEBYRANK z 0 999');
   const before = snapshotOf(driver.state);
-  driver.state.drafts.begin({ term: 1, index: driver.index + 1, timeMs: driver.timeMs, dataBytesMax: 2 ** 30, hasTick: true });
+  driver.state.drafts.begin({ term: 1, timeMs: driver.timeMs, dataBytesMax: 2 ** 30, hasTick: true });
   driver.state.drafts.undo();
   expect(snapshotOf(driver.state).equals(before)).toBe(true);
   driver.line('RENAME z other');
