@@ -10,7 +10,7 @@ import type { Selection } from './selection.ts';
 import type { TargetWriter } from './target.ts';
 import type { WriterPool } from './writer-pool.ts';
 
-/** At feature level 1. The key can't exist then, and writing it reports the problem. */
+/** From an earlier release. The key can't exist then, and writing it reports the problem. */
 const KEY_TOO_LONG = /^ERR (key|value|an argument) exceeds the limit/;
 
 /** What to do with a key that the target already has. `none`: it was empty at the start. */

@@ -23,7 +23,7 @@ import { COMMAND_OBJECTS_MAX, PackedCommands } from './queued-commands.ts';
 import type { QueuedCommands } from './queued-commands.ts';
 
 export const BATCH_FORMAT_VERSION = 3;
-/** The same format, but with the origins of forwarded operations after the header. */
+/** The same format, but with the origins of forwarded operations after the header. Only the entries of earlier releases have it. */
 const FORMAT_WITH_ORIGINS = 4;
 
 /** Opcodes of commands start above these. */
@@ -56,16 +56,15 @@ const STOP_REPLIES = ['none', 'timeout', 'error'] as const;
 const NO_BYTES = Buffer.alloc(0);
 const HAS_LENGTH = 'the encoded batch has the computed length';
 
-export interface LoggedOrigin extends Origin {
+interface LoggedOrigin extends Origin {
   /** Index of the operation in the batch. */
   readonly position: number;
 }
 
-export function encodeBatch(batch: Batch, origins: readonly LoggedOrigin[] = []): Buffer {
-  const originsBytes = origins.length === 0 ? 0 : 4 + origins.length * ORIGIN_BYTES;
+export function encodeBatch(batch: Batch): Buffer {
   // Not from the shared pool: entries stay in memory for long, and would keep all the replies and messages around them.
-  const buffer = Buffer.allocUnsafeSlow(encodedBatchBytes(batch) + originsBytes);
-  assert(writeBatch(buffer, batch, origins, null) === buffer.length, HAS_LENGTH);
+  const buffer = Buffer.allocUnsafeSlow(encodedBatchBytes(batch));
+  assert(writeBatch(buffer, batch, null) === buffer.length, HAS_LENGTH);
   return buffer;
 }
 
@@ -82,12 +81,12 @@ export function writeSingleBatch(writer: ByteWriter, operation: Operation): void
   const batch = { timeMs: 0, operations: [operation] };
   const length = encodedBatchBytes(batch);
   if (length <= scratch.length) {
-    writer.uint32(length).copy(scratch, writeBatch(scratch, batch, [], null));
+    writer.uint32(length).copy(scratch, writeBatch(scratch, batch, null));
     return;
   }
   const buffer = Buffer.allocUnsafe(length < SHARED_BYTES_MIN ? length : length - gapBytes(operation));
   const gaps: Gap[] = [];
-  assert(writeBatch(buffer, batch, [], gaps) === buffer.length, HAS_LENGTH);
+  assert(writeBatch(buffer, batch, gaps) === buffer.length, HAS_LENGTH);
   writer.uint32(length);
   let from = 0;
   for (const { at, bytes } of gaps) {
@@ -116,16 +115,11 @@ function gapBytes(operation: Operation): number {
   }
 }
 
-function writeBatch(buffer: Buffer, batch: Batch, origins: readonly LoggedOrigin[], gaps: Gap[] | null): number {
-  buffer[0] = origins.length === 0 ? BATCH_FORMAT_VERSION : FORMAT_WITH_ORIGINS;
+function writeBatch(buffer: Buffer, batch: Batch, gaps: Gap[] | null): number {
+  buffer[0] = BATCH_FORMAT_VERSION;
   let offset = writeInteger(buffer, 1, batch.timeMs);
   offset = writeInteger(buffer, offset, Math.min(batch.dataBytesMax ?? Infinity, Number.MAX_SAFE_INTEGER));
   offset = buffer.writeUInt32LE(batch.operations.length, offset);
-  if (origins.length > 0) offset = buffer.writeUInt32LE(origins.length, offset);
-  for (const { position, request, member } of origins) {
-    offset = writeInteger(buffer, buffer.writeUInt32LE(position, offset), request);
-    offset += buffer.write(member, offset, 'hex');
-  }
   for (const operation of batch.operations) offset = writeOperation(buffer, operation, offset, gaps);
   return offset;
 }

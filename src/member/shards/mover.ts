@@ -5,7 +5,7 @@
 import { Keyspace } from '../../store/keyspace.ts';
 import { changeChunks, CHUNK_BYTES } from '../../store/shard/changes.ts';
 import type { Outgoing } from '../../store/shard/shard-state.ts';
-import { TARGET_FULL, TARGET_LEVEL_TOO_LOW } from '../../store/shard/steps.ts';
+import { TARGET_FULL } from '../../store/shard/steps.ts';
 import type { ShardStep } from '../../store/shard/steps.ts';
 import { asBuffer, ByteWriter, parseJson } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
@@ -221,7 +221,6 @@ function replyOf(outcome: Outcome): Reply {
   if (outcome.type !== 'replied') throw new AttemptFailed(outcome.message);
   if (outcome.reply.type !== 'error') return outcome.reply;
   const { message } = outcome.reply;
-  if (message === TARGET_LEVEL_TOO_LOW) throw new MoveRefused('the target has a lower feature level; raise it first');
   throw message === TARGET_FULL ? new MoveRefused(message) : new AttemptFailed(message);
 }
 

@@ -1,7 +1,7 @@
 /** The admin call that sets log time back to the members' clocks, after most of them were ahead (rule S13). */
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { TIME_BACK_LEVEL, timeBackEntry } from '../../store/changes/time-back-entry.ts';
+import { timeBackEntry } from '../../store/changes/time-back-entry.ts';
 import type { Replica } from '../replica.ts';
 import type { Leader } from './leader.ts';
 
@@ -29,8 +29,8 @@ export async function setTimeBack(replica: Replica, leader: Leader, callerMs: nu
 }
 
 /** A slot move carries deadlines and the time from one shard to another. */
-function isSettable({ state: { featureLevel, isStandby, shard } }: Replica): boolean {
-  return featureLevel >= TIME_BACK_LEVEL && !isStandby && !shard?.incoming && !shard?.outgoing;
+function isSettable({ state: { isStandby, shard } }: Replica): boolean {
+  return !isStandby && !shard?.incoming && !shard?.outgoing;
 }
 
 function propose(replica: Replica, leader: Leader, done: (result: Result<number, Refusal>) => void): void {

@@ -115,7 +115,9 @@ export class Feed implements EntryListener {
   onEntry({ index, payload }: Entry): boolean {
     const translator = this.#translator;
     if (!translator) return false;
-    const problem = holdsChanges(payload) ? this.#translate(translator, index, payload) : 'an entry is of feature level 1';
+    const problem = holdsChanges(payload)
+      ? this.#translate(translator, index, payload)
+      : 'an entry holds the commands of an earlier release';
     if (problem !== null) this.end(problem);
     return translator.changedKeys > CHANGES_PER_FORK_MAX;
   }

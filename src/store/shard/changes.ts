@@ -26,7 +26,6 @@ export const CHUNK_BYTES = 128 * 1024;
 const UNCHANGED_BETWEEN_PAUSES = 512;
 
 /** All releases reject `levelCheck` with these words, so they are part of the protocol. */
-export const FOREIGN_KEY = 'a key is not part of the move';
 
 const REMOVED = 0;
 /** A string or a packed collection. */
@@ -126,7 +125,7 @@ export function applyChanges(keyspace: Keyspace, chunk: Buffer, slots: readonly 
       const database = reader.uint8();
       const key = new Key(reader.bytes(), database);
       if (database >= DATABASES_MAX || key.bytes.length > keyBytesMax || !rangeAround(slots, slotAt(key.position)))
-        throw new MalformedBytesError(FOREIGN_KEY);
+        throw new MalformedBytesError('a key is not part of the move');
       if (kind === REMOVED) keyspace.remove(key);
       else if (kind === ELEMENTS) addElements(keyspace, key, reader);
       else putKey(keyspace, key, kind, reader);

@@ -8,7 +8,7 @@ import type { Reply } from '../../base/reply.ts';
 import { joinRanges, SlotMap, slotsText, slotsWithout } from '../../base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
 import type { Keyspace } from '../keyspace.ts';
-import { applyChanges, FOREIGN_KEY } from './changes.ts';
+import { applyChanges } from './changes.ts';
 import { ShardState } from './shard-state.ts';
 import type { Directory, Incoming, Outgoing } from './shard-state.ts';
 import { keysIn, sweepSlots } from './sweep.ts';
@@ -38,7 +38,6 @@ const ATTEMPT_IDLE_MS = 5000;
 const INTERRUPTED = errorReply('the target has discarded this attempt');
 export const TARGET_FULL = 'the target has no room for the keys';
 const UNREADABLE = "the target can't read the keys";
-export const TARGET_LEVEL_TOO_LOW = `${UNREADABLE}: ${FOREIGN_KEY}`;
 const SWEEPING = errorReply('the target is still deleting the keys of an earlier attempt');
 
 /** Replies with OK, with claims or a position, or with an error if the step had no effect. */

@@ -34,15 +34,11 @@ describe('encoding batches', () => {
     );
   });
 
-  test('names the operations that a member forwarded', () => {
-    const [member, other] = ['a'.repeat(16), 'b'.repeat(16)];
-    const batch = { timeMs: 1, dataBytesMax: 2, operations: [{ type: 'tick' }, { type: 'tick' }, { type: 'tick' }] } as const;
-    const origins = [
-      { member, request: 5, position: 0 },
-      { member: other, request: 6, position: 1 },
-      { member, request: 7, position: 2 },
-    ];
-    const bytes = encodeBatch(batch, origins);
+  test('an entry of an earlier release names the operations that a member forwarded', () => {
+    const batch = { timeMs: 1, dataBytesMax: 2, operations: [{ type: 'tick' }, { type: 'tick' }] } as const;
+    const origins = [{ member: 'a'.repeat(16), request: 5, position: 1 }];
+    const [header, logged] = ['04010000000000000200000000000002000000', '010000000100000005000000000000aaaaaaaaaaaaaaaa'];
+    const bytes = Buffer.from(`${header}${logged}02000200`, 'hex');
     expect(decodeBatch(bytes, CATALOG)).toEqual(batch);
     expect(originsIn(bytes)).toEqual(origins);
     expect(originsIn(encodeBatch(batch))).toEqual([]);
