@@ -51,7 +51,9 @@ export const SAMPLES = {
   '0.6.0/level-4': { members: 3, interfaces: ['s3', 'etcd'], featureLevels: [4] },
   // Its checkpoint is from before the level was raised.
   '0.6.0/raised': { members: 1, interfaces: ['s3', 'etcd'], featureLevels: [4] },
-  // Its members have logs of different lengths, and two of them end in entries that were never committed.
+  // Their members have logs of different lengths, and two of them end in entries that were never committed.
+  '0.2.0/tails': { members: 3, interfaces: ['s3', 'etcd'] },
+  '0.5.0/tails': { members: 3, interfaces: ['s3', 'etcd'] },
   '0.6.0/tails': { members: 3, interfaces: ['s3', 'etcd'] },
 } as const satisfies Record<string, Omit<LocalClusterOptions, 'program'>>;
 export type Sample = keyof typeof SAMPLES;

@@ -250,13 +250,15 @@ const writeRaised: Writer = async (cluster, _, level, release) => {
   return { unfinished: countInCheckpoint(release, leader.folder, await killAtIndex(cluster, leader), script), last };
 };
 
-const writeTails: Writer = async (cluster, _, level) => {
+const writeTails: Writer = async (cluster, program, level) => {
   await writeContents(await start(cluster), 'first', level);
-  await takeSnapshots(await cluster.leader(), [await cluster.leader()]);
+  // Release 0.2.0 has no SAVE, but its leader keeps the snapshot that it sends.
+  if (level === 1) await saveSnapshot(cluster, program, '--without-objects');
+  else await takeSnapshots(await cluster.leader(), [await cluster.leader()]);
   const former = await killWithTail(cluster, 'overwritten');
   await Promise.all(cluster.members.filter((member) => member !== former).map((member) => cluster.start(member)));
   const leader = await cluster.leader();
-  await editFirst(leader);
+  if (level >= DETAILS_LEVEL) await editFirst(leader);
   await writeEverything(leader, 'second', level);
   const last = await readContents(leader, level);
   await killWithTail(cluster, `${UNCERTAIN}tail`);
@@ -319,6 +321,8 @@ const WRITERS: Readonly<Record<Sample, Writer>> = {
   '0.6.0/layers': writeLayers,
   '0.6.0/level-4': writeCluster,
   '0.6.0/raised': writeRaised,
+  '0.2.0/tails': writeTails,
+  '0.5.0/tails': writeTails,
   '0.6.0/tails': writeTails,
 };
 

@@ -1,8 +1,6 @@
 /** The migration of the data folders that release 0.1.0 has written (test/releases). */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
 import { StateMachine } from '../../../src/store/state-machine.ts';
 import { migrateFolder } from '../../../src/old-data/format-1/migrate.ts';
 import { inspectFolder } from '../../../src/backup/recovery/inspect-folder.ts';
@@ -10,30 +8,13 @@ import { replayState } from '../../../src/backup/recovery/recover.ts';
 import { present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { openDataFolder } from '../../../src/disk/data-folder.ts';
-import { writeDurably } from '../../../src/disk/durable-file.ts';
-import { unpack } from '../../releases/stored.ts';
-import { SimulatedDisk } from '../../support/simulated-disk.ts';
+import type { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { memoryPages } from '../../support/memory-pages.ts';
+import { diskFrom, factsOf, filesOf, inSample, MEMBERS } from './sample-disks.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'quorate-format-1-'));
-unpack('0.1.0/cluster', folder);
-afterAll(() => rmSync(folder, { recursive: true }));
-
-const MEMBERS = ['data-1', 'data-2', 'data-3'];
-
-async function diskOf(member: string): Promise<SimulatedDisk> {
-  const disk = new SimulatedDisk();
-  for (const file of readdirSync(join(folder, member), { recursive: true, withFileTypes: true })) {
-    const path = join(file.parentPath, file.name);
-    const inner = relative(join(folder, member), path);
-    if (file.isDirectory()) await disk.makeFolder(inner);
-    else await writeDurably(disk, dirname(inner), file.name, readFileSync(path));
-  }
-  for (const synced of ['', 'current']) await disk.syncFolder(synced);
-  return disk.fork();
-}
+const diskOf = (member: string): Promise<SimulatedDisk> => inSample('0.1.0/cluster', (folder) => diskFrom(join(folder, member)));
 
 /** What a member does when it starts. Returns the reason of a failure. */
 async function start(disk: SimulatedDisk): Promise<string | null> {
@@ -50,19 +31,6 @@ async function stateAt(disk: SimulatedDisk, index = Infinity): Promise<Buffer> {
   expect(content.isFormat1).toBe(false);
   const state = await replayState({ ...content, entries: content.entries.filter((entry) => entry.index <= index) });
   return Buffer.concat([...(state.ok ? state.value : StateMachine.empty(CATALOG, memoryPages())).chunks()]);
-}
-
-async function factsOf(disk: SimulatedDisk) {
-  const { report } = await inspectFolder(disk, '');
-  if (report.type !== 'member' || report.log.type !== 'whole') throw new Error(JSON.stringify(report));
-  const { syncedIndex: _, ...facts } = report.log.facts;
-  return { ...report, log: facts };
-}
-
-function filesOf(disk: SimulatedDisk): readonly (readonly [string, Buffer])[] {
-  return ['current/wal', 'current/snapshots'].flatMap((each) =>
-    disk.durableFiles(each).map(({ name, bytes }) => [name, bytes] as const),
-  );
 }
 
 test.each(MEMBERS)('%s keeps its ID, vote, log positions and what it knows about its peers', async (member) => {

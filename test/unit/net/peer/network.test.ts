@@ -264,6 +264,7 @@ describe('the network between members', () => {
     ['a lower generation (S5)', { generation: { number: 0, id: 'f'.repeat(16) } }, 'lower-generation'],
     ['the same generation number with another id (S5)', { generation: { number: 1, id: 'f'.repeat(16) } }, 'other-generation'],
     ['an active feature level that we do not support (S16)', { featureLevelMax: 6, featureLevel: 6 }, 'feature-level'],
+    ['support only for feature levels below 5 (S16)', { featureLevelMax: 4, featureLevel: 4 }, 'feature-level'],
   ])('a member with %s is rejected with this reason', async (_what, overrides, code) => {
     const [a, b] = [new TestPeer('a', overrides), new TestPeer('b')];
     await listen(a);
