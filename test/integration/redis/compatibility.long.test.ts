@@ -84,7 +84,7 @@ describe.each([2, 3] as const)('the script with RESP%i', (protocol) => {
 
   test('calls every supported command', () => {
     const called = new Set(answered.map(({ command }) => command));
-    // The script runs at feature level 1.
+    // Redis 7.0 lacks most commands of later feature levels.
     const compared = [...catalogue.values()].filter((each) => each.sinceFeatureLevel === 1 && !isNewerThanRedis(each));
     expect(compared.map(({ name }) => name).filter((name) => !called.has(name))).toEqual([]);
   });
