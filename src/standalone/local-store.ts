@@ -8,6 +8,7 @@ import type { NodeSettings } from '../api/node-settings.ts';
 import { addressText } from '../base/address-book.ts';
 import type { Address } from '../base/address-book.ts';
 import { present } from '../base/assert.ts';
+import { FEATURE_LEVEL_MAX } from '../base/build.ts';
 import type { EvictionChoice } from '../base/eviction-policy.ts';
 import { errorMessage } from '../base/error-message.ts';
 import type { TlsSettings } from '../net/tls/files.ts';
@@ -16,6 +17,7 @@ import { isNoSpace } from '../disk/errno.ts';
 import { systemClock } from '../system/clock.ts';
 import type { CommandContext } from '../system/command.ts';
 import { Discovery } from './discovery.ts';
+import { FeatureLevelSoak, upgradeObstacle } from './feature-level.ts';
 import { keepCertificate, MEMBER_TLS_FOLDER } from './member-certificates.ts';
 import { MemberProcess } from './member-process.ts';
 import { memberTlsMode, TLS_LEVEL } from './member-tls-mode.ts';
@@ -77,6 +79,7 @@ export class LocalStore {
   readonly #discovery: Discovery;
   readonly #membership: Membership;
   readonly #processes = new Map<string, MemberProcess>();
+  readonly #soak = new FeatureLevelSoak();
   readonly #wasTlsRequired: boolean;
   /** It has the members' configuration and certificate. It is a temporary folder if the store's was full at the start. */
   #configFolder: StoreFolder;
@@ -156,6 +159,8 @@ export class LocalStore {
   /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
   async run(signal: AbortSignal, onReady: (store: ReadyStore) => void): Promise<void> {
     try {
+      const others = await Promise.all(this.#discovery.others.map((member) => this.#membership.see(member)));
+      requireRollingUpdate(others.filter((seen) => seen !== null));
       this.#evenIfFull(() => this.#writeConfigurations());
       this.#updateFiles();
       for (const { name } of this.#own) this.#start(name);
@@ -206,6 +211,7 @@ export class LocalStore {
       return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
     const leader = await this.#membership.leaderAmong(this.#discovery.members);
     if (leader === null) return unreachable ?? [NO_LEADER, ...failed.map(({ text }) => text)].join('\n');
+    requireRollingUpdate([leader]);
     // Only a start adds members, so one that has never joined would stay outside.
     if (failed.some(({ name }) => !leader.configuration.members.some((member) => member.name === name)))
       throw new Error(textOf(failed));
@@ -280,6 +286,21 @@ export class LocalStore {
     const configuration = seen.find(({ status }) => status.ready)?.status.replication?.configuration;
     if (configuration) this.#discovery.keepOnly(configuration.members.map(({ name }) => name));
     this.#warnOf(this.#failedAmong(seen));
+    await this.#maybeRaiseFeatureLevel(seen);
+  }
+
+  /** Every machine keeps the time, so that it survives a change of the leader. */
+  async #maybeRaiseFeatureLevel(own: readonly SeenMember[]): Promise<void> {
+    if (this.#featureLevel >= FEATURE_LEVEL_MAX) return;
+    const others = await Promise.all(this.#discovery.others.map((member) => this.#membership.see(member)));
+    const members = [...own, ...others].map((seen) => seen?.status ?? null);
+    const level = this.#soak.dueLevel(this.#featureLevel, members, systemClock.monotonicMs());
+    const leader = own.find(({ status }) => status.replication?.role === 'leader');
+    if (level === null || leader === undefined) return;
+    const failure = await this.#membership.raiseFeatureLevel(leader, level);
+    this.#say(
+      failure === null ? `Raised the feature level to ${level}.` : `Warning: failed to raise the feature level: ${failure}`,
+    );
   }
 
   #start(name: string): void {
@@ -340,6 +361,11 @@ export class LocalStore {
     if (text !== this.#lastSaid) this.#context.stdout.write(`${text}\n`);
     this.#lastSaid = text;
   }
+}
+
+function requireRollingUpdate(others: readonly SeenMember[]): void {
+  const obstacle = upgradeObstacle(others.map(({ status }) => status));
+  if (obstacle !== null) throw new Error(obstacle);
 }
 
 function modesText(members: TlsMode): string {

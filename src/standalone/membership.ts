@@ -88,6 +88,10 @@ export class Membership {
     return this.#admin(leader.address, { type: 'transfer-leadership', request: { to: null } });
   }
 
+  raiseFeatureLevel({ address }: SeenMember, level: number): Promise<string | null> {
+    return this.#admin(address, { type: 'raise-feature-level', request: { level } });
+  }
+
   async #change({ address, configuration }: Leader, change: ConfigurationChange): Promise<string | null> {
     return this.#admin(address, { type: 'change-configuration', request: { change, expectedIndex: configuration.index } });
   }
