@@ -1924,8 +1924,7 @@ spec:
                     scriptSecondsMax:
                       description: >-
                         Seconds after which a script is stopped and its writes are undone; 30 by default, at most 45. The scripts
-                        of a transaction get at most 10 together. Other commands wait while a script that can write runs. At
-                        feature level 1, it only applies to scripts that only read.
+                        of a transaction get at most 10 together. Other commands wait while a script that can write runs.
                       type: integer
                       minimum: 1
                       maximum: 45
@@ -1949,7 +1948,7 @@ spec:
                 databases:
                   description: >-
                     How many Redis databases clients can select; 16 by default. Lowering it deletes nothing. A change restarts the
-                    members one by one. More than 16 need feature level 2.
+                    members one by one.
                   type: integer
                   minimum: 16
                   maximum: 254

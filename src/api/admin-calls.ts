@@ -13,8 +13,6 @@ import { printableText } from './untrusted.ts';
 
 export const ADMIN_PATHS = {
   bootstrap: '/admin/bootstrap',
-  /** The name of `bootstrap` in release 0.1.0. */
-  found: '/admin/found',
   join: '/admin/join',
   changeConfiguration: '/admin/configuration',
   transferLeadership: '/admin/transfer-leadership',
@@ -221,28 +219,19 @@ export type KeepGarbageRequest = DeepReadonly<z.output<typeof keepGarbageRequest
 export const restoreChunkRequest = chunkRequest.extend({ memberId: memberId() });
 export type RestoreChunkRequest = DeepReadonly<z.output<typeof restoreChunkRequest>>;
 
-/** Bytes of the state in one call of `restoreData`. */
-export const RESTORE_DATA_BYTES = 128 * 1024;
-
-/** Sent to an empty member: the next bytes of a state, in base64. Offset 0 starts over. `dataBytes` is the size of all its data. */
-export const restoreDataRequest = z.object({
-  memberId: memberId(),
-  dataBytes: z.int().min(0),
-  offset: z.int().min(0),
-  bytes: z.string(),
-});
-
 export const RESTORE_STATE_BYTES_MAX = 1024 * 1024;
 
 /**
- * Like `restoreData`, as the query of the URL. The body has the bytes. In both calls, further states may follow the first one, and add
- * their keys to it.
+ * Sent to an empty member, as the query of the URL. The body has the next bytes of a state, and offset 0 starts over. `dataBytes` is the size
+ * of all its data. Further states may follow the first one, and add their keys to it.
  */
 export const restoreStateRequest = z.object({
   memberId: memberId(),
   dataBytes: z.coerce.number().int().min(0),
   offset: z.coerce.number().int().min(0),
 });
+/** Release 0.6.0 checks with this call whether the data fits, before it sends the content of objects. */
+export const restoreDataRequest = restoreStateRequest.extend({ bytes: z.literal('') });
 export type RestoreStateRequest = DeepReadonly<z.output<typeof restoreStateRequest>>;
 
 /** Makes the member the only one of a new cluster, with the state that it has received, which ends at `index`. */
@@ -250,8 +239,6 @@ export const restoreRequest = z.object({
   memberId: memberId(),
   clusterId: clusterId(),
   index: z.int().min(0),
-  /** Of the data from `restoreData`. */
-  sha256: z.string().optional(),
   /** Of the data from `restoreState`. SHA-256 would take a fifth of the CPU time of a restore. */
   crc32: z.int().optional(),
   /** The `crc32` of the last replay (replay-calls.ts). The state gets the keys that the member has kept. */

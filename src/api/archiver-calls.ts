@@ -20,9 +20,7 @@ export const REPLACED_CLUSTERS_MAX = 16;
 /** Objects and lists in a report. Each backup is one object. */
 export const REPORT_OBJECTS_MAX = 16_384;
 
-/** The end of a restore's `problem` if nothing was ever archived. Operators up to 0.3.0 depend on these words. */
-export const EMPTY_ARCHIVE = 'has no verified backup; check the storage and the name of the cluster';
-/** Its `problemCode`. */
+/** The `problemCode` of a restore if nothing was ever archived. */
 export const EMPTY_ARCHIVE_CODE = 'empty-archive';
 /** The `problemCode` of shard 0 if only the archive of another shard is behind. */
 export const SHARD_BEHIND_CODE = 'shard-behind';
@@ -59,7 +57,7 @@ const checkResult = z.object({
   keys: count,
   /** The sizes and `objects` are those of the largest shard. */
   dataBytes: count,
-  /** What the data takes on disk. Absent below feature level 5. */
+  /** What the data takes on disk. */
   storedBytes: count,
   /** Even in a cache, the data may exceed the share of the memory. Absent up to 0.6.0. */
   keepsLimit: z.boolean().optional(),
@@ -87,7 +85,7 @@ const standingRequests = z.object({
     .regex(/^[0-9a-z]{1,64}$/)
     .optional(),
   finalBackup: backupRequest.optional(),
-  /** The members are waiting for the archive before they stop. Archivers up to 0.4.0 ignore it. */
+  /** The members are waiting for the archive before they stop. */
   isUrgent: z.boolean().optional(),
   /** The IDs that the cluster had before a rebuild, or before restores in place. Their folders expire like its own. */
   replacedClusters: z.array(clusterId()).max(REPLACED_CLUSTERS_MAX).optional(),
@@ -95,7 +93,7 @@ const standingRequests = z.object({
 export type StandingRequests = DeepReadonly<z.output<typeof standingRequests>>;
 
 export const archiverRequest = standingRequests.extend({
-  /** The HTTP addresses of the shard's members. They replace those of `--address`, except in releases up to 0.5.0. */
+  /** The HTTP addresses of the shard's members. They replace those of `--address`. */
   members: z.array(z.string()).min(1).optional(),
   /** Backups to exempt from retention, or to release. */
   retention: z
@@ -115,9 +113,9 @@ const gap = recoverableSchema.shape.gaps.unwrap().element;
 export const archiverReport = z.object({
   task: z.enum(['archive', 'restore', 'survey']),
   problem: printableText.nullable(),
-  /** Set for the problems on which the operator acts. Absent up to 0.3.0. */
+  /** Set for the problems on which the operator acts. */
   problemCode: z.string().max(64).optional(),
-  /** It has lately made progress with uploading or restoring all data. This and the next field are absent up to 0.5.0. */
+  /** It has lately made progress with uploading or restoring all data. */
   isCopying: z.boolean().optional(),
   /** The start of a gap that no backup has ended yet. This and the next field are absent up to 0.6.0. */
   gapSince: z.iso.datetime().optional(),
@@ -134,14 +132,14 @@ export const archiverReport = z.object({
   ).optional(),
   /** Those of the request whose backups are in `backups`, too. */
   replacedClusters: boundedList(z.string().max(63), REPLACED_CLUSTERS_MAX).optional(),
-  /** The ID of the last directory of its shard that the archiver has verified. Absent if its version doesn't support shards. */
+  /** The ID of the last directory of its shard that the archiver has verified. */
   directory: printableText.nullable().optional(),
   restoredTime: z.iso.datetime().optional(),
   /** The cluster whose data it restores. Absent up to 0.6.0. */
   restoredClusterId: clusterId().optional(),
   /** The result of a survey; absent until it has one. */
   repetition: repetition.nullable().optional(),
-  /** Null until the requested check has finished. Absent from archivers of 0.2.0. */
+  /** Null until the requested check has finished. */
   check: checkResult.nullable().optional(),
 });
 export type ArchiverReport = DeepReadonly<z.output<typeof archiverReport>>;

@@ -160,6 +160,8 @@ export const BLOCKING_GATES = [
   'FeatureLevel',
   /** S16: raising the feature level rules out a rollback, so the operator waits first. */
   'FeatureLevelSoak',
+  /** S16: members older than 0.6.0 are only upgraded all at once. */
+  'FullStop',
   /** S15: members have different states; the evidence is kept. */
   'StateHash',
   /** The claim of a running member was deleted, so its volume would be deleted with its pod. */

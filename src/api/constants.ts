@@ -93,9 +93,12 @@ export const ANNOTATIONS = {
   promoteSite: 'quorate.io/promote-site',
   /** The same: its data may be replaced with that of the other site. */
   discardSiteData: 'quorate.io/discard-site-data',
-  /** Earlier name of `retryBootstrap`. */
-  foundAnew: 'quorate.io/found-anew',
 } as const;
+
+/** Set by Kubernetes on a volume that it has created for a claim. */
+export const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by';
+/** The volumes of `quorate-dev` are folders on the user's machine. */
+export const DEVELOPMENT_PROVISIONER = 'quorate.io/local-volume';
 
 /** An annotation that accepts a loss expires if there is nothing to accept for this long. */
 export const CONFIRMATION_UNUSED_MS_MAX = 120_000;

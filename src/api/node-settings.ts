@@ -168,7 +168,7 @@ export const NODE_SETTINGS = {
 };
 export type NodeSettingKey = keyof typeof NODE_SETTINGS;
 
-/** The variables that release 0.1.0 had for these settings. They still work. */
+/** The variables that release 0.1.0 had for these settings. They are rejected, because a member would otherwise start without its limits. */
 export const FORMER_VARIABLES: Readonly<Record<string, NodeSettingKey>> = {
   QUORATE_DATA: 'dataFolder',
   QUORATE_PEER_HOST_TEMPLATE: 'peers',

@@ -172,7 +172,7 @@ const cache = z.object({
 });
 
 const checkReport = z.object({
-  /** False on a standby and below feature level 5, where each member only checks its own pages. */
+  /** False on a standby, where each member only checks its own pages. */
   compares: z.boolean(),
   /** Of the running pass, or else of the last one. */
   startedAt: z.iso.datetime().nullable(),
@@ -233,7 +233,7 @@ const nodeStatus = z.object({
   isLimitedByVolume: z.boolean().optional(),
   /** The part of `dataBytes` that may be evicted. Missing unless eviction is in force. */
   evictableBytes: count.optional(),
-  /** The memory budget (S17), in bytes: its two shares, what each part holds, and what may still be taken. Since release 0.4.0. */
+  /** The memory budget (S17), in bytes: its two shares, what each part holds, and what may still be taken. */
   memory: z
     .object({
       dataBytesMax: count,
@@ -248,11 +248,11 @@ const nodeStatus = z.object({
       free: count,
     })
     .optional(),
-  /** The cache of pages. Absent if no data is open, and up to 0.4.0. */
+  /** The cache of pages. Absent if no data is open. */
   cache: cache.optional(),
   diskFreeBytes: count.nullable(),
   diskTotalBytes: count.nullable(),
-  /** The free space that objects don't use. Absent up to 0.4.0. */
+  /** The free space that objects don't use. */
   diskReserveBytes: count.optional(),
   /** What is full; while it is, writes that need more space are rejected (S17). `memory`: the data is at its limit. */
   full: z.enum(['no', 'memory', 'disk']),
@@ -266,7 +266,7 @@ const nodeStatus = z.object({
   divergence: printableText.nullable().optional(),
   /** Results of disk scrubs (S11): completed passes since the start, and damage that is not repaired yet. */
   scrub: z.object({ passes: count, damagesFound: count, damaged: printableText.nullable() }).nullable().optional(),
-  /** The passes through all data (S33). Absent up to 0.5.0. */
+  /** The passes through all data (S33). */
   check: checkReport.optional(),
   /** Set while it has damaged pages (S32). */
   damage: damageReport.optional(),
@@ -276,7 +276,7 @@ const nodeStatus = z.object({
   blockedMs: z.int().min(0).optional(),
   /** It rejects the writes of clients, and all earlier ones have ended (S29). */
   isFrozen: z.boolean().optional(),
-  /** Only while it is frozen, and absent up to 0.4.0. No write has a later time. */
+  /** Only while it is frozen. No write has a later time. */
   logTimeMs: z.int().min(0).max(Date.UTC(9999, 0)).optional(),
   /** While it leads fewer voters than this, it rejects the writes of clients (S37). Absent up to 0.6.0. */
   votersMin: count.optional(),
@@ -321,8 +321,5 @@ export type NodeConfiguration = NodeReplication['configuration'];
 export function readNodeStatus(value: unknown): Result<NodeStatus, string> {
   const parsed = nodeStatus.safeParse(value);
   if (parsed.success) return succeed(parsed.data);
-  // Not converted: the operator would then start a rolling update, but such a member can't replicate with newer ones.
-  if (typeof value === 'object' && value !== null && 'founding' in value)
-    return refuse('the member runs release 0.1.0, whose upgrade needs a full stop; see docs/guides/upgrade.md');
   return refuse(parsed.error.issues.map((issue) => `${issue.path.map(String).join('.')}: ${issue.message}`).join('; '));
 }

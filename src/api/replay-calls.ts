@@ -44,9 +44,6 @@ export const replayRequest = z.discriminatedUnion('type', [
 ]);
 export type ReplayRequest = DeepReadonly<z.output<typeof replayRequest>>;
 
-/** The answer to `begin`. Members before release 0.4.0 don't have these calls. */
-export const replayBegun = z.object({ isReplaying: z.literal(true) });
-
 /**
  * The query of the URL; the body has the bytes. A backup is an encoded state. In the log, each entry is a length of 4 bytes, followed by
  * the state hash after the entry as a text, and the payload.

@@ -27,7 +27,7 @@ export const shardReport = z.object({
   directory: printableText.nullable(),
   /** The slots that the shard owns. */
   owned: listOf(range.extend({ epoch })),
-  /** Of all claims that it knows, including those of other shards. Absent before release 0.4.0. */
+  /** Of all claims that it knows, including those of other shards. */
   highestEpoch: epoch.optional(),
   /** The same slots in parts of similar weight. A slot with a large share of the bytes or writes is a part of its own. */
   load: listOf(range.extend({ bytes: count, writesPerSecond: count })),

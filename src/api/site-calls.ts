@@ -40,14 +40,14 @@ export const siteState = z.object({
   timeMs: count,
   isEmpty: z.boolean(),
   dataBytes: count,
-  /** What the data takes on disk. Absent below feature level 5. */
+  /** What the data takes on disk. */
   storedBytes: count.optional(),
   /** A standby that is a cache wouldn't evict this data after a promotion. Absent up to release 0.6.0. */
   keepsLimit: z.boolean().optional(),
   featureLevel: count,
-  /** Why release 0.3.0, or a standby that reads an archive, can't follow it; null if they can. */
+  /** Why a standby that reads an archive can't follow it; null if it can. */
   obstacle: printableText.nullable(),
-  /** `listed`: the shards in its directory. `slots`: a hash of what it knows about the slots. Absent from release 0.3.0 and from an archive. */
+  /** `listed`: the shards in its directory. `slots`: a hash of what it knows about the slots. Absent from an archive. */
   layout: z.object({ listed: byShard(shardNumber), slots: name, hasObjects: z.boolean() }).optional(),
 });
 export type SiteState = DeepReadonly<z.output<typeof siteState>>;
@@ -101,16 +101,16 @@ const loggedEntry = z.object({ timeMs: count, stateHash: name, payload: z.string
 export const siteAnswer = z.object({
   state: siteState,
   dataBytesMax: count,
-  /** More data fits if its `storedBytes` are below this. Absent up to release 0.5.0. */
+  /** More data fits if its `storedBytes` are below this. */
   storedBytesMax: count.optional(),
   /** Set on a cache: its limit for data without `keepsLimit`. */
   cacheBytesMax: count.optional(),
-  /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown, and up to release 0.4.0. */
+  /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown. */
   diskSpareBytes: z.number().optional(),
   featureLevelMax: count,
-  /** It accepts `FOLLOW_BYTES_TYPE`. Absent up to release 0.4.0. */
+  /** Without it, a link of release 0.6.0 doesn't use `FOLLOW_BYTES_TYPE`. */
   acceptsBytes: z.boolean().optional(),
-  /** The IDs of the voters. Absent from release 0.3.0. */
+  /** The IDs of the voters. */
   voters: z.array(name).optional(),
   /** No write that was acknowledged by this log time has a higher index. */
   confirmed: z.object({ index: count, timeMs: count }),
@@ -145,7 +145,7 @@ const greeting = z.object({
   wants: z.enum(['nothing', 'switchover', 'promotion']),
   /** Null unless it is a standby that follows. */
   lagMs: count.nullable(),
-  /** The highest level that the members of all its shards support. Absent while a shard doesn't answer, and up to 0.3.0. */
+  /** The highest level that the members of all its shards support. Absent while a shard doesn't answer. */
   featureLevelMax: count.optional(),
 });
 export type Greeting = DeepReadonly<z.output<typeof greeting>>;
@@ -210,7 +210,7 @@ export type ShardAddresses = DeepReadonly<z.output<typeof shardAddresses>>;
 export const ordersRequest = z.object({
   orders: linkOrders.nullable(),
   shards: shardAddresses.optional(),
-  /** Those of shard 0. They replace the addresses of `--address`, except in releases up to 0.5.0. */
+  /** Those of shard 0. They replace the addresses of `--address`. */
   members: z.array(z.string()).min(1).optional(),
   /** The size of the link's scratch space, if that is known. Releases up to 0.6.0 ignore it. */
   scratchBytes: count.optional(),
@@ -236,7 +236,7 @@ export const linkReport = z.object({
   message: printableText.optional(),
   /** The value with which an annotation confirms a loss. It changes with every change of a role, and when an incident ends. */
   confirmation: name.optional(),
-  /** Of its record. Absent before it has one, and up to 0.3.0. */
+  /** Of its record. Absent before it has one. */
   epoch: count.optional(),
   lagMs: count.optional(),
   lagBytes: count.optional(),

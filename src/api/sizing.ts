@@ -11,9 +11,7 @@ const MIB = 1024 * 1024;
 /** The share of the memory limit that keys and values always get, and the most before release 0.4.0. Every volume has room for it. */
 export const DATA_MEMORY_FRACTION = 0.4;
 
-/** Below this feature level, every snapshot holds all data, and a member may go back to a release that keeps it in memory. */
-export const VOLUME_LEVEL = 4;
-/** From that level on, the default limit for data is at least this share of the volume. */
+/** The default limit for data is at least this share of the volume. */
 export const DATA_VOLUME_FRACTION = 0.4;
 /** The same share of what a member sees, because a file system keeps up to 7% of its volume. */
 export const DATA_SHARE_OF_FILE_SYSTEM = 0.43;

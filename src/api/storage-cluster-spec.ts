@@ -332,7 +332,7 @@ export const storageClusterSpecSchema = field(
             ),
             scriptSecondsMax: field(
               z.int().min(1).max(SCRIPT_SECONDS_MAX).optional(),
-              'Seconds after which a script is stopped and its writes are undone; 30 by default, at most 45. The scripts of a transaction get at most 10 together. Other commands wait while a script that can write runs. At feature level 1, it only applies to scripts that only read.',
+              'Seconds after which a script is stopped and its writes are undone; 30 by default, at most 45. The scripts of a transaction get at most 10 together. Other commands wait while a script that can write runs.',
               { format: 'int32' },
             ),
             maxDataBytes: field(bytes().optional(), 'Earlier name of dataBytesMax, which takes precedence.'),
@@ -350,7 +350,7 @@ export const storageClusterSpecSchema = field(
       ),
       databases: field(
         z.int().min(DATABASES_MIN).max(DATABASES_MAX).optional(),
-        'How many Redis databases clients can select; 16 by default. Lowering it deletes nothing. A change restarts the members one by one. More than 16 need feature level 2.',
+        'How many Redis databases clients can select; 16 by default. Lowering it deletes nothing. A change restarts the members one by one.',
         { format: 'int32' },
       ),
       eviction: evictionField,

@@ -45,6 +45,8 @@ export interface StorageCluster {
   readonly metadata: ResourceMetadata;
   readonly spec: StorageClusterSpec;
   readonly status?: StorageClusterStatus | undefined;
+  /** Not stored: the image that the members keep for now, although the spec names another one (S16). */
+  readonly keptImage?: string;
 }
 
 /**

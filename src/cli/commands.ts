@@ -5,7 +5,6 @@ import { addArchiveCommands } from './backup/archive-commands.ts';
 import type { CommandContext } from '../system/command.ts';
 import { addCompletionCommands } from './completion/completion-commands.ts';
 import { addConsoleCommand, addConsoleServerCommand } from './console-commands.ts';
-import { addDevAliases } from './dev-aliases.ts';
 import { addHelpCommand } from './help-command.ts';
 import { addNodeCommand } from './node-command.ts';
 import { addOperatorCommand } from './operator-command.ts';
@@ -72,7 +71,6 @@ export function quorateProgram(name: ProgramName, context: CommandContext): Comm
   addSnapshotCommands(program, context);
   addArchiveCommands(program, context);
   addProbeCommand(program, context);
-  addDevAliases(program);
 
   program.commandsGroup('Server commands:');
   addServeCommand(program, context);

@@ -37,7 +37,7 @@ export class PassWatch {
     if (problems.length > 0) return { result: 'damaged', message: problems.join('; ') };
     const absent = [...now].flatMap(([name, status]) => (status?.check ? [] : [name]));
     if (absent.length > 0 || now.size === 0)
-      return { result: 'incomplete', message: `not serving, or older than 0.6.0: ${absent.join(', ') || 'all members'}` };
+      return { result: 'incomplete', message: `not serving: ${absent.join(', ') || 'all members'}` };
     const inCharge = [...now].filter(([, status]) => isInCharge(status));
     const checks = inCharge.flatMap(([, status]) => status?.check ?? []);
     if (checks.length === 0 || inCharge.some(([name, status]) => !this.#hasEnded(name, status))) {
@@ -47,7 +47,7 @@ export class PassWatch {
     if (checks.some(({ compares }) => !compares))
       return {
         result: 'intact',
-        message: 'all pages are intact; only a primary at feature level 5 also compares its members on request',
+        message: 'all pages are intact; only a primary also compares its members on request',
       };
     if (checks.every(({ comparedAt, endedAt }) => comparedAt === endedAt))
       return { result: 'equal', message: 'all pages are intact, and all members have the same content' };

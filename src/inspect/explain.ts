@@ -121,7 +121,7 @@ function readNotes({ reads }: ClusterView): readonly string[] {
   if (reads === undefined) return [];
   return reads === 'Lease'
     ? [`the leader reads under a lease, so reads are up to date only if ${LEASE_ASSUMPTION}`]
-    : ['spec.replication.reads is Lease, but the leader uses no lease: its pod is not updated yet, or runs 0.2.0 or older'];
+    : ['spec.replication.reads is Lease, but the leader uses no lease: its pod is not updated yet'];
 }
 
 function versionNotes({ version }: ClusterView): readonly string[] {

@@ -22,6 +22,7 @@ import { plan } from '../operator/plan/plan.ts';
 import type { Plan } from '../operator/plan/plan.ts';
 import type { UsersObservation } from '../operator/plan/shared-observation.ts';
 import { planShared, withShared } from '../operator/plan/shared.ts';
+import { hasLowLevel, keepingImage } from '../operator/observe/kept-image.ts';
 import { selectorLabels, selectorText, secretName, statefulSetName, shardOfMember } from '../operator/render/names.ts';
 import { CONTAINER } from '../operator/render/pod-template.ts';
 import { OPENSHIFT_ANNOTATION } from '../operator/render/settings.ts';
@@ -121,7 +122,7 @@ export async function observeFirstShard(access: Access, cluster: StorageCluster,
   const observation = observationOf(
     world,
     objects,
-    shard,
+    hasLowLevel(shard) ? firstShard(keepingImage(cluster, objects)) : shard,
     { children: reads.seenOf(children), surroundings, podCreationFailure },
     answers,
   );

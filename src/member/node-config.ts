@@ -73,23 +73,15 @@ const NEVER_EMPTY: readonly NodeSettingKey[] = [
 
 /** The configuration that the operator sets in a pod. There a node listens on all addresses by default. */
 export function nodeConfigFromEnvironment(environment: Environment): Result<NodeConfig, string> {
-  const variables = { ...environment };
-  const formerNames = new Map<string, string>();
-  for (const [former, key] of Object.entries(FORMER_VARIABLES)) {
-    const [name, value] = [variableOf(key), environment[former]];
-    if (!value) continue;
-    if (environment[name] && environment[name] !== value)
-      return refuse(`${former} is the former name of ${name}, but they have different values; set only ${name}`);
-    variables[name] = value;
-    formerNames.set(key, former);
-  }
-  const given = settingsIn(variables, Object.keys(NODE_SETTINGS), NEVER_EMPTY);
+  for (const [former, key] of Object.entries(FORMER_VARIABLES))
+    if (environment[former]) return refuse(`${former} is no longer supported; rename it to ${variableOf(key)}`);
+  const given = settingsIn(environment, Object.keys(NODE_SETTINGS), NEVER_EMPTY);
   const parsed = nodeSettings.safeParse(given);
   if (parsed.success) {
     const config = configOf('host' in given ? parsed.data : { ...parsed.data, host: ALL_ADDRESSES });
     return succeed({ ...config, hasOperator: typeof config.peers === 'string' });
   }
-  const issues = issuesText(parsed.error, given, NODE_SETTINGS, (key) => formerNames.get(key) ?? variableOf(key));
+  const issues = issuesText(parsed.error, given, NODE_SETTINGS, variableOf);
   return refuse(`${issues}\nIn a pod, the operator sets these variables. By hand, run quorate node --config FILE; ${FILE}`);
 }
 

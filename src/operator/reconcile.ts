@@ -11,11 +11,12 @@ import type { StoredStorageCluster } from '../kubernetes/objects.ts';
 import { PODS } from '../kubernetes/resources.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { isUnderWay } from '../api/restore-fields.ts';
+import { awaitsUpgrade, holdForUpgrade, migrateRecords } from '../old-data/kubernetes/first-release.ts';
 import { someOf } from './concurrently.ts';
 import { executeCluster, executePlan, targetOf } from './execute/plan.ts';
 import { giveVolumesBack } from './execute/volumes.ts';
 import type { DeletedCluster } from './execute/volumes.ts';
-import { awaitsUpgrade, holdForUpgrade, migrateStatus } from './first-release.ts';
+import { patchStatus } from './execute/status.ts';
 import { LeaderSpreadPauses } from './leader-spread-pauses.ts';
 import { ApiOutage } from './observe/api-outage.ts';
 import { ChildrenCache } from './observe/children.ts';
@@ -23,6 +24,7 @@ import { objectsFromCaches, objectsLive } from './observe/cluster-objects.ts';
 import type { ClusterObjects } from './observe/cluster-objects.ts';
 import { observeCluster } from './observe/cluster.ts';
 import type { ObservedCluster, Reuse } from './observe/cluster.ts';
+import { withKeptImage } from './observe/kept-image.ts';
 import type { ClusterKey } from './observe/objects.ts';
 import { observeDeletedClaims } from './observe/observe.ts';
 import { otherOperatorOf, OTHER_OPERATOR_REQUEUE_MS } from './observe/other-operator.ts';
@@ -38,6 +40,7 @@ import { numberOf } from './plan/sharding.ts';
 import { ordinalOfClaim } from './render/names.ts';
 import { report, writeUnobservedStatus } from './report.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from './requeue.ts';
+import { holderOf } from './shard.ts';
 import type { ReconcilerParts, ReconcileContext } from './world.ts';
 import type { WorkOutcome } from '../kubernetes/work-queue.ts';
 
@@ -135,15 +138,19 @@ async function observeAndPlan(
 ): Promise<Planned | WorkOutcome> {
   const cluster = await parseOrReport(world, objects.cluster, signal);
   if (cluster === null) return { requeueAfterMs: IDLE_REQUEUE_MS };
-  if (await migrateStatus(world, cluster, signal)) return { requeueAfterMs: BUSY_REQUEUE_MS };
+  const migrated = await migrateRecords(world.api, cluster, signal);
+  if (migrated !== null) {
+    await patchStatus(world, holderOf(cluster), migrated, signal);
+    return { requeueAfterMs: BUSY_REQUEUE_MS };
+  }
   const { namespace, name } = cluster.metadata;
   const statefulSet = await objects.statefulSet(0);
-  if (awaitsUpgrade(cluster, { statefulSet, pods: world.caches.pods.ofCluster(namespace, name) })) {
+  if (awaitsUpgrade(cluster, statefulSet, world.caches.pods.ofCluster(namespace, name))) {
     const message = await holdForUpgrade(world.api, cluster, statefulSet, signal);
     await writeUnobservedStatus(world, objects.cluster, { reason: 'UpgradeRequired', message }, signal);
     return { requeueAfterMs: IDLE_REQUEUE_MS };
   }
-  const observed = await observeCluster(world, objects, cluster, reuse, signal);
+  const observed = await observeCluster(world, objects, await withKeptImage(cluster, objects), reuse, signal);
   if (observed === null) return { requeueAfterMs: BUSY_REQUEUE_MS };
   return { ...observed, plan: planCluster(observed.observation, world.clock.wallMs()) };
 }
@@ -162,8 +169,8 @@ function actingShards({ random }: ReconcileContext, { observation, plan }: Plann
 /** The other shards are only observed again if they or the spec have changed, or if a step depends on all of them. */
 function reuseOf({ observation, shards, plan }: Planned, acting: ReadonlySet<number>): Reuse {
   const { uid, generation } = observation.cluster.metadata;
-  // A change of the certificate depends on the pods of all shards (S24), and so does a restore in place (S29).
-  const needsAll = stepsOf(plan).some(({ type }) => type === 'update-tls');
+  // A change of the certificate depends on the pods of all shards (S24), and so do a restore in place (S29) and a conversion (S16).
+  const needsAll = observation.cluster.keptImage !== undefined || stepsOf(plan).some(({ type }) => type === 'update-tls');
   return ({ cluster: { metadata, status }, number, holder }) => {
     const isSameSpec = metadata.uid === uid && metadata.generation === generation;
     const isInvolved = acting.has(number) || status?.sharding?.disrupted?.includes(number) === true;

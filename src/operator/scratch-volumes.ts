@@ -2,6 +2,7 @@
  * Each pod of an archiver or a link gets a new scratch volume, which nobody needs afterwards. With a StorageClass that retains
  * volumes, every restart would leave one behind. So these volumes get the reclaim policy Delete.
  */
+import { PROVISIONED_BY } from '../api/constants.ts';
 import type { KubernetesApi } from '../kubernetes/api.ts';
 import type { Pod } from '../kubernetes/objects.ts';
 import { CLAIMS, VOLUMES } from '../kubernetes/resources.ts';
@@ -10,7 +11,6 @@ import { findVolume } from './execute/reclaim-policy.ts';
 import { CLAIM_TEMPLATE } from './render/names.ts';
 
 const UNBOUND_REQUEUE_MS = 2000;
-const PROVISIONED_BY = 'pv.kubernetes.io/provisioned-by';
 
 /** The scratch volume has the name of a member's volume, which no volume of the user can have. */
 export function hasScratchClaim({ spec }: Pod): boolean {

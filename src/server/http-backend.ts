@@ -355,7 +355,7 @@ export class NodeHttpBackend implements HttpBackend {
     return received.ok ? { ok: true, body: {} } : notRestorable(received.reason);
   }
 
-  async restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome> {
+  async restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome> {
     const { node } = this.#parts;
     if (!node.acceptsRestore(request.memberId)) return notRestorable(NOT_EMPTY);
     const added = await (await this.#openUpload()).receive(request, bytes, node.capacity.restoring.dataBytesMax);

@@ -130,7 +130,7 @@ export interface HttpBackend {
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   /** @param bytes as text, in base64 */
   restoreReplay(request: ReplayRequest | ReplayBytesRequest, body?: readonly Buffer[]): Promise<AdminOutcome>;
-  restoreState(request: RestoreStateRequest, bytes: Buffer | string): Promise<AdminOutcome>;
+  restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
   restore(request: RestoreRequest): Promise<AdminOutcome>;
   saveSnapshot(wantsDigest?: boolean): Promise<SnapshotOutcome>;
@@ -293,7 +293,6 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
     });
   };
   call(ADMIN_PATHS.bootstrap, bootstrapRequest, (body) => backend.bootstrap(body));
-  call(ADMIN_PATHS.found, bootstrapRequest, (body) => backend.bootstrap(body));
   call(ADMIN_PATHS.join, joinRequest, (body) => backend.join(body));
   call(ADMIN_PATHS.changeConfiguration, changeConfigurationRequest, (body) => backend.changeConfiguration(body));
   call(ADMIN_PATHS.transferLeadership, transferLeadershipRequest, (body) => backend.transferLeadership(body));
@@ -312,7 +311,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.chunk, chunkRequest, (body) => backend.chunk(body));
   call(ADMIN_PATHS.keepGarbage, keepGarbageRequest, (body) => backend.keepGarbage(body));
   call(ADMIN_PATHS.restoreChunk, restoreChunkRequest, (query, bytes) => backend.restoreChunk(query, bytes));
-  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, body.bytes));
+  call(ADMIN_PATHS.restoreData, restoreDataRequest, (body) => backend.restoreState(body, Buffer.alloc(0)));
   call(ADMIN_PATHS.restoreState, restoreStateRequest, (query, bytes) => backend.restoreState(query, bytes));
   call(ADMIN_PATHS.restoreReplay, replayRequest, (body) => backend.restoreReplay(body));
   call(ADMIN_PATHS.emptyShard, emptyShardRequest, (body) => backend.emptyShard(body));

@@ -93,6 +93,7 @@ export class RestoreReplay {
     }
     if (request.after !== (this.#kept?.crc32 ?? null)) return outOfOrder('the first backup');
     this.#open = new OpenReplay(request, this.#scratch.pages);
+    // Without this field, an archiver of release 0.6.0 replays the log itself.
     return this.#refusalOf(request.bytes, dataBytesMax) ?? succeed({ isReplaying: true });
   }
 

@@ -2,7 +2,6 @@
  * Receives a restored state in scratch pages. It reaches the data folder only once it is complete, so a member never has a part of it. The chunks of
  * objects arrive earlier (chunk-calls.ts).
  */
-import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { EmptyShardRequest, RestoreRequest, RestoreStateRequest } from '../api/admin-calls.ts';
 import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
@@ -30,7 +29,7 @@ import type { RestoreScratch } from './restore-scratch.ts';
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';
 const BUSY = 'an earlier request is still running; another restore may be in progress';
 
-/** The operator reads the numbers (plan/old-releases.ts). */
+/** The operator reads the numbers (plan/misfit-text.ts). */
 export function tooLargeText(dataBytes: number, dataBytesMax: number, storedBytes?: number): string {
   const stored = storedBytes === undefined ? '' : `; it takes about ${storedBytes} bytes on disk`;
   return `the data has ${dataBytes} bytes, but limits.dataBytesMax is ${dataBytesMax}${stored}; create the cluster with a larger volume or more memory`;
@@ -41,7 +40,6 @@ export class RestoreUpload {
   readonly scratch: RestoreScratch;
   /** Null before the first byte. */
   #restorer: KeyspaceReader | null = null;
-  #digest = createHash('sha256');
   #crc32 = 0;
   #offset = 0;
 
@@ -57,7 +55,7 @@ export class RestoreUpload {
   /** Adds the bytes and compresses them, unless the data turns out to be too large. @throws DiskError */
   async receive(
     { offset, dataBytes }: Pick<RestoreStateRequest, 'offset' | 'dataBytes'>,
-    bytes: Buffer | string,
+    bytes: Buffer,
     dataBytesMax: number,
   ): Promise<Result<null, string>> {
     const { scratch } = this;
@@ -86,13 +84,11 @@ export class RestoreUpload {
     return tooLargeText(dataBytes, loadedBytes, storedBytes);
   }
 
-  add(offset: number, bytes: Buffer | string): Result<null, string> {
+  add(offset: number, chunk: Buffer): Result<null, string> {
     if (offset === 0) this.#reset();
     // An earlier attempt may have left pages. After a replay, the upload is short.
     if (offset === 0 && this.replay.isEmpty) this.scratch.discard();
     if (offset !== this.#offset) return refuse(`expected the data at offset ${this.#offset} (got ${offset})`);
-    const chunk = typeof bytes === 'string' ? Buffer.from(bytes, 'base64') : bytes;
-    if (typeof bytes === 'string') this.#digest.update(chunk);
     if (chunk.length > 0) this.#crc32 = crc32(chunk, this.#crc32);
     this.#offset += chunk.length;
     return this.#decode(() => {
@@ -101,9 +97,9 @@ export class RestoreUpload {
     });
   }
 
-  finish(sums: Pick<RestoreRequest, 'sha256' | 'crc32' | 'replayed'>): Result<StateMachine, string> {
+  finish(sums: Pick<RestoreRequest, 'crc32' | 'replayed'>): Result<StateMachine, string> {
     if (this.scratch.isCooling) return refuse(BUSY);
-    const isIntact = sums.crc32 === this.#crc32 || sums.sha256 === this.#digest.digest('hex');
+    const isIntact = sums.crc32 === this.#crc32;
     const replayed = this.replay.take(sums.replayed);
     const state =
       isIntact && (sums.replayed === undefined || replayed !== null)
@@ -130,7 +126,6 @@ export class RestoreUpload {
 
   #reset(): void {
     this.#restorer = null;
-    this.#digest = createHash('sha256');
     this.#crc32 = this.#offset = 0;
   }
 }

@@ -77,8 +77,8 @@ test('a parent chart can set `enabled`, and a registry for the operator and the 
   expect(container?.env).toContainEqual({ name: 'QUORATE_IMAGE_REPOSITORY', value: 'mirror.example/shop/node' });
 });
 
-test.each([0, 2])('`replicas` still sets the number of operators: %d', (replicas) => {
-  expect(find(render(`replicas=${replicas}`), 'Deployment').spec).toMatchObject({ replicas });
+test.each([0, 2])('`replicaCount` sets the number of operators: %d', (replicas) => {
+  expect(find(render(`replicaCount=${replicas}`), 'Deployment').spec).toMatchObject({ replicas });
 });
 
 test('every object and pod gets the common labels and annotations, which replace none of its own', () => {

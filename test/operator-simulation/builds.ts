@@ -4,9 +4,9 @@ import type * as build from './node-build.ts';
 export type NodeBuild = typeof build;
 
 export interface NodeBuilds {
-  /** Feature level 2: images 0.1.0 and 0.1.1. */
+  /** Feature level 5: images 0.1.0 and 0.1.1. */
   readonly first: NodeBuild;
-  /** Feature level 3: image 0.2.0. */
+  /** Feature level 6: image 0.2.0. */
   readonly second: NodeBuild;
   /** The highest feature level: images 0.7.0 and 0.7.1. */
   readonly latest: NodeBuild;

@@ -4,10 +4,9 @@ import { PassThrough } from 'node:stream';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { load } from 'js-yaml';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
-import { FORMER_VARIABLES, NODE_SETTINGS } from '../../src/api/node-settings.ts';
+import { NODE_SETTINGS } from '../../src/api/node-settings.ts';
 import { variableOf } from '../../src/api/settings.ts';
 import { quorateProgram } from '../../src/cli/commands.ts';
-import { FORMER_CHAOS_FLAGS } from '../../src/cli/dev-aliases.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
 import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
 import { OPERATOR_SETTINGS } from '../../src/operator/settings.ts';
@@ -34,7 +33,6 @@ export function currentSurface(): ReadonlySet<string> {
   const kinds: Readonly<Record<string, readonly string[]>> = {
     command: [
       ...[quorateProgram('quorate', context), devProgram(context)].flatMap((program) => commandsOf(program, program.name())),
-      ...[...FORMER_CHAOS_FLAGS.keys()].map((flag) => `quorate dev chaos ${flag}`),
     ],
     redis: [...catalogue].flatMap(([name, { subcommands }]) => [name, ...subcommands.map((each) => each.name)]),
     // Logs contain opcodes, and the rules that scripts are checked against (rules S15 and S16).
@@ -60,7 +58,9 @@ export function currentSurface(): ReadonlySet<string> {
     'label-or-annotation': namesIn('src/api', /(?<=')quorate\.io\/[a-z-]+(?=')/g),
     setting: Object.keys(NODE_SETTINGS),
     variable: [
-      ...[...Object.keys(NODE_SETTINGS).map(variableOf), ...Object.keys(FORMER_VARIABLES)].map((name) => `member ${name}`),
+      ...Object.keys(NODE_SETTINGS)
+        .map(variableOf)
+        .map((name) => `member ${name}`),
       ...Object.keys(OPERATOR_SETTINGS).map((key) => `operator ${variableOf(key)}`),
       ...namesIn('src/cli', /(?<=env\[')(?:QUORATE|REDISCLI)_[A-Z_]+/g).map((name) => `command ${name}`),
     ],

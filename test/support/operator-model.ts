@@ -19,6 +19,7 @@ import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { RenderSettings } from '../../src/operator/render/settings.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';
 import type { Reconciler } from '../../src/operator/reconcile.ts';
+import { BUILD_VERSION } from '../../src/base/build.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { field, ModelFixture } from './model-api.ts';
 import { FakeNodes } from './operator-nodes.ts';
@@ -29,11 +30,14 @@ const stepMs = 500;
 const roundMs = 1_000;
 
 /** The highest feature level that each version of the node supports, by image tag. Other images don't exist, nor any in `empty.example`. */
-const builds: ReadonlyMap<string, number> = new Map([
-  ['0.1.0', 1],
-  ['0.1.1', 1],
-  ['0.2.0', 2],
-  ['0.7.0', 2],
+const BUILDS: ReadonlyMap<string, number> = new Map([
+  ['0.1.0', 5],
+  ['0.1.1', 5],
+  ['0.2.0', 6],
+  ['0.5.0', 4],
+  ['0.6.0', 5],
+  ['0.7.0', 6],
+  [BUILD_VERSION, 6],
 ]);
 
 export const clusters = '/apis/quorate.io/v1alpha1/namespaces/shop/storageclusters';
@@ -64,6 +68,7 @@ export interface RunningOperator {
 }
 
 export class OperatorModel extends ModelFixture {
+  readonly builds: Map<string, number>;
   readonly nodes = new FakeNodes();
   readonly cluster: ModelCluster;
   readonly runtime: SimulatedRuntime;
@@ -75,11 +80,12 @@ export class OperatorModel extends ModelFixture {
   constructor({ machines = 5, ...options }: ModelChoices = {}) {
     const clock = new VirtualTime();
     const disks = new Map<string, Disk>();
+    const builds = new Map(BUILDS);
     const nodes = { current: null as FakeNodes | null };
     const runtime = new SimulatedRuntime({
       clock,
       hasImage: (image) => builds.has(tagOf(image)) && !image.startsWith('empty.example/'),
-      program: (request) => member(nodes.current ?? new FakeNodes(), disks, request),
+      program: (request) => member(nodes.current ?? new FakeNodes(), disks, builds, request),
     });
     const cluster = new ModelCluster({ clock, random: new SeededRandom(7), runtime, ...options });
     super({}, clock, cluster.api);
@@ -87,6 +93,7 @@ export class OperatorModel extends ModelFixture {
     this.cluster = cluster;
     this.runtime = runtime;
     this.disks = disks;
+    this.builds = builds;
     this.cluster.addNodes(machines);
     this.namespace('shop');
     this.namespace('quorate');
@@ -195,6 +202,7 @@ function tagOf(image: string): string {
 function member(
   nodes: FakeNodes,
   disks: Map<string, Disk>,
+  builds: ReadonlyMap<string, number>,
   { pod, container, address, mounts }: ContainerRequest,
 ): SimulatedProgram {
   const volume = mounts.find(({ source }) => source.type === 'claim')?.source;
@@ -206,7 +214,7 @@ function member(
     name: pod.metadata.name,
     disk,
     version,
-    featureLevelMax: builds.get(version) ?? 1,
+    featureLevelMax: builds.get(version) ?? 5,
     age: 0,
     silent: false,
     halt: null,

@@ -3,6 +3,7 @@
  * (one leader, compare-and-set on the configuration's index, a list of removed members). Replication is not simulated, because the
  * protocols have their own tests.
  */
+import { ACTIVE_LEVEL_MIN } from '../../src/base/build.ts';
 import { PROTOCOLS } from '../../src/consensus/protocols.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import type { ChangeConfigurationRequest, BootstrapRequest, JoinRequest } from '../../src/api/admin-calls.ts';
@@ -159,7 +160,7 @@ export class FakeNodes {
       members,
       removed: [],
       leader: null,
-      featureLevel: 1,
+      featureLevel: ACTIVE_LEVEL_MIN,
       protocol: 'Raft',
     });
     return true;
@@ -198,7 +199,7 @@ export class FakeNodes {
       members,
       removed: [],
       leader: null,
-      featureLevel: 1,
+      featureLevel: Math.min(ACTIVE_LEVEL_MIN, this.nodeWith(disk.memberId)?.featureLevelMax ?? ACTIVE_LEVEL_MIN),
       protocol: 'Raft',
     });
   }
@@ -218,6 +219,9 @@ export class FakeNodes {
       group.leader = up[0]?.id ?? null;
       group.term += 1;
     }
+    // Members of this release convert their data when they start.
+    const isConverted = up.some(({ id }) => (this.nodeWith(id)?.featureLevelMax ?? 0) > ACTIVE_LEVEL_MIN);
+    if (isConverted) group.featureLevel = Math.max(group.featureLevel, ACTIVE_LEVEL_MIN);
   }
 
   #setAside(disk: Disk): void {

@@ -22,7 +22,6 @@ export class FakeShards {
   /** While set, moves make no progress, and report it. */
   problem: string | null = null;
   /** False for release 0.3.0. */
-  reportsEpoch = true;
   #epoch = 0;
 
   of(clusterId: string, member: string): FakeShard {
@@ -43,7 +42,7 @@ export class FakeShards {
       number,
       directory: directory?.id ?? null,
       owned,
-      ...(this.reportsEpoch && { highestEpoch: this.#epoch }),
+      highestEpoch: this.#epoch,
       load,
       outgoing: outgoing && { ...outgoing, problem: this.problem },
     };

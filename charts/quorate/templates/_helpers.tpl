@@ -60,11 +60,6 @@ default
 {{- end -}}
 {{- end -}}
 
-{{/* `replicas` is the earlier name of `replicaCount`. */}}
-{{- define "quorate.replicaCount" -}}
-{{- ternary .Values.replicaCount .Values.replicas (kindIs "invalid" .Values.replicas) -}}
-{{- end -}}
-
 {{- define "quorate.image" -}}
 {{- $repository := include "quorate.repository" (list . .Values.image.repository) -}}
 {{- if .Values.image.digest -}}

@@ -5,7 +5,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   {{- include "quorate.metadata" (list $) | nindent 2 }}
 spec:
-  replicas: {{ include "quorate.replicaCount" . }}
+  replicas: {{ .Values.replicaCount }}
   selector:
     matchLabels:
       {{- include "quorate.selectorLabels" . | nindent 6 }}

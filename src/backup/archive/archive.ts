@@ -268,7 +268,7 @@ export class Archive {
    */
   async removeShard(clusterId: string, summary: Summary): Promise<boolean> {
     const summaries = this.summariesOf(clusterId);
-    if (summary.histories.length > 0) await summaries.write({ ...summary, histories: [] }, false);
+    if (summary.histories.length > 0) await summaries.write({ ...summary, histories: [] });
     if (!(await this.#removeUnheld(clusterId, `${summary.clusterId}/`))) return false;
     return unlessRefused(summaries.remove(summary.clusterId));
   }

@@ -48,14 +48,13 @@ export class ArchivedSummaries {
     return read.filter((summary) => summary !== null);
   }
 
-  /** @param mayRevise whether no older release has to read it */
-  async write(summary: Summary, mayRevise: boolean): Promise<void> {
+  async write(summary: Summary): Promise<void> {
     const [id, bytes] = [summary.clusterId, Buffer.from(JSON.stringify(summary))];
     if (this.#newest.has(id)) return this.#revise(id, bytes);
     try {
       await this.#summaries.put(id, bytes);
     } catch (error) {
-      if (!(mayRevise && error instanceof StorageRefusedError)) throw error;
+      if (!(error instanceof StorageRefusedError)) throw error;
       await this.#revise(id, bytes);
       // The refusal may have been one of all writes, and be over.
       if (await unlessRefused(this.#summaries.put(id, bytes))) return;

@@ -52,8 +52,8 @@ export interface ArchiverParts extends ShipperParts, VerifierParts {
 
 const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
 
-/** One for each request. @param respectsHolds whether the archivers of all further shards do */
-function resultsOf(archive: Archive, backup: Manifest, respectsHolds: boolean): NonNullable<ArchiverReport['backups']> {
+/** One for each request. */
+function resultsOf(archive: Archive, backup: Manifest): NonNullable<ArchiverReport['backups']> {
   // The same happens to a backup that lacks a part of its own snapshot.
   if (archive.lacksHeldFiles(backup)) return [];
   const { requests, id, clusterId, index, stateHash, verifiedAtMs, whole } = backup;
@@ -63,7 +63,7 @@ function resultsOf(archive: Archive, backup: Manifest, respectsHolds: boolean): 
     uid,
     ...result,
     damage: archive.keeps(backup) ? archive.checkOf(backup)?.damage : undefined,
-    kept: whole && !respectsHolds ? undefined : keep === true && (!whole || archive.holds.has(backup)),
+    kept: keep === true && (!whole || archive.holds.has(backup)),
   }));
 }
 
@@ -124,10 +124,8 @@ export class Archiver {
       (backup) => !ledger.isLeading || covers(periods, (backup.whole ?? backup).timeMs) || archive.holds.has(backup),
     );
     const backups = [
-      ...own.flatMap((backup) => resultsOf(archive, backup, ledger.respectsHolds)),
-      ...[...this.#replaced.archives.values()].flatMap((each) =>
-        backupsIn(each).flatMap((backup) => resultsOf(each, backup, true)),
-      ),
+      ...own.flatMap((backup) => resultsOf(archive, backup)),
+      ...[...this.#replaced.archives.values()].flatMap((each) => backupsIn(each).flatMap((backup) => resultsOf(each, backup))),
     ];
     const isListed = this.#shipper.leader !== null && (!ledger.isLeading || (ledger.cuts !== null && !audit.isPending));
     const { leader } = this.#shipper;

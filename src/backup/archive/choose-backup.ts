@@ -1,5 +1,5 @@
 /** Finds the backup of shard 0 that a restore starts from. It fails rather than choose anything but the requested data. */
-import { EMPTY_ARCHIVE, EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
+import { EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import type { Archive, LockedBackup } from './archive.ts';
 import { endsWithGap, folderOf, generationIn, periodsOf, timeText } from './timeline.ts';
 import type { Manifest, Timeline } from './timeline.ts';
@@ -19,7 +19,7 @@ export class EmptyArchiveError extends Error {
   readonly code = EMPTY_ARCHIVE_CODE;
 
   constructor(location: string) {
-    super(`${location} ${EMPTY_ARCHIVE}`);
+    super(`${location} has no verified backup; check the storage and the name of the cluster`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Passes backups and their logs on to the member that is restored, without decoding them (api/replay-calls.ts). */
 import { ADMIN_PATHS } from '../../api/admin-calls.ts';
-import { REPLAY_BYTES_MAX, REPLAY_DAMAGED, REPLAY_TOO_LARGE, replayBegun } from '../../api/replay-calls.ts';
+import { REPLAY_BYTES_MAX, REPLAY_DAMAGED, REPLAY_TOO_LARGE } from '../../api/replay-calls.ts';
 import type { ReplayBytesRequest, ReplayRequest } from '../../api/replay-calls.ts';
 import { ByteWriter } from '../../base/bytes.ts';
 import { errorMessage } from '../../base/error-message.ts';
@@ -22,7 +22,7 @@ import { folderOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 import { scratchPages } from '../../disk/scratch-pages.ts';
 
-/** The member is too old for a replay, or has no room for it. The archiver then has to build the state. */
+/** The member has no room for a replay. The archiver then has to build the state. */
 export class CannotReplayError extends Error {
   override readonly name = 'CannotReplayError';
 }
@@ -78,8 +78,7 @@ class MemberReplay extends Playback implements StateBuilder {
   async sendBackup(archive: Archive): Promise<this> {
     const { memberId, checksum } = this.#relay;
     const { index, stateHash, bytes } = this.backup;
-    const answer = await this.#ask({ type: 'begin', memberId, after: checksum, index, stateHash, bytes });
-    if (!replayBegun.safeParse(answer).success) throw new CannotReplayError('the member does not support replays');
+    await this.#ask({ type: 'begin', memberId, after: checksum, index, stateHash, bytes });
     try {
       await reportingDamage(this.#subject, async () => {
         for await (const chunk of await stateChunksOf(archive, this.backup)) await this.#sender.add([chunk]);
@@ -136,7 +135,7 @@ class MemberReplay extends Playback implements StateBuilder {
       return await call;
     } catch (error) {
       const [code, message] = [refusalCodeOf(error), errorMessage(error)];
-      if (code === 'not-found' || code === REPLAY_TOO_LARGE) throw new CannotReplayError(message, { cause: error });
+      if (code === REPLAY_TOO_LARGE) throw new CannotReplayError(message, { cause: error });
       if (code === REPLAY_DAMAGED) throw new ArchiveDamagedError(this.#subject, message, { cause: error });
       throw new RelayError(message, { cause: error instanceof Error ? error.cause : error });
     }

@@ -22,7 +22,6 @@ import { dataBytesOf } from './transfer.ts';
 import type { Part, ShardData } from './transfer.ts';
 import { keepsLimit } from '../../member/capacity.ts';
 import { storedBytesOf } from '../../member/compressed-limit.ts';
-import { LAYERS_LEVEL } from '../../store/checkpoint.ts';
 
 export interface CheckerParts {
   readonly archive: Archive;
@@ -37,7 +36,6 @@ export interface CheckedShard extends Pick<ShardData, 'readChunk'> {
   readonly blobs: readonly (readonly Blob[])[];
   keys: number;
   dataBytes: number;
-  /** Infinite if a part is below feature level 5. */
   storedBytes: number;
   readonly objects: number;
   readonly keepsLimit: boolean;
@@ -108,7 +106,6 @@ export async function restoreStates(
     shards.push(shard);
   }
   const largest = (measure: (shard: CheckedShard) => number): number => Math.max(...shards.map(measure));
-  const storedBytes = largest((shard) => shard.storedBytes);
   const findings = {
     clusterId: cut.backup.clusterId,
     backupId: cut.backup.id,
@@ -116,7 +113,7 @@ export async function restoreStates(
     hasShards: request.ownClusterId && (await archive.readSummaries(request.ownClusterId)).length > 0,
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     dataBytes: largest(({ dataBytes }) => dataBytes),
-    ...(storedBytes < Infinity && { storedBytes }),
+    storedBytes: largest(({ storedBytes }) => storedBytes),
     // Shards may differ, and only the largest one is checked.
     keepsLimit: shards.some((shard) => shard.keepsLimit && shard.dataBytes === largest(({ dataBytes }) => dataBytes)),
     objects: largest(({ objects }) => objects),
@@ -148,7 +145,7 @@ function addPart(shard: CheckedShard, part: Part): void {
   // The state is a fork, so it owns few of its pages.
   const storedBytes = (storedBytesOf(state, state.pages.store.usedBytes) * dataBytes) / Math.max(1, state.dataBytes);
   shard.dataBytes += dataBytes;
-  shard.storedBytes += state.featureLevel < LAYERS_LEVEL ? Infinity : Math.ceil(storedBytes);
+  shard.storedBytes += Math.ceil(storedBytes);
   for (const database of part.state.offlineKeyspace.databases) shard.keys += database.keysIn(part.slots);
 }
 

@@ -21,8 +21,6 @@ export interface LedgerParts {
   readonly clock: Clock;
 }
 
-/** Below it, the cluster may go back to a release that can't read the revisions of a summary. */
-const REVISIONS_LEVEL = 5;
 const NO_AUDIT: Audit = { folders: [], losses: [] };
 
 export class ShardLedger {
@@ -39,7 +37,6 @@ export class ShardLedger {
   #last: Sighting | null = null;
   #written: Summary | null = null;
   #others: readonly Summary[] = [];
-  #mayRevise = false;
   #readAtMs = -Infinity;
   #wanted: readonly BackupRequest[] = [];
 
@@ -61,14 +58,6 @@ export class ShardLedger {
   /** As last read. */
   get others(): readonly Summary[] {
     return this.#others;
-  }
-
-  /** False while the archiver of a running shard would delete the files of a kept backup, as those before release 0.4.0 do. */
-  get respectsHolds(): boolean {
-    return this.#furtherShards.every((shard) => {
-      const own = this.#others.filter(({ number }) => number === shard).toSorted((left, right) => endOf(right) - endOf(left));
-      return own.length === 0 || own[0]?.respectsHolds === true;
-    });
   }
 
   /** Whether another shard has yet to take a wanted backup. */
@@ -102,7 +91,6 @@ export class ShardLedger {
   /** Call this for a backup, and then after each entry that is applied to it. */
   observe({ state, objects, index, throughMs, backup }: Replay, isLogged: boolean): void {
     const { shard } = state;
-    this.#mayRevise ||= state.featureLevel >= REVISIONS_LEVEL;
     const before = this.#last;
     const hasObjects = shard !== null && objects.bytes > 0;
     const isSame =
@@ -136,7 +124,7 @@ export class ShardLedger {
     const summary = this.#summary(this.#clusterId);
     if (JSON.stringify(summary) === JSON.stringify(this.#written)) return;
     const { whole, clusterId } = this.#whole;
-    await whole.summariesOf(clusterId).write(summary, this.#mayRevise);
+    await whole.summariesOf(clusterId).write(summary);
     this.#written = summary;
     this.#updateCuts();
   }

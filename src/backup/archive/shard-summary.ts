@@ -54,7 +54,7 @@ export const summarySchema = z.object({
   number: z.int(),
   clusterId: z.string().regex(/^\w[-.\w]*$/),
   logIntervalMs: z.int(),
-  /** Its archiver deletes no files that a hold lists (holds.ts); absent before release 0.4.0. */
+  /** Release 0.6.0 keeps no backup unless every shard says that it deletes no files that a hold lists (holds.ts). */
   respectsHolds: z.boolean().optional(),
   /** Oldest first. */
   histories: z.array(historySchema),

@@ -1,6 +1,5 @@
 /** Sends restored data to an empty member: first the content of objects, then the state. */
-import { createHash } from 'node:crypto';
-import { ADMIN_PATHS, RESTORE_DATA_BYTES, RESTORE_STATE_BYTES_MAX } from '../../api/admin-calls.ts';
+import { ADMIN_PATHS, RESTORE_STATE_BYTES_MAX } from '../../api/admin-calls.ts';
 import type { RestoreRequest } from '../../api/admin-calls.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
 import type { SlotRange } from '../../base/slots.ts';
@@ -14,7 +13,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { dropOperation, removalOperations } from '../offline-spaces.ts';
 import { ByteSender } from './byte-sender.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
-import { copyingCallMs, refusalCodeOf } from './member-client.ts';
+import { copyingCallMs } from './member-client.ts';
 import type { MemberClient } from './member-client.ts';
 import { ArchiveDamagedError } from './store.ts';
 
@@ -60,7 +59,7 @@ export async function sendContent({ first, readChunk }: ShardData, transfer: Chu
   const objects = state.spaces.view('objects');
   if (objects.table('blobs').size === 0) return [];
   // Fail before the long transfer if the member has too little memory.
-  await member.post(ADMIN_PATHS.restoreData, { memberId, dataBytes: dataBytesOf(first), offset: 0, bytes: '' });
+  await member.restoreState({ memberId, dataBytes: dataBytesOf(first), offset: 0 }, Buffer.alloc(0));
   const damaged = new Set<string>();
   for (const blobs of blobPages(objects)) {
     const chunks = blobs.flatMap(chunksOf).filter((chunk) => !sent.has(nameOf(chunk)));
@@ -90,12 +89,9 @@ export async function sendContent({ first, readChunk }: ShardData, transfer: Chu
 export class StateUpload {
   readonly #member: MemberClient;
   readonly #cluster: NewCluster;
-  readonly #digest = createHash('sha256');
   readonly #sender = new ByteSender(RESTORE_STATE_BYTES_MAX, (...request) => this.#send(...request));
   #dataBytes = 0;
   #index: number | null = null;
-  /** Members of release 0.2.0 only accept base64. Null until the member was asked. */
-  #acceptsBytes: boolean | null = null;
 
   constructor(member: MemberClient, cluster: NewCluster) {
     this.#member = member;
@@ -112,35 +108,14 @@ export class StateUpload {
   /** @param replayed see `Relay.checksum` */
   async finish(replayed?: number, replayedBytes = 0): Promise<void> {
     await this.#sender.flush();
-    const sum = this.#acceptsBytes === true ? { crc32: this.#sender.crc32 } : { sha256: this.#digest.digest('hex') };
     await this.#member.post(
       ADMIN_PATHS.restore,
-      { ...this.#cluster, index: this.#index, ...sum, replayed },
+      { ...this.#cluster, index: this.#index, crc32: this.#sender.crc32, replayed },
       copyingCallMs(this.#dataBytes + replayedBytes),
     );
   }
 
-  async #askForBytes(): Promise<boolean> {
-    try {
-      await this.#member.restoreState(
-        { memberId: this.#cluster.memberId, dataBytes: this.#dataBytes, offset: 0 },
-        Buffer.alloc(0),
-      );
-      return true;
-    } catch (error) {
-      if (refusalCodeOf(error) === 'not-found') return false;
-      throw error;
-    }
-  }
-
-  async #send(bytes: Buffer, offset: number, onWritten: () => void): Promise<void> {
-    const request = { memberId: this.#cluster.memberId, dataBytes: this.#dataBytes };
-    this.#acceptsBytes ??= await this.#askForBytes();
-    if (this.#acceptsBytes) return this.#member.restoreState({ ...request, offset }, bytes, onWritten);
-    this.#digest.update(bytes);
-    for (let at = 0; at < bytes.length; at += RESTORE_DATA_BYTES) {
-      const text = bytes.toString('base64', at, at + RESTORE_DATA_BYTES);
-      await this.#member.post(ADMIN_PATHS.restoreData, { ...request, offset: offset + at, bytes: text });
-    }
+  #send(bytes: Buffer, offset: number, onWritten: () => void): Promise<void> {
+    return this.#member.restoreState({ memberId: this.#cluster.memberId, dataBytes: this.#dataBytes, offset }, bytes, onWritten);
   }
 }

@@ -116,9 +116,7 @@ export class Link {
     const positions = new Map(shards.map((each) => [each.shard, each.after]));
     const pages = own.pagesAfter(after ? new Map([[0, after], ...positions]) : positions);
     const further = [...pages].flatMap(([shard, page]) => (shard === 0 ? [] : { shard, page }));
-    // Release 0.3.0 fetches no content. Once the buckets are deleted, it skips their entries with a copy.
-    const page = pages.get(0)?.blobs && !greeting.state.layout ? undefined : pages.get(0);
-    return { greeting: this.#greeting(states), page: page ?? null, ...(further.length > 0 && { shards: further }) };
+    return { greeting: this.#greeting(states), page: pages.get(0) ?? null, ...(further.length > 0 && { shards: further }) };
   }
 
   /** Answers the operator. */

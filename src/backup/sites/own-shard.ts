@@ -30,7 +30,6 @@ export class OwnShard {
   members: readonly SiteMember[];
   readonly #clock: Clock;
   #leader: SiteMember | null = null;
-  #leaderAcceptsBytes = false;
   #buffer: LogBuffer | null = null;
   /** The last answer, for which the buffer has all entries. */
   #seen: SiteAnswer | null = null;
@@ -63,7 +62,7 @@ export class OwnShard {
   async read(after: number | null = null, complete?: Completeness): Promise<SiteAnswer> {
     const ask = async (member: SiteMember): Promise<SiteAnswer> => {
       const answer = await this.#call(member, { type: 'read', after, complete }, READ_CALL_MS);
-      [this.#leader, this.#leaderAcceptsBytes] = [member, answer.acceptsBytes === true];
+      this.#leader = member;
       return answer;
     };
     const askAll = (): Promise<SiteAnswer> =>
@@ -82,8 +81,7 @@ export class OwnShard {
   /** Like `change`. @param onWritten may be called once the request has left this process */
   follow(request: FollowRequest, onWritten?: () => void): Promise<SiteAnswer> {
     return this.#retryingIfBusy(async (leader) => {
-      if (leader.follow && this.#leaderAcceptsBytes)
-        return siteAnswer.parse(await leader.follow(encodeFollow(request), WRITE_CALL_MS, onWritten));
+      if (leader.follow) return siteAnswer.parse(await leader.follow(encodeFollow(request), WRITE_CALL_MS, onWritten));
       const payloads = request.payloads.map((payload) => payload.toString('base64'));
       return this.#call(leader, { ...request, payloads }, WRITE_CALL_MS);
     });

@@ -6,8 +6,7 @@ import type { StateMachine } from '../../store/state-machine.ts';
 import { keepsLimit } from '../../member/capacity.ts';
 import { dataSizeOf } from '../../member/compressed-limit.ts';
 
-const LEVEL_TOO_LOW = 'it has feature level 1; finish its upgrade first (spec.update.featureLevel)';
-const NEEDS_MORE = 'which need spec.sites.peer.address, and version 0.4.0 or later in both sites';
+const NEEDS_MORE = 'which need spec.sites.peer.address';
 
 export function describeSite(
   state: StateMachine,
@@ -43,13 +42,11 @@ export function layoutOf({ shard, spaces }: StateMachine): NonNullable<SiteState
 }
 
 /** Why this link can't serve or follow the shard; null if it can. */
-export function obstacleOf({ featureLevel, layout, obstacle }: SiteState): string | null {
-  if (featureLevel < 2) return LEVEL_TOO_LOW;
+export function obstacleOf({ layout, obstacle }: SiteState): string | null {
   return layout ? null : obstacle;
 }
 
-function obstacleIn({ featureLevel, shard, spaces }: StateMachine): string | null {
-  if (featureLevel < 2) return LEVEL_TOO_LOW;
+function obstacleIn({ shard, spaces }: StateMachine): string | null {
   if (shard?.isSharded) return `it has several shards, ${NEEDS_MORE}`;
   return spaces.view('objects').table('buckets').size > 0 ? `it has S3 buckets, ${NEEDS_MORE}` : null;
 }

@@ -85,7 +85,7 @@ export async function dataIn(
   for (let database = 0; database < DATABASES_MAX; database += 1) {
     const [selected, size] = await connection.askAll([['SELECT', String(database)], ['DBSIZE']]);
     const refusal = selected?.type === 'error' ? selected.message : '';
-    // Release 0.1.0 has only database 0.
+    // A file of release 0.1.0 has only database 0.
     if (database > 0 && refusal.startsWith('ERR DB index is out of range')) break;
     if (database >= DATABASES_MIN && refusal.startsWith('ERR ')) break;
     if (selected?.type === 'error' || size?.type !== 'integer')

@@ -2,6 +2,7 @@
  * Simulates a whole cluster: the API, its controllers, and nodes whose pods run in the given runtime. The caller provides time
  * and randomness, and code runs only in calls, timers and runtime callbacks.
  */
+import { DEVELOPMENT_PROVISIONER } from '../../api/constants.ts';
 import type { Clock } from '../../base/clock.ts';
 import { assert, present } from '../../base/assert.ts';
 import { SeededRandom } from '../../base/random.ts';
@@ -30,7 +31,7 @@ import type { ContainerRuntime } from './kubelet/runtime.ts';
 import type { Store } from './store.ts';
 import { KUBERNETES_VERSION } from './types/builtin.ts';
 
-export const LOCAL_PROVISIONER = 'quorate.io/local-volume';
+export const LOCAL_PROVISIONER: string = DEVELOPMENT_PROVISIONER;
 export const DEFAULT_CLASS = 'standard';
 
 export interface ClusterOptions {

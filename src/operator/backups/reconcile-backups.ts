@@ -19,7 +19,6 @@ import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule, rejectedSc
 import type { ScheduledCluster } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
-import { hasShards, SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
 
 export interface BackupsWorld extends Pick<ReconcilerParts, 'api' | 'caches' | 'clock' | 'events' | 'operatorName'> {
@@ -74,15 +73,13 @@ async function updateBackups(
   const retention = backups.filter(awaitsRetention).map(({ metadata: { uid }, spec }) => ({ uid, keep: spec.keep === true }));
   const ask = async (cluster: StorageCluster) => {
     const pods = world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
-    const report = await world.archivers.report(
+    return world.archivers.report(
       cluster,
       pods,
       await adminToken(world.api, cluster.metadata, signal),
       wanted.slice(0, WANTED_BACKUPS_MAX),
       retention.slice(0, WANTED_BACKUPS_MAX),
     );
-    const isPartial = report.ok && report.value.task === 'archive' && report.value.directory === undefined && hasShards(cluster);
-    return isPartial ? refuse(SHARDS_NOT_ARCHIVED) : report;
   };
   const answer = source.ok ? await ask(source.value) : source;
   const { clusterId, backup: archive } = (source.ok ? source.value.status : undefined) ?? {};

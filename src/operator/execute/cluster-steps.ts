@@ -69,6 +69,12 @@ export async function carryOutOnCluster(
     }
     case 'delete-companion':
       return api.delete(resourceOfChild(step.kind), { namespace, name: step.name }, { preconditions: { uid: step.uid }, signal });
+    case 'forget-template': {
+      const { resource, name, uid, resourceVersion } = step.holder;
+      const patch = { metadata: { uid, resourceVersion }, status: { lastHealthyTemplate: null } };
+      await api.patchStatus(resource, { namespace, name }, patch, { signal });
+      return;
+    }
     case 'record-autoscale':
       return record(api, cluster, { autoscale: step.decisions }, signal);
     case 'record-hibernation':

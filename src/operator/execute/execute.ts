@@ -195,6 +195,7 @@ class Execution {
       case 'apply-companion':
       case 'delete-companion':
       case 'record-autoscale':
+      case 'forget-template':
       case 'record-hibernation':
       case 'record-restore':
         return carryOutOnCluster(this.#world, this.#target.shard.cluster, step, this.#signal);

@@ -1,5 +1,6 @@
 /** Observes a whole cluster: its own objects, each of its shards, its archivers and its link, and what is left of members that are being deleted. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
+import { BUILD_VERSION } from '../../base/build.ts';
 import { mapShards } from '../concurrently.ts';
 import { NO_COMPANIONS } from '../plan/cluster-observation.ts';
 import type { ClusterObservation, CompanionsObservation, ShardList } from '../plan/cluster-observation.ts';
@@ -103,5 +104,6 @@ async function observeCompanionsOf(
 ): Promise<CompanionsObservation> {
   if (world.deployments?.synced !== true) return NO_COMPANIONS;
   const deployments = world.deployments.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
-  return observeCompanions(world, cluster, { list, members: await statefulSet(0), claims, deployments, otherPolicies }, signal);
+  const [members, ownImage] = [await statefulSet(0), `${world.settings.imageRepository}:${BUILD_VERSION}`];
+  return observeCompanions(world, cluster, { list, members, claims, deployments, otherPolicies, ownImage }, signal);
 }

@@ -41,6 +41,8 @@ interface Surroundings {
   /** Those with the cluster's label. */
   readonly deployments: readonly Deployment[];
   readonly otherPolicies?: OtherPolicies | undefined;
+  /** That of the operator's release. */
+  readonly ownImage?: string;
 }
 
 /** A failure to read or render them is part of the result, so that it never delays a repair of the members. */
@@ -59,7 +61,7 @@ export async function observeCompanions(
     const template = await provenTemplate(world.api, cluster, members, signal);
     const rendered = render(cluster, template, {
       ...archivedShards(cluster, surroundings),
-      shards: surroundings.list.shards,
+      ownImage: surroundings.ownImage,
       deployments,
       otherPolicies: surroundings.otherPolicies,
     });

@@ -3,6 +3,7 @@
  * Volumes of members that do not participate are read each time, others only every few minutes, so an idle cluster causes almost
  * no calls.
  */
+import { DEVELOPMENT_PROVISIONER, PROVISIONED_BY } from '../../api/constants.ts';
 import { compareQuantities } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -131,6 +132,7 @@ async function volumeObservation(
     uid: stored.metadata.uid,
     reclaimPolicy: stored.spec?.persistentVolumeReclaimPolicy ?? 'Retain',
     labels: stored.metadata.labels ?? {},
+    ...(stored.metadata.annotations?.[PROVISIONED_BY] === DEVELOPMENT_PROVISIONER && { isSimulated: true }),
     unreachable: suspect ? await unlessForbidden(null, () => unreachableReason(api, stored, signal)) : null,
   };
 }

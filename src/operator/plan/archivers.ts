@@ -1,15 +1,9 @@
 /** Each shard has its own archiver. That of shard 0 reports what can be restored of the whole cluster. */
 import { SHARD_BEHIND_CODE } from '../../api/archiver-calls.ts';
 import { refuse, succeed } from '../../base/result.ts';
-import { SHARDS_NOT_ARCHIVED } from '../render/shards.ts';
 import type { Observation } from './observation.ts';
 
 type Report = Observation['archiver'];
-
-/** The archiver of release 0.2.0 would report times that lack the other shards. */
-export function cannotArchiveShards(report: Report): boolean {
-  return report?.ok === true && report.value.task === 'archive' && report.value.directory === undefined;
-}
 
 /** The report of shard 0, with the earliest open gap, and the first problem and warning of another shard. @param shards starting with shard 0 */
 export function combinedReport(shards: readonly Observation[]): Report {
@@ -29,7 +23,6 @@ function withFirstProblem([first, ...others]: readonly Observation[]): Report {
   const isCopying = others.some(({ archiver }) => archiver?.ok === true && archiver.value.isCopying === true);
   let combined = isCopying && report.value.problemCode === SHARD_BEHIND_CODE ? { ...report.value, problem: null } : report.value;
   if (combined.problem !== null) return report;
-  if (cannotArchiveShards(report) && others.length > 0) return succeed({ task: 'archive', problem: SHARDS_NOT_ARCHIVED });
   for (const { shard, archiver } of others) {
     if (shard.status.configuration === undefined || archiver === undefined) continue;
     const named = (text: string): string => `shard ${shard.number}: ${text}`;

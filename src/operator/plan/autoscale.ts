@@ -27,7 +27,7 @@ import { timestampOf } from '../../kubernetes/time.ts';
 import { countAttributesChange, leastGrowth, withChangeAt } from './disk-changes.ts';
 import { answerOf } from './observation.ts';
 import type { MemberObservation, Observation } from './observation.ts';
-import { misfitIn } from './old-releases.ts';
+import { misfitIn } from './misfit-text.ts';
 import { sizesFor } from './restore-size.ts';
 import type { DataSize } from '../../api/sizing.ts';
 

@@ -25,7 +25,7 @@ import { gate, proposal } from './proposal.ts';
 import type { Activity, Proposal } from './proposal.ts';
 import { protocolInUse } from './protocol.ts';
 import type { InitialMember, Step } from './step.ts';
-import { misfitIn, problemCodeOf } from './old-releases.ts';
+import { misfitIn } from './misfit-text.ts';
 import { membersToGrow } from './growth.ts';
 import type { MemberObservation } from './observation.ts';
 
@@ -267,7 +267,7 @@ function planEmptyRestart(facts: Facts): Proposal | null {
 
 /** Only the archiver can tell. Its silence, or storage that it cannot read, proves nothing. */
 function isFirstInstall({ cluster, observation: { archiver } }: Facts): boolean {
-  return continuesOwnArchive(cluster) && archiver?.ok === true && problemCodeOf(archiver.value) === EMPTY_ARCHIVE_CODE;
+  return continuesOwnArchive(cluster) && archiver?.ok === true && archiver.value.problemCode === EMPTY_ARCHIVE_CODE;
 }
 
 function clusterIdOf(facts: Facts): ClusterId {

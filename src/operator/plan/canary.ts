@@ -11,7 +11,6 @@ import { isHandsOff } from './maintenance.ts';
 import { isSteady, isVoter, outdatedMembers } from './outdated.ts';
 import { gate, proposal } from './proposal.ts';
 import type { Gate, Proposal } from './proposal.ts';
-import { recordedCanaryOf } from './old-releases.ts';
 import { copyAllowanceMs } from './copy-time.ts';
 import { withoutRoomSinceMs } from './extra-member.ts';
 
@@ -101,7 +100,7 @@ function isProven(facts: Facts, canary: MemberObservation, nowMs: number): boole
 }
 
 function isOutOfTime(facts: Facts, canary: MemberObservation, seconds: number, nowMs: number): boolean {
-  const before = recordedCanaryOf(facts.shard.status);
+  const before = facts.shard.status.canary;
   if (before?.member !== canary.name) return false;
   // Each new pod starts a new trial, for example after another update or a node drain. It has the full time once it gets a node.
   const sinceMs = Math.max(Date.parse(before.since), canary.pod?.scheduledAtMs ?? canary.pod?.createdAtMs ?? 0);

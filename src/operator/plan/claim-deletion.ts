@@ -9,6 +9,7 @@ import type { ClaimObservation, MemberObservation } from './observation.ts';
 import { claimName } from '../render/names.ts';
 import { gate, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
+import { upgradeRoomGate } from './full-stop.ts';
 import { isHandsOff } from './maintenance.ts';
 import { isOnNewVolume, isRecorded, retainedVolumeOf } from './retained-volumes.ts';
 import { isUnmanaged } from './past.ts';
@@ -37,7 +38,7 @@ export function membersLosingVolumes(facts: Facts): readonly MemberObservation[]
  * saved.
  */
 export function mayHibernate(facts: Facts): boolean {
-  if (isUnmanaged(facts)) return false;
+  if (isUnmanaged(facts) || upgradeRoomGate(facts.observation) !== null) return false;
   return facts.cluster.spec.hibernate && membersLosingVolumes(facts).every(({ pod }) => pod?.terminating === true);
 }
 

@@ -4,6 +4,7 @@ import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import type { CompanionNoun } from '../render/companions.ts';
+import type { StatusHolder } from '../shard.ts';
 import type { EmptyShardCall } from './shard-restores.ts';
 import type { ShardCall } from './slot-moves.ts';
 import type { Remnant } from './teardown.ts';
@@ -33,6 +34,7 @@ export type ClusterAction =
       readonly uid: string;
     }
   /** These only succeed if the resource is unchanged. */
+  | { readonly type: 'forget-template'; readonly holder: StatusHolder }
   | { readonly type: 'record-hibernation'; readonly hibernation: HibernationStatus | undefined }
   | { readonly type: 'record-autoscale'; readonly decisions: NonNullable<StorageClusterStatus['autoscale']> }
   | {

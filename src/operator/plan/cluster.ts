@@ -6,9 +6,11 @@ import { assertNever, present } from '../../base/assert.ts';
 import { hashOf } from '../render/applied.ts';
 import { combinedReport } from './archivers.ts';
 import { planAutoscale } from './autoscale.ts';
+import { NO_COMPANIONS } from './cluster-observation.ts';
 import type { ClusterObservation, SeveralShards } from './cluster-observation.ts';
 import { planCompanions } from './companions.ts';
 import { factsOf } from './facts.ts';
+import { conversionSteps, oldMembersOf } from './full-stop.ts';
 import { nextHibernationState } from './last-writes.ts';
 import { planLeaderSpread } from './leader-spread.ts';
 import { isEndpoint } from './observation.ts';
@@ -60,7 +62,10 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   if (seen.shards.length === 0) return { ...NO_PLAN, withoutMembers: restore ?? null };
   const hibernation = nextHibernationState(seen, nowMs);
   if (hashOf([hibernation]) !== hashOf([cluster.status?.hibernation])) return recordingHibernation(hibernation);
-  const autoscale = planAutoscale(cluster, seen.shards, nowMs);
+  const conversion = conversionSteps(seen);
+  if (conversion.length > 0) return { ...NO_PLAN, sequences: [conversion] };
+  const hasOldMembers = seen.shards.some((shard) => oldMembersOf(shard).length > 0);
+  const autoscale = hasOldMembers ? null : planAutoscale(cluster, seen.shards, nowMs);
   if (autoscale?.type === 'grow') {
     const decisions = { ...cluster.status?.autoscale, ...autoscale.decisions };
     return { ...NO_PLAN, sequences: [[{ type: 'record-autoscale', decisions, because: autoscale.because }]] };
@@ -70,7 +75,7 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
     sharding === null
       ? { ...NO_PLAN, shards: seen.shards.map((observation) => planShard(observation, nowMs)) }
       : planSeveral(seen, { ...sharding, maySpreadLeaders: sharding.maySpreadLeaders && shared.plan.activity === null }, nowMs);
-  const companions = planCompanions(seen.companions);
+  const companions = planCompanions(hasOldMembers ? NO_COMPANIONS : seen.companions);
   const limited: readonly PlannedEvent[] =
     autoscale === null ? [] : [{ type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note: autoscale.because }];
   return {

@@ -19,7 +19,6 @@ const INCIDENTS: Readonly<Record<string, (facts: Facts, subject: string) => Inci
   [ANNOTATIONS.acceptObjectLoss]: removalOf,
   [ANNOTATIONS.lostShards]: (facts, subject) => unlessLed(facts, subject === shardSubjectOf(facts)),
   [ANNOTATIONS.retryBootstrap]: bootstrapOf,
-  [ANNOTATIONS.foundAnew]: bootstrapOf,
 };
 
 function removalOf({ shard, configuration, caughtUp, replaceRequested, target }: Facts, subject: string): Incident {

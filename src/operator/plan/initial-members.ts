@@ -140,10 +140,7 @@ function isToBeTold(facts: Facts, initialMember: InitialMember): boolean {
 function planInitialMembersLost(facts: Facts, lost: readonly InitialMember[]): Proposal {
   const { cluster, shard } = facts;
   const epoch = shard.status.bootstrap?.epoch ?? 0;
-  const isRetryRequested = [ANNOTATIONS.retryBootstrap, ANNOTATIONS.foundAnew].some(
-    (name) => confirmationFor(shard, name, String(epoch)) !== undefined,
-  );
-  if (isRetryRequested) return planBootstrapRetry(facts, epoch);
+  if (confirmationFor(shard, ANNOTATIONS.retryBootstrap, String(epoch)) !== undefined) return planBootstrapRetry(facts, epoch);
   const { name, namespace } = cluster.metadata;
   const resource = shard.number === 0 ? `stc ${name}` : `storageshard ${shard.holder.name}`;
   return proposal({

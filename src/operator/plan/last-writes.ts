@@ -109,6 +109,5 @@ function obstacleOf({ cluster: { spec, status }, shards }: ClusterObservation): 
   if (spec.sites !== undefined && (role === 'Standby' || role === 'Fenced')) return 'this site is not the primary';
   const report = combinedReport(shards);
   if (report?.ok !== true) return status?.backup?.state === 'Failing' ? (report?.reason ?? 'archiving is failing') : null;
-  // Members that can be frozen came with archivers that can check a restore.
-  return report.value.problem ?? (report.value.check === undefined ? 'only version 0.3.0 and newer can finish it' : null);
+  return report.value.problem;
 }

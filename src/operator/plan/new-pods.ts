@@ -12,7 +12,6 @@ import { isSteady, outdatedMembers } from './outdated.ts';
 import { NOTHING, proposal } from './proposal.ts';
 import type { Proposal } from './proposal.ts';
 import type { Step } from './step.ts';
-import { upgradeRoomGate } from './upgrade-room.ts';
 import { windowGate } from './windows.ts';
 
 /** Puts the right template into the StatefulSet first, and postpones the concerns whose pods would get the wrong one. */
@@ -125,7 +124,6 @@ function holdForCanary(facts: Facts, canary: string | null, nowMs: number): stri
 /** This may last for days, in which several pods could be lost at once. A resize needs no window, so the rollout has to say that it waits. */
 function holdWhileWaiting(facts: Facts, concerns: readonly Proposal[], nowMs: number): string | null {
   if (!isUntested(facts, nowMs) || needsFix(facts, nowMs)) return null;
-  if (upgradeRoomGate(facts) !== null) return 'the volumes have no room for the upgrade';
   const awaitsTurn =
     facts.statefulSet?.heldRevision === undefined
       ? concerns.some(({ wantsTurn }) => wantsTurn)

@@ -158,6 +158,8 @@ export type VolumeObservation =
       readonly uid: string;
       readonly reclaimPolicy: string;
       readonly labels?: Readonly<Record<string, string>>;
+      /** It belongs to the development cluster, which can't limit its size. */
+      readonly isSimulated?: true;
       /** Why no node can ever mount it again, judging by its node affinity and the Nodes (S9); null if one can. */
       readonly unreachable: string | null;
     };

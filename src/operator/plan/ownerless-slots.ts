@@ -24,10 +24,7 @@ export function planOwnerlessSlots(
   shards: readonly Facts[],
   slots: readonly SlotRange[],
 ): OwnerlessPlan {
-  // Members that don't report the highest epoch don't have the call either.
   const reports = shards.flatMap((facts) => reportOf(facts) ?? []);
-  if (reports.some(({ number, highestEpoch }) => number === 0 && highestEpoch === undefined))
-    return { calls: [], unblock: `${RESTORE} To continue without their keys, first set spec.version to 0.4.0 or later.` };
   // The source of the lost move still knows its epoch.
   const known = reports.map(({ owned, highestEpoch = 0 }) =>
     owned.reduce((highest, claim) => Math.max(highest, claim.epoch), highestEpoch),

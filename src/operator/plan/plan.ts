@@ -13,6 +13,7 @@ import { factsOf } from './facts.ts';
 import type { Facts } from './facts.ts';
 import { planDiscardedWrites } from './discarded-writes.ts';
 import { planFeatureLevel } from './feature-level.ts';
+import { fullStopGate, upgradeRoomGate } from './full-stop.ts';
 import { planLateInitialMembers } from './initial-members.ts';
 import { planBootstrap } from './bootstrap.ts';
 import { planAnnouncement, planGeneration } from './generation.ts';
@@ -69,16 +70,29 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
   if (cluster.spec.paused)
     return [planPause(), planClaimDeletion(facts), planRoles(facts), planVotersWait(facts), planRetainedClaims(facts)];
   const restoring = planRestoring(facts, nowMs);
+  const fullStop = fullStopGate(facts.observation);
   const growth = [
     planClaimDeletion(facts),
     planAnnouncement(facts),
     planClaimGrowth(facts),
     planVolumeAttributes(facts, nowMs),
     ...(restoring === null
-      ? [planChildren(facts), planVolumeChange(facts, nowMs)]
+      ? [planChildren(facts), ...(fullStop === null ? [planVolumeChange(facts, nowMs)] : [])]
       : [restoring, withoutStatefulSet(planChildren(facts))]),
   ];
   if (mayHibernate(facts)) return [...growth, planHibernation(facts), planClaims(facts), planUnprotection(facts)];
+  if (fullStop !== null) {
+    const waiting = proposal({ blockedBy: [upgradeRoomGate(facts.observation) ?? [], fullStop].flat() });
+    return [
+      ...growth,
+      waiting,
+      planGeneration(facts),
+      planFreeze(facts),
+      planRoles(facts),
+      planClaims(facts),
+      planProtection(facts),
+    ];
+  }
   const isFormed = facts.leader !== null || (facts.identity !== null && facts.configuration !== null);
   if (!isFormed)
     return [

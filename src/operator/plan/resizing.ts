@@ -55,7 +55,6 @@ export function planResize(facts: Facts, outdated: readonly MemberObservation[],
   return proposal({ activity, steps: [step] });
 }
 
-/** Up to release 0.4.0, a member neither follows its memory limit nor reports it. */
 function hasFailed({ state, inProgressSinceMs, newMemoryBytes }: PodResize, member: MemberObservation, nowMs: number): boolean {
   if (state === 'asked' && nowMs - (inProgressSinceMs ?? nowMs) > RESIZE_MS_MAX) return true;
   if (newMemoryBytes === null) return false;

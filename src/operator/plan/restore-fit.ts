@@ -10,7 +10,6 @@ import {
   promisesDataLimit,
   STORED_SHARE,
   VOLUME_BYTES_FIXED,
-  VOLUME_LEVEL,
 } from '../../api/sizing.ts';
 import type { SizedMember } from '../../api/sizing.ts';
 import { dataBytesMaxOf, quantityToInteger } from '../../api/storage-cluster.ts';
@@ -47,9 +46,9 @@ function chosenBytesOf(spec: StorageCluster['spec']): number {
 /** What an empty member accepts. @param keepsLimit as in `CheckResult` */
 export function restorableBytesOf(members: NewMembers, keepsLimit = false): number {
   const [{ cluster, oldMembers }, volumeBytes] = [members, volumeBytesOf(members)];
-  const { spec, status } = cluster;
+  const { spec } = cluster;
   if (promisesDataLimit(spec)) return dataBytesMaxOf(spec);
-  if (isLimitedByMemory(spec, keepsLimit) || (status?.featureLevel ?? 0) < VOLUME_LEVEL) {
+  if (isLimitedByMemory(spec, keepsLimit)) {
     const limits = oldMembers.map(({ dataBytesMax }) => ({ dataBytesMax }));
     const leastBytes = dataBytesMaxOfMemory(spec.podTemplate.spec.resources.limits.memory);
     return Math.max(leastBytes, Math.min(dataBytesMaxOf(spec, limits), dataBytesOfVolume(volumeBytes)));

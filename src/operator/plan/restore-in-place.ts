@@ -36,7 +36,6 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 const WITHOUT_FINAL_BACKUP = 'to restore without the last writes, set restoreInPlace.finalBackup to false (--no-final-backup)';
 const NOT_THE_PRIMARY =
   'this site is not the primary, and only gets its data from the other site; restore the primary, or make this site the primary first';
-export const CANNOT_CHECK = 'the archiver cannot check a restore; set spec.version to 0.3.0 or newer';
 
 interface Evidence {
   readonly report: Result<ArchiverReport, string>;
@@ -151,7 +150,6 @@ function followEvidence(
   if (doubt) return is(doubt.isFinal ? 'Refused' : restore.state, doubt.message);
   if (!report.ok) return is(cluster.status?.backup?.state === 'Failing' ? 'Refused' : restore.state, report.reason);
   const { check, problem, backups = [] } = report.value;
-  if (check === undefined) return is('Refused', CANNOT_CHECK);
   // An archiver that has restarted checks again, because it may have deleted expired files before it got the request.
   if (check?.id !== restore.request) return is(restore.state, 'restoring the data in the archiver first');
   if (check.problem !== null) return is('Refused', check.problem.replaceAll('restoreFrom.', 'restoreInPlace.'));
@@ -183,16 +181,11 @@ function doubtAboutRole(
     message: `the link has not confirmed that this site is the primary: ${reason}`,
   });
   if (!link.ok) return unknown(link.reason);
-  const { role, epoch, confirmation, state, message } = link.value;
+  const { role, epoch, state, message } = link.value;
   if (role === 'Standby' || role === 'Fenced') return { isFinal: true, message: NOT_THE_PRIMARY };
   if (state === 'TwoPrimaries')
     return { isFinal: true, message: 'both sites take writes; resolve that first (see status.sites)' };
-  if (epoch !== undefined) return null;
-  if (confirmation === undefined) return unknown(message ?? 'it is starting');
-  return {
-    isFinal: true,
-    message: 'the link of this version cannot continue after a restore; set spec.version to 0.4.0 or newer',
-  };
+  return epoch === undefined ? unknown(message ?? 'it is starting') : null;
 }
 
 function deleting(

@@ -8,7 +8,7 @@ import {
   hasDataLimit,
 } from '../../api/sizing.ts';
 import type { StorageClusterSpec } from '../../api/storage-cluster.ts';
-import { misfitIn } from './old-releases.ts';
+import { misfitIn } from './misfit-text.ts';
 import { roundedUp } from './volume-size.ts';
 import type { DataSize } from '../../api/sizing.ts';
 

@@ -19,7 +19,6 @@ import { planRestart } from './rolling.ts';
 import { askForTurn } from './turns.ts';
 import { isVolumeChangeBeginning } from './volume-change.ts';
 import { windowGate } from './windows.ts';
-import { upgradeRoomGate } from './upgrade-room.ts';
 
 export function planRollout(facts: Facts, nowMs: number): Proposal {
   const rolledBack = facts.statefulSet?.rolledBack ?? null;
@@ -73,8 +72,6 @@ function planRepair(facts: Facts, outdated: readonly MemberObservation[], nowMs:
 function planUpdate(facts: Facts, outdated: readonly MemberObservation[], nowMs: number): Proposal {
   if (outdated.length === 0) return NOTHING;
   const { spec } = facts.cluster;
-  const cramped = upgradeRoomGate(facts);
-  if (cramped !== null) return proposal({ blockedBy: [cramped] });
   const message = `${namesOf(outdated)} still run the previous version or template.`;
   if (spec.update.strategy === 'Paused')
     return proposal({ blockedBy: [gate('UpdatePaused', null, message, 'Set spec.update.strategy to Rolling.')] });

@@ -2,6 +2,7 @@
  * Shards that get their data from an archive: the further shards of a restored cluster, and shards that have lost all their volumes. A
  * lost shard starts a new generation, like one that was recovered, so its old volumes never serve again (S5, S25).
  */
+import { ACTIVE_LEVEL_MIN } from '../../base/build.ts';
 import type { EmptyShardRequest } from '../../api/admin-calls.ts';
 import type { ShardRestoreStatus } from '../../api/sharding-fields.ts';
 import { claimsText, restorePointIn } from '../../api/shards.ts';
@@ -183,7 +184,7 @@ function planReplacement(
     clusterId: identity.clusterId,
     generation: { number: facts.newestGeneration + 1, id: memberId },
     protocol: protocolInUse(facts),
-    featureLevel: cluster.status?.featureLevel ?? 1,
+    featureLevel: cluster.status?.featureLevel ?? ACTIVE_LEVEL_MIN,
     slots: withLostSlots(owners, number, otherSlots(owners), knownEpoch),
   };
   return { restores: [], calls: [{ type: 'empty-shard', shard: number, member: memberName(facts.shard, 0), request }] };

@@ -24,7 +24,6 @@ import { planShardRestores } from './shard-restores.ts';
 import type { EmptyShardCall } from './shard-restores.ts';
 import { asStandby, awaitingStandby, followsOtherSite, siteGates } from './site-shards.ts';
 import { isExclusive } from './step.ts';
-import { cannotArchiveShards } from './archivers.ts';
 
 /** Maximum number of shards that one reconcile adds, or deletes. */
 export const SHARD_CHANGES_MAX = 32;
@@ -136,7 +135,7 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
     blockedBy: isActive
       ? [
           ...restoring.blockedBy,
-          ...archiverGates(seen, [...unarchived, ...lingering]),
+          ...archiverGates([...unarchived, ...lingering]),
           ...siteGates(all, planned),
           ...takenGates(seen, missing),
           ...slotGates(seen, observations, slots, moves, ownerless),
@@ -182,7 +181,7 @@ function shardObservationOf(shard: PlannedShard, busy: ReadonlySet<number>): Sha
     report: reportOf(facts),
     hasVolumes: facts.observation.members.some(({ claim }) => claim?.clusterId === facts.expectedClusterId),
     dataBytesMax: facts.leader?.status.dataBytesMax ?? dataBytesMaxOf(facts.cluster.spec),
-    featureLevel: facts.leader?.status.featureLevel ?? 1,
+    featureLevel: facts.leader?.status.featureLevel ?? 0,
     isSettled: isSettled(shard) && !busy.has(numberOf(shard)),
   };
 }
@@ -192,17 +191,11 @@ function isArchiving({ spec, status }: StorageCluster): boolean {
   return spec.backup !== undefined && status?.backup?.state !== 'Failing';
 }
 
-function hasOldArchiver({ cluster, shards: [first] }: ShardingObservation): boolean {
-  return cluster.spec.backup !== undefined && cannotArchiveShards(first?.facts.observation.archiver);
-}
-
 /** A new shard gets no data before its archive begins, or the recoverable window would have a gap. */
 function awaitsFirstBackup(seen: ShardingObservation, shard: PlannedShard): boolean {
   const [number, { archiver }] = [numberOf(shard), shard.facts.observation];
   if (number === 0 || number >= seen.cluster.spec.shards || reportOf(shard.facts)?.directory !== null) return false;
-  return (
-    hasOldArchiver(seen) || (isArchiving(seen.cluster) && (archiver?.ok !== true || archiver.value.recoverable === undefined))
-  );
+  return isArchiving(seen.cluster) && (archiver?.ok !== true || archiver.value.recoverable === undefined);
 }
 
 /** The last directory follows the last slot and the last blob. */
@@ -211,9 +204,9 @@ function awaitsLastEntries({ cluster }: ShardingObservation, { facts }: PlannedS
   return isArchiving(cluster) && report !== null && (archiver?.ok !== true || archiver.value.directory !== report.directory);
 }
 
-function archiverGates(seen: ShardingObservation, numbers: readonly number[]): readonly Gate[] {
+function archiverGates(numbers: readonly number[]): readonly Gate[] {
   if (numbers.length === 0) return [];
-  const unblock = hasOldArchiver(seen) ? 'Update spec.version or spec.image.' : 'Waiting for the archiver. See status.backup.';
+  const unblock = 'Waiting for the archiver. See status.backup.';
   return [gate('SlotMove', null, `The archive does not cover ${shardsText(numbers)} yet.`, unblock)];
 }
 

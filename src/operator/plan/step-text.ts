@@ -123,6 +123,8 @@ export function stepText(step: Action): string {
       return `apply ${step.object.kind} ${step.object.metadata.name}`;
     case 'record-autoscale':
       return 'record the decision of spec.autoscale in status';
+    case 'forget-template':
+      return `forget the last healthy template of ${step.holder.name}`;
     case 'record-hibernation':
       return step.hibernation === undefined
         ? 'remove the hibernation from status'

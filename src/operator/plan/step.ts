@@ -262,6 +262,7 @@ export function isDisruptive(step: Action): boolean {
     case 'apply-companion':
     case 'delete-companion':
     case 'record-autoscale':
+    case 'forget-template':
     case 'record-hibernation':
     case 'record-restore':
       return false;

@@ -11,6 +11,9 @@ import type { Observation } from './observation.ts';
 import type { NewMembers } from './restore-fit.ts';
 import { largestOf, newVolumeSize } from './volume-size.ts';
 
+const UNFINISHED_UPDATE =
+  'the members do not run the version and podTemplate of the spec yet; finish that update, or take it back';
+
 export interface Successors extends NewMembers {
   readonly kept: NonNullable<RestoreInPlaceStatus['kept']>;
 }
@@ -27,12 +30,12 @@ export function successorsOf({ cluster, shards, companions }: ClusterObservation
   const volumeSize = largestOf(shards.map(newVolumeSize));
   const oldMembers = members.flatMap((member) => answerOf(member) ?? []);
   const kept = { volumeSize };
+  if (cluster.keptImage !== undefined) return refuse(UNFINISHED_UPDATE);
   if (!hasUnprovenTemplate(first)) return succeed({ cluster, volumeSize, oldMembers, kept });
   if (companions.provenTemplate === undefined) return null;
   const template = JSON.stringify(companions.provenTemplate);
   // The pods of further shards differ, and the restore may create more of them.
-  if (hasShards(cluster) || template.length > KEPT_TEMPLATE_CHARACTERS_MAX)
-    return refuse('the members do not run the version and podTemplate of the spec yet; finish that update, or take it back');
+  if (hasShards(cluster) || template.length > KEPT_TEMPLATE_CHARACTERS_MAX) return refuse(UNFINISHED_UPDATE);
   return succeed({
     cluster: withLimitsOf(cluster, companions.provenTemplate),
     volumeSize,

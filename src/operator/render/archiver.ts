@@ -1,5 +1,6 @@
 /** The archiver of a shard: one pod that first restores an archive (restore-source.ts), then writes to `spec.backup`. */
 import type { ArchiveStorage } from '../../api/archive-fields.ts';
+import { chosenScratchSize } from '../../api/companion-resources.ts';
 import type { ShardRestoreStatus } from '../../api/sharding-fields.ts';
 import { LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -11,10 +12,9 @@ import {
   archiveLocation,
   besideArchiver,
   companionTemplate,
+  exceptRelease,
   initialAddresses,
   memberAddress,
-  runsRelease,
-  scratchSizeOf,
 } from './companion.ts';
 import type { Companion, Flags } from './companion.ts';
 import { archiverLabels, memberName, shardNamed } from './names.ts';
@@ -25,8 +25,8 @@ import { objectAt } from '../../base/json.ts';
 
 /** On the pod. What a pod with earlier settings reports says nothing about the current ones. */
 export const ARCHIVE_ANNOTATION = 'quorate.io/archive';
-/** These releases can't survey an archive. */
-const WITHOUT_SURVEY = /^v?0\.[1-6]\./;
+/** This release can't survey an archive, but a manifest that was left in Git is likely to name it. */
+const WITHOUT_SURVEY = /^v?0\.6\./;
 
 interface Task {
   readonly command: 'run' | 'seed' | 'survey';
@@ -54,18 +54,20 @@ export function archiveSettingsHash({ metadata, spec }: StorageCluster, shard = 
  * Null if the cluster needs none now.
  * @param members a template with which the members work
  * @param current the stored Deployment
- * @param ofShard the status that lists the shard's members
+ * @param ownImage that of the operator's release
  */
 export function archiverDeployment(
   cluster: StorageCluster,
   members: PodTemplateSpec,
   current: Deployment | null,
   shard = 0,
-  ofShard = cluster.status,
+  ownImage?: string,
 ): RenderedObject | null {
-  const task = taskOf(cluster, members, shard, ofShard);
+  const task = taskOf(cluster, shard);
   if (task === null) return null;
   const { name } = cluster.metadata;
+  const isSurvey = task.command === 'survey' && ownImage !== undefined;
+  const base = isSurvey ? exceptRelease(WITHOUT_SURVEY, cluster, members, ownImage) : members;
   return renderedObject(
     cluster,
     { apiVersion: 'apps/v1', kind: 'Deployment', name: archiverName(name, shard) },
@@ -73,7 +75,7 @@ export function archiverDeployment(
       replicas: 1,
       strategy: strategyOf(task, current),
       selector: { matchLabels: archiverLabels(name, shard) },
-      template: companionTemplate(cluster, members, companionOf(cluster, shard, task), current),
+      template: companionTemplate(cluster, base, companionOf(cluster, shard, task), current),
     },
   );
 }
@@ -106,12 +108,7 @@ export function archiverPolicy(cluster: StorageCluster, shard = 0, others = NO_O
   return renderedObject(cluster, { ...NETWORK_POLICY_TYPE, name: archiverName(name, shard) }, spec);
 }
 
-function taskOf(
-  cluster: StorageCluster,
-  members: PodTemplateSpec,
-  shard: number,
-  ofShard: StorageCluster['status'],
-): Task | null {
+function taskOf(cluster: StorageCluster, shard: number): Task | null {
   const { metadata, spec, status = {} } = cluster;
   const { namespace, uid } = metadata;
   const [{ backup }, restoreFrom] = [spec, restoreSourceOf(cluster)];
@@ -121,7 +118,7 @@ function taskOf(
   if (order !== undefined) return shardRestoreOf(cluster, order, memberAddress(cluster, memberName(named, 0)));
   if (shard === 0 && restoreFrom !== undefined && status.restore?.memberId !== undefined) {
     const point = { 'cluster-id': restoreFrom.clusterId, time: restoreFrom.time, backup: restoreFrom.backup };
-    if (backup !== undefined && dueSurveyOf(cluster) !== null && !runsRelease(WITHOUT_SURVEY, cluster, members)) {
+    if (backup !== undefined && dueSurveyOf(cluster) !== null) {
       const flags = { request: requestOf(cluster), ...(restoresFromOwnArchive(cluster) && point) };
       return { command: 'survey', storage: backup.storage, source: metadata, flags };
     }
@@ -140,11 +137,11 @@ function taskOf(
   }
   if (backup === undefined || status.configuration === undefined) return null;
   const flags = {
-    address: initialAddresses(cluster, members, shard, ofShard),
+    address: initialAddresses(cluster, shard),
     ...(shard > 0 && { shard, 'cluster-id': status.clusterId }),
     'recovery-window': backup.recoveryWindow,
     'log-interval': backup.logIntervalSeconds,
-    'scratch-size': scratchSizeOf(cluster, members, backup),
+    'scratch-size': chosenScratchSize(backup),
   };
   return { command: 'run', storage: backup.storage, source: metadata, flags };
 }

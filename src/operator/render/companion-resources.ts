@@ -38,14 +38,14 @@ type Quantities = Readonly<Record<string, string>>;
 type Resources = Readonly<Record<'requests' | 'limits', Quantities>>;
 
 /** A default gives way to what the user has chosen, so that no request exceeds its limit. */
-export function resourcesOf(member: MemberResources, chosen: CompanionResources, hasPages: boolean): Resources {
+export function resourcesOf(member: MemberResources, chosen: CompanionResources): Resources {
   const [requests, limits]: [Record<string, string>, Record<string, string>] = [{}, {}];
   const sorted = (...all: readonly (string | undefined)[]): string[] =>
     all.flatMap((each) => each ?? []).sort((left, right) => compareQuantities(left, right) ?? 0);
-  const small: Quantities = hasPages ? COMPANION_REQUESTS : {};
+  const small: Quantities = COMPANION_REQUESTS;
   for (const name of ['cpu', 'memory', 'ephemeral-storage'] as const) {
     // What suits a member, which writes nothing there, would get this pod evicted.
-    const inherited = hasPages && name === 'ephemeral-storage' ? {} : member;
+    const inherited = name === 'ephemeral-storage' ? {} : member;
     const usual = sorted(inherited.requests?.[name], small[name])[0];
     const request = chosen.requests?.[name] ?? (usual && sorted(usual, chosen.limits?.[name])[0]);
     const limit = chosen.limits?.[name] ?? (inherited.limits?.[name] && sorted(request, inherited.limits[name]).at(-1));

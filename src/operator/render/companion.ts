@@ -16,7 +16,6 @@ import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';
 import { memberName, ordinalOf, SECRET_KEYS, secretName, shardNamed } from './names.ts';
 import { CONTAINER } from './pod-template.ts';
 import { memberHost, tlsSecretName } from './tls.ts';
-import { chosenScratchSize } from '../../api/companion-resources.ts';
 import type { CompanionPod } from '../../api/companion-resources.ts';
 import { resourcesOf, SIZED_FOR_ANNOTATION, sizedFor } from './companion-resources.ts';
 import type { MemberResources } from './companion-resources.ts';
@@ -27,10 +26,6 @@ const VOLUME_PATH = '/archive';
 const SCRATCH = { name: 'data', mountPath: '/data' } as const;
 /** For every cloud, because these names are reserved: a volume of the user could have any other. */
 const BUCKET_MOUNTS = { credentials: 's3', ca: 's3-ca' } as const;
-/** These releases keep their copy of the data in memory. */
-const WITHOUT_PAGES = /^v?0\.[1-4]\./;
-/** These only know the members in their arguments. Their pods stay as they are, so that an upgrade of the operator restarts none. */
-const WITH_FIXED_MEMBERS = /^v?0\.[1-5]\./;
 /** Seven, and one more while volumes change. */
 const MEMBERS_MAX = 8;
 /** Without it, the cluster-autoscaler never removes the node of a pod with an `emptyDir`. */
@@ -79,21 +74,9 @@ export function memberAddresses(cluster: StorageCluster, shard = 0, status = clu
  * For `--address`. A change would replace the pod, so these are all that the shard can ever have, and the pod finds the leader even
  * without the operator. Each call of the operator then names the actual members.
  */
-export function initialAddresses(
-  cluster: StorageCluster,
-  members: PodTemplateSpec,
-  shard = 0,
-  status = cluster.status,
-): readonly string[] {
-  if (runsRelease(WITH_FIXED_MEMBERS, cluster, members)) return memberAddresses(cluster, shard, status);
+export function initialAddresses(cluster: StorageCluster, shard = 0): readonly string[] {
   const named = shardNamed(cluster.metadata.name, shard);
   return Array.from({ length: MEMBERS_MAX }, (_, ordinal) => memberAddress(cluster, memberName(named, ordinal)));
-}
-
-/** For `--scratch-size`. */
-export function scratchSizeOf(cluster: StorageCluster, members: PodTemplateSpec, chosen: CompanionPod): string | undefined {
-  if (runsRelease(WITH_FIXED_MEMBERS, cluster, members)) return undefined;
-  return chosenScratchSize(chosen);
 }
 
 function containerOf(members: PodTemplateSpec): Container {
@@ -103,9 +86,17 @@ function containerOf(members: PodTemplateSpec): Container {
   );
 }
 
-export function runsRelease(releases: RegExp, { status }: StorageCluster, members: PodTemplateSpec): boolean {
-  const tag = containerOf(members).image?.split('@')[0]?.split(':').at(-1);
-  return [tag, status?.version].some((version) => releases.test(version ?? ''));
+/** The template with another image, if the members run this release. */
+export function exceptRelease(
+  release: RegExp,
+  { status }: StorageCluster,
+  members: PodTemplateSpec,
+  image: string,
+): PodTemplateSpec {
+  const [own, spec] = [containerOf(members), present(members.spec, 'a pod template has a spec')];
+  const tag = own.image?.split('@')[0]?.split(':').at(-1);
+  if (![tag, status?.version].some((version) => release.test(version ?? ''))) return members;
+  return { ...members, spec: { ...spec, containers: spec.containers.map((each) => (each === own ? { ...own, image } : each)) } };
 }
 
 /** @param members a template with which the members work @param current the stored Deployment */
@@ -118,7 +109,7 @@ export function companionTemplate(
   const { labels = {}, annotations } = members.metadata ?? {};
   const ownLabels = Object.fromEntries(Object.entries(labels).filter(([label]) => label !== LABELS.shard));
   const size = sizedFor(containerOf(members), objectAt(current?.spec, 'template'));
-  const added = !runsRelease(WITH_FIXED_MEMBERS, cluster, members) && {
+  const added = {
     [SIZED_FOR_ANNOTATION]: canonicalJson(size),
     [DISPOSABLE_VOLUMES]: [annotations?.[DISPOSABLE_VOLUMES] ?? [], SCRATCH.name].flat().join(),
   };
@@ -156,14 +147,13 @@ function podOf(cluster: StorageCluster, members: PodTemplateSpec, companion: Com
     affinity: { nodeAffinity: pod.affinity?.nodeAffinity },
   };
   const member = containerOf(members);
-  const hasPages = !runsRelease(WITHOUT_PAGES, cluster, members);
-  const resources = resourcesOf(size, companion.chosen.resources ?? {}, hasPages);
-  const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion, hasPages), companion.archive];
+  const resources = resourcesOf(size, companion.chosen.resources ?? {});
+  const [mounts, { storage = {}, podAffinity } = {}] = [mountsOf(cluster, companion), companion.archive];
   const environment = {
     ...environmentOfMemory(resources.limits['memory'] ?? cluster.spec.podTemplate.spec.resources.limits.memory),
     ...(bucketOf(storage)?.caSecret === undefined ? {} : { NODE_EXTRA_CA_CERTS: `${SECRETS_PATH}/${BUCKET_MOUNTS.ca}/ca.crt` }),
     ...identityEnvironment(storage),
-    ...(hasPages && { TMPDIR: SCRATCH.mountPath }),
+    TMPDIR: SCRATCH.mountPath,
   };
   return {
     ...serviceAccountFields(storage.serviceAccountName ?? pod.serviceAccountName),
@@ -201,11 +191,7 @@ function proxyEnvironment(storage: ArchiveStorage): readonly JsonObject[] {
   return PROXY_VARIABLES.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name, key, optional: true } } }));
 }
 
-function mountsOf(
-  { metadata, spec }: StorageCluster,
-  { archive, secrets: further, chosen }: Companion,
-  hasPages: boolean,
-): readonly Mount[] {
+function mountsOf({ metadata, spec }: StorageCluster, { archive, secrets: further, chosen }: Companion): readonly Mount[] {
   const { volume, encryptionSecret } = archive?.storage ?? {};
   const bucket = archive && bucketOf(archive.storage);
   const secrets = {
@@ -226,7 +212,7 @@ function mountsOf(
     }));
   const readOnly = archive?.isReadOnly === true ? true : undefined;
   if (volume) mounts.push({ name: 'archive', mountPath: VOLUME_PATH, readOnly, source: { persistentVolumeClaim: volume } });
-  if (hasPages) mounts.push({ ...SCRATCH, readOnly: undefined, source: scratchSource(chosen, spec) });
+  mounts.push({ ...SCRATCH, readOnly: undefined, source: scratchSource(chosen, spec) });
   return [...mounts, ...identityMounts(archive?.storage ?? {})];
 }
 

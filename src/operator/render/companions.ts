@@ -6,7 +6,6 @@ import { archiverDeployment, archiverName, archiverPolicy, isArchiving } from '.
 import { linkDeployment, linkName, linkPolicy, linkService } from './link.ts';
 import { wantsNetworkPolicy } from './network-policy.ts';
 import type { OtherPolicies } from './network-policy.ts';
-import type { Shard } from '../shard.ts';
 
 export type CompanionNoun = 'archiver' | 'link';
 
@@ -19,7 +18,8 @@ export interface RenderedCompanion {
 }
 
 interface CompanionShards {
-  readonly shards: readonly Shard[];
+  /** That of the operator's release. */
+  readonly ownImage: string | undefined;
   /** The shards that may need an archiver. */
   readonly archived: readonly number[];
   /** Shards that have an archiver, but no longer exist. */
@@ -33,13 +33,12 @@ interface CompanionShards {
 export function renderedCompanions(
   cluster: StorageCluster,
   members: PodTemplateSpec,
-  { shards, archived, gone, deployments, otherPolicies }: CompanionShards,
+  { ownImage, archived, gone, deployments, otherPolicies }: CompanionShards,
 ): readonly RenderedCompanion[] {
   const { name } = cluster.metadata;
-  const statuses = new Map(shards.map(({ number, status }) => [number, status]));
   const archivers = archived.map((shard) => {
     const current = deployments.get(archiverName(name, shard)) ?? null;
-    const wanted = archiverDeployment(cluster, members, current, shard, statuses.get(shard) ?? {});
+    const wanted = archiverDeployment(cluster, members, current, shard, ownImage);
     // One that restores has to run anyway: without its report, the cluster is never created.
     const isEarly = awaitsRole(cluster) && isArchiving(wanted) && !isArchiving(current);
     return archiver(cluster, shard, isEarly ? null : wanted, otherPolicies);

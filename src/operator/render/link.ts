@@ -67,15 +67,15 @@ export function linkDeployment(
       replicas: 1,
       strategy: { type: 'Recreate' },
       selector: { matchLabels: linkLabels(metadata.name) },
-      template: companionTemplate(cluster, members, companionOf(cluster, members, spec.sites), current),
+      template: companionTemplate(cluster, members, companionOf(cluster, spec.sites), current),
     },
   );
 }
 
-function companionOf(cluster: StorageCluster, members: PodTemplateSpec, sites: Sites): Companion {
+function companionOf(cluster: StorageCluster, sites: Sites): Companion {
   const [{ self, keySecret }, { address, archive }] = [sites, sites.peer];
   const { name, namespace } = cluster.metadata;
-  const flags = { site: self, address: initialAddresses(cluster, members) };
+  const flags = { site: self, address: initialAddresses(cluster) };
   const annotations = { [LINK_ANNOTATION]: linkSettingsHash(cluster) };
   const common = { container: LABEL_VALUES.componentLink, labels: linkLabels(name), annotations, chosen: sites };
   if (archive === undefined)

@@ -34,6 +34,7 @@ const UNIX_ID = 65_532;
 const SECRET_FILE_MODE = 0o440;
 
 export function imageOf(shard: Shard, settings: RenderSettings): string {
+  if (shard.cluster.keptImage !== undefined) return shard.cluster.keptImage;
   const { image, version } = shard.cluster.spec;
   const proven = shard.status.lastHealthyTemplate?.image;
   // A new image repository of the operator must not restart every cluster at once.

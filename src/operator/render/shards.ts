@@ -4,9 +4,6 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { STORAGE_SHARD_NAMES } from '../../api/storage-shard.ts';
 import { childLabels, ownerReference, shardNamed, statefulSetName } from './names.ts';
 
-export const SHARDS_NOT_ARCHIVED =
-  'the archiver of this version cannot archive several shards; update spec.version or spec.image';
-
 /** As much of the first shard's ID as a UID has. That leaves room for the rest in the value of a label. */
 const PARENT_ID_CHARACTERS = 36;
 

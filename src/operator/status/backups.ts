@@ -10,7 +10,6 @@ import { timestampOf } from '../../kubernetes/time.ts';
 import { nextTimeMs } from '../plan/schedule.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
-const KEEP_NEEDS = 'spec.keep needs version 0.3.0 or newer, and with several shards 0.4.0 or newer.';
 const CONDITION_TYPES = ['Ready', 'Reconciling', 'Stalled'] as const;
 
 export function isUnfinished({ status }: Backup): boolean {
@@ -80,11 +79,9 @@ function verifiedTimeOf({ time, verifiedTime }: BackupStatus, before: BackupStat
   return new Date(Math.max(timeMs, reportedAtMs)).toISOString();
 }
 
-/** @param kept undefined if the archiver can't keep this backup */
 function retentionOf(keep: boolean, kept: boolean | undefined): readonly [ConditionType, string] {
   if (keep === (kept === true)) return ['Ready', 'The backup was restored from the archive and verified.'];
-  if (kept !== undefined) return ['Reconciling', `The archiver is about to ${keep ? 'keep' : 'release'} the backup.`];
-  return ['Stalled', `${KEEP_NEEDS} This backup expires like any other; export it instead.`];
+  return ['Reconciling', `The archiver is about to ${keep ? 'keep' : 'release'} the backup.`];
 }
 
 /** Whether the archiver has yet to apply `spec.keep`. */
@@ -163,14 +160,12 @@ export function rejectedSchedule(
   return { ...planned, ...conditionsOf(schedule, 'Stalled', 'BackupRejected', message, nowMs) };
 }
 
-/** A schedule that can't keep its backups still takes them. @param last its newest finished Backup */
+/** @param last its newest finished Backup */
 function healthOf(
   { metadata, spec }: ScheduledBackup,
   last: Backup | undefined,
 ): readonly [type: ConditionType, reason: string, message: string] {
   if (last?.status?.phase === 'Failed') return ['Stalled', 'BackupFailed', `Backup ${last.metadata.name} failed.`];
-  if (spec.keep === true && last?.spec.keep === true && last.status?.kept === undefined)
-    return ['Stalled', 'CannotKeep', `Backup ${last.metadata.name} is not kept. ${KEEP_NEEDS}`];
   return ['Ready', 'Scheduled', `${metadata.name} creates Backups of ${spec.cluster}.`];
 }
 

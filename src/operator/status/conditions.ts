@@ -2,6 +2,7 @@
  * Derives all conditions from one snapshot (S20). A condition is Unknown until observed; a missing answer never makes it False.
  * `lastTransitionTime` changes only with the status.
  */
+import { ACTIVE_LEVEL_MIN } from '../../base/build.ts';
 import type {
   BlockingGate,
   ConditionReason,
@@ -361,6 +362,10 @@ function updated(snapshot: Snapshot): Finding<'Updated'> {
   if (statefulSet === null) return { status: 'Unknown', reason: 'NotObserved', message: 'There is no StatefulSet yet.' };
   const rolledBack = gateNamed(snapshot, 'RolledBack');
   if (rolledBack) return { status: 'False', reason: 'RolledBack', message: `${rolledBack.message} ${rolledBack.unblock}` };
+  if (facts.cluster.keptImage !== undefined) {
+    const message = `The members keep the image ${facts.cluster.keptImage} until every shard has feature level ${ACTIVE_LEVEL_MIN}, or all members are stopped.`;
+    return { status: 'False', reason: 'UpdateBlocked', message };
+  }
   if (runningTemplateOf(facts.shard) !== null)
     return {
       status: 'False',
@@ -400,7 +405,6 @@ const gatesOfUpdates: ReadonlySet<BlockingGate> = new Set([
   'Maintenance',
   'ClaimDeletion',
   'ValidWindows',
-  'VolumeSize',
 ]);
 
 /** A clock that differs from the cluster's log time by more than this is reported (S13). */
@@ -451,6 +455,8 @@ function degraded(
   if (failure) return worst(failure.reason, failure.message);
   const ofSite = siteFailure(sites);
   if (ofSite !== null) return worst('SiteFailing', ofSite);
+  const fullStop = gates.find(({ gate }) => gate === 'FullStop');
+  if (fullStop) return worst('UpgradeRequired', `${fullStop.message} ${fullStop.unblock}`);
   if (mayHibernate(facts) && votersWithoutClaim(facts).length > 0) {
     return worst('MembersNotReady', `The volume claims of ${listOf(votersWithoutClaim(facts))} were deleted.`);
   }

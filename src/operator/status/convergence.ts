@@ -87,7 +87,7 @@ function remainingWork({ facts, plan }: Snapshot, ready: Finding<'Ready'>): stri
 
 function stalledByProblem({ status, reason, message }: Finding<'Degraded'>, isChanging: boolean): Finding<'Stalled'> | null {
   if (status !== 'True' || (isChanging && (passingProblems.has(reason) || fixableProblems.has(reason)))) return null;
-  return { status: 'True', reason: reason === 'ReconcileFailed' ? reason : 'Degraded', message };
+  return { status: 'True', reason: reason === 'ReconcileFailed' || reason === 'UpgradeRequired' ? reason : 'Degraded', message };
 }
 
 function stalledByGate(snapshot: Snapshot, nowMs: number): Finding<'Stalled'> | null {

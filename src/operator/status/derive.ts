@@ -36,7 +36,6 @@ import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
 import { differsOnlyInLag, siteConfirmationsOf, sitesStatusOf } from './sites.ts';
 import { timestampOf } from '../../kubernetes/time.ts';
-import { recordedCanaryOf } from '../plan/old-releases.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
 export const OBSERVED_AT_REFRESH_MS = 285_000;
@@ -174,7 +173,7 @@ function provenOf(facts: Facts, { lastHealthyTemplate }: StorageClusterStatus): 
 
 function canaryOf({ canary: member }: Plan, previous: StorageClusterStatus, nowMs: number): StorageClusterStatus {
   if (member === undefined) return {};
-  const before = recordedCanaryOf(previous);
+  const before = previous.canary;
   return { canary: { member, since: before?.member === member ? before.since : timestampOf(nowMs) } };
 }
 
@@ -225,7 +224,7 @@ function leadershipOf(facts: Facts): StorageClusterStatus {
   };
 }
 
-/** Rule S22. Members of 0.2.0 ignore the setting, so only the leader's report counts. */
+/** Rule S22. The leader's pod may not have the setting yet, so only its report counts. */
 function readsOf({ leader, cluster, shard }: Facts): string | undefined {
   if (leader === null) return shard.status.reads;
   const { assumes, consistency } = leader.status.guarantees;

@@ -8,7 +8,7 @@ import { answerOf } from '../plan/observation.ts';
 import type { Observation } from '../plan/observation.ts';
 import { misfitOf } from '../plan/restore-fit.ts';
 import type { NewMembers } from '../plan/restore-fit.ts';
-import { CANNOT_CHECK, replacedClusterIds } from '../plan/restore-in-place.ts';
+import { replacedClusterIds } from '../plan/restore-in-place.ts';
 import { nextTimeMs } from '../plan/schedule.ts';
 import { sizeKept } from '../plan/volume-size.ts';
 import { originOf } from '../render/restore-source.ts';
@@ -66,7 +66,6 @@ export function drillStatus(
   const endMs = last.time === undefined ? nowMs : Date.parse(last.time) + 1000 * (last.durationSeconds ?? 0);
   const next = nextTimeMs(drill, endMs, 'spec.backup.drill');
   if (!next.ok) return { result: 'Failed', message: truncate(next.reason, MESSAGE_CHARACTERS_MAX) };
-  if (report && report.check === undefined) return { result: 'Failed', message: CANNOT_CHECK };
   // Without an archiver, the drill would soon count as overdue.
   if (spec.hibernate) return last.time === undefined ? undefined : { ...last, nextTime: undefined };
   if (last.time === undefined) return { nextTime: last.nextTime ?? timestampOf(nowMs) };

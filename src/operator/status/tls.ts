@@ -29,9 +29,7 @@ export function unfinishedTlsChange(observation: SharedObservation): string | nu
   if (!sameModes(tls, wanted)) return 'Not all members use the modes in spec.tls yet.';
   const isApplied =
     wanted.clientCASecretName === undefined || tls.clientCertificates === (wanted.clientCertificates ?? 'Optional');
-  return isApplied
-    ? null
-    : 'Not all members use spec.tls.clientCASecretName and clientCertificates yet. They need version 0.3.0 or later.';
+  return isApplied ? null : 'Not all members use spec.tls.clientCASecretName and clientCertificates yet.';
 }
 
 /** Why the certificate of the members can't be renewed; null if it can. */

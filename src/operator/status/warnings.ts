@@ -1,5 +1,5 @@
 /** Warnings about a cluster that works now, but is at risk. */
-import { PORTS, quantityToInteger } from '../../api/storage-cluster.ts';
+import { hasDataLimit, PORTS, quantityToInteger } from '../../api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { quorumOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
@@ -80,9 +80,11 @@ const VOLUME_WARNING =
 
 /** A member only knows its file system. The warning ends when all members answer, and none has such a volume. */
 export function volumeWarningOf({ cluster, members }: SharedObservation): Pick<StorageClusterStatus, 'volumeWarning'> {
+  if (hasDataLimit(cluster.spec)) return {};
   const mayRemain = cluster.status?.volumeWarning !== undefined;
   const isOversized = members.some((member) => {
     const [{ claim, pod }, totalBytes] = [member, answerOf(member)?.diskTotalBytes ?? null];
+    if (claim?.volume.kind === 'present' && claim.volume.isSimulated) return false;
     if (claim === null || totalBytes === null) return mayRemain && pod !== null;
     return totalBytes > OVERSIZE_FACTOR * (quantityToInteger(largestOf([claim.requested, claim.capacity])) ?? Infinity);
   });

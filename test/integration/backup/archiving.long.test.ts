@@ -223,7 +223,7 @@ test('an empty member accepts complete data once, with any protocol and without 
       clusterId: parseClusterId(protocol)!,
       protocol,
     });
-    const incomplete = await cluster.admin(first, ADMIN_PATHS.restore, { ...(await target()), index: 1, sha256: '' });
+    const incomplete = await cluster.admin(first, ADMIN_PATHS.restore, { ...(await target()), index: 1, crc32: 1 });
     expect(incomplete).toMatchObject({ status: 409, body: { code: 'not-restorable' } });
     await seedMember(new Archive(storeOf(source)), { clusterId: 'local-test' }, first, await target());
     await expect(seedMember(new Archive(storeOf(source)), { clusterId: 'local-test' }, first, await target())).rejects.toThrow(

@@ -1,4 +1,4 @@
-/** The archiver of this build, with the real members of the releases. */
+/** The archiver of this build, with the real members of the previous release. */
 import { afterAll, expect, test } from '@jest/globals';
 import { parseClusterId } from '../../../src/base/ids.ts';
 import { connectTo, textOf } from '../../releases/contents.ts';
@@ -15,21 +15,18 @@ async function call(cluster: LocalCluster, ...words: readonly string[]): Promise
   return outcome.type === 'replied' ? textOf(outcome.reply) : outcome.type;
 }
 
-test.each(['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)(
-  'a member of %s is archived, and another one accepts the restore',
-  async (release) => {
-    const options = { program: buildRelease(release), members: 1 };
-    const [source, target] = [await LocalCluster.create(options), await LocalCluster.prepare(options)];
-    clusters.push(source, target);
-    const { archive, round } = archiverOf(source);
-    await call(source, 'SET', 'long', 'x'.repeat(500_000));
-    await round();
-    await call(source, 'APPEND', 'long', 'after the backup');
-    await round();
-    const member = target.members[0]!;
-    await target.start(member);
-    const { memberId } = (await target.status(member))!;
-    await seedMember(archive, {}, member, { memberId, clusterId: parseClusterId('copy')! });
-    expect(await call(target, 'GETRANGE', 'long', '-17', '-1')).toBe('xafter the backup');
-  },
-);
+test.each(['0.6.0'] as const)('a member of %s is archived, and another one accepts the restore', async (release) => {
+  const options = { program: buildRelease(release), members: 1 };
+  const [source, target] = [await LocalCluster.create(options), await LocalCluster.prepare(options)];
+  clusters.push(source, target);
+  const { archive, round } = archiverOf(source);
+  await call(source, 'SET', 'long', 'x'.repeat(500_000));
+  await round();
+  await call(source, 'APPEND', 'long', 'after the backup');
+  await round();
+  const member = target.members[0]!;
+  await target.start(member);
+  const { memberId } = (await target.status(member))!;
+  await seedMember(archive, {}, member, { memberId, clusterId: parseClusterId('copy')! });
+  expect(await call(target, 'GETRANGE', 'long', '-17', '-1')).toBe('xafter the backup');
+});

@@ -1,13 +1,11 @@
-/** The real program of a release and this build, in one cluster under load. */
+/** The real program of the previous release and this build, in one cluster under load. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { connectTo, itemsOf, textOf, UNCERTAIN, writeEverything } from '../../releases/contents.ts';
 import type { Contents } from '../../releases/contents.ts';
 import { readContents, writeContents } from '../../releases/details.ts';
 import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
 import { buildRelease, FEATURE_LEVELS } from '../../releases/releases.ts';
-import type { Release } from '../../releases/releases.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -15,12 +13,13 @@ import type { RespClient } from '../../support/resp-client.ts';
 import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
 
+const PREVIOUS = '0.6.0';
+const LEVEL = FEATURE_LEVELS[PREVIOUS];
 const LIST = `${UNCERTAIN}list`;
 const PUSH_SCRIPT = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
 const WRITE_PAUSE_MS = 10;
 
 let cluster: LocalCluster;
-let featureLevel = 0;
 /** Everything that has been written so far, except for the load. */
 let known: Contents = {};
 let rounds = 0;
@@ -28,21 +27,19 @@ let pushes = 0;
 const acknowledged: string[] = [];
 
 function programOf(version: string): string {
-  return version === VERSION ? buildProgram() : buildRelease(version as Release);
+  return version === VERSION ? buildProgram() : buildRelease(PREVIOUS);
 }
 
-async function createWith(release: Release): Promise<void> {
+async function create(): Promise<void> {
   buildProgram();
-  featureLevel = FEATURE_LEVELS[release];
-  acknowledged.length = 0;
   // Snapshots are frequent, so that members also start from those of the other version.
   cluster = await LocalCluster.create({
-    program: buildRelease(release),
+    program: buildRelease(PREVIOUS),
     interfaces: ['s3', 'etcd'],
     limits: { snapshotLogBytes: 400_000 },
   });
-  await writeEverything(await cluster.leader(), 'first', featureLevel);
-  known = await readContents(await cluster.leader(), featureLevel);
+  await writeEverything(await cluster.leader(), 'first', LEVEL);
+  known = await readContents(await cluster.leader(), LEVEL);
 }
 
 /** Appends to a list through each member, with and without a script, while `change` runs. Then checks every member. */
@@ -58,14 +55,14 @@ async function underLoad(version: string, change: () => Promise<void>): Promise<
     await Promise.all(writers);
   }
   await expectEqualStates(cluster);
-  const contents = await readContents(await cluster.leader(), featureLevel);
+  const contents = await readContents(await cluster.leader(), LEVEL);
   // Later rounds add leases.
   const { 'etcd leases': _, ...unchanged } = known;
   expect(contents).toMatchObject(unchanged);
   known = contents;
   for (const member of cluster.members) {
     expect(await cluster.status(member)).toMatchObject({ version });
-    expect(await readContents(member, featureLevel)).toEqual(known);
+    expect(await readContents(member, LEVEL)).toEqual(known);
     const client = await connectTo(member);
     const list = itemsOf(await client.ask('LRANGE', LIST, 0, -1)).map(textOf);
     client.close();
@@ -97,7 +94,7 @@ async function awaitWrites(): Promise<void> {
 
 async function writeMore(member: LocalMember, write = writeEverything): Promise<void> {
   rounds += 1;
-  await write(member, `round-${rounds}`, featureLevel);
+  await write(member, `round-${rounds}`, LEVEL);
 }
 
 /** Like the operator, it restarts the leader last. Before that, it writes everything through a follower of the other version. */
@@ -115,50 +112,23 @@ async function roll(version: string): Promise<void> {
   }
 }
 
-const OLDER = ['0.2.0', '0.3.0', '0.4.0', '0.5.0'] as const;
-
-describe.each([...OLDER, '0.6.0' as const])('from release %s', (release) => {
-  beforeAll(() => createWith(release));
+describe(`from release ${PREVIOUS}`, () => {
+  beforeAll(create);
   afterAll(() => cluster.stop());
 
   test('a rolling update loses no write, and the members of both versions have the same state', () =>
     underLoad(VERSION, () => roll(VERSION)));
 
   test('a rollback loses no write, and the members of both versions have the same state', () =>
-    underLoad(release, () => roll(release)));
+    underLoad(PREVIOUS, () => roll(PREVIOUS)));
 
   test('after kill -9 of all members, this build replays the log of the release with the same result', () =>
     underLoad(VERSION, async () => {
       await writeMore(await cluster.leader());
-      known = await readContents(await cluster.leader(), featureLevel);
+      known = await readContents(await cluster.leader(), LEVEL);
       await Promise.all(cluster.members.map((member) => cluster.kill(member)));
       await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
     }));
-
-  if (FEATURE_LEVELS[release] === 1)
-    test('raising the feature level loses no write, and lifts the limits of the release', async () => {
-      const setLongKey = async (): Promise<string> => {
-        const client = await connectTo(await cluster.leader());
-        const outcome = await client.call(
-          'EVAL',
-          "redis.call('SET', KEYS[1], '') return redis.call('DEL', KEYS[1])",
-          1,
-          'k'.repeat(70_000),
-        );
-        client.close();
-        return outcome.type === 'replied' ? outcome.reply.type : outcome.type;
-      };
-      expect(await setLongKey()).toBe('error');
-      await underLoad(VERSION, async () => {
-        expect((await cluster.admin(await cluster.leader(), ADMIN_PATHS.raiseFeatureLevel, { level: 2 })).status).toBe(200);
-        featureLevel = 2;
-        await writeMore(await cluster.leader());
-        // The logs now have entries of both formats.
-        await Promise.all(cluster.members.map((member) => cluster.kill(member)));
-        await Promise.all(cluster.members.map((member) => cluster.start(member, programOf(VERSION))));
-      });
-      expect(await setLongKey()).toBe('integer');
-    });
 
   test('raising the feature level to the highest loses no write, and all members replay the log alike', () =>
     underLoad(VERSION, async () => {

@@ -8,7 +8,7 @@ export const rollToNextLevel: Scenario = {
     await world.bootstrapped();
     world.change({ version: '0.2.0', update: { featureLevel: { soakSeconds: 30 } } });
     await world.untilReady(3);
-    if (world.status('featureLevel') !== 2) world.failed('S16: the feature level rose at once');
-    await world.until('level 3', () => world.status('featureLevel') === 3);
+    if (world.status('featureLevel') !== 5) world.failed('S16: the feature level rose at once');
+    await world.until('level 6', () => world.status('featureLevel') === 6);
   },
 };

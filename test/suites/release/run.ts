@@ -24,8 +24,9 @@ import { eventually } from '../../support/system.ts';
 import { VERSION } from '../../support/versions.ts';
 import { underLoad } from './load.ts';
 
-/** The oldest release with a rolling update, and the newest. */
-const UPGRADED: readonly Release[] = ['0.2.0', '0.6.0'];
+/** It is updated member by member. The others need a full stop. */
+const PREVIOUS = '0.6.0';
+const UPGRADED: readonly Release[] = ['0.2.0', '0.5.0', PREVIOUS];
 const KEYS = 2000;
 const MEMBERS = ['orders-shard-0-0', 'orders-shard-0-1', 'orders-shard-0-2'];
 const CLUSTER = process.env['CLUSTER'] || 'quorate-release';
@@ -101,6 +102,16 @@ export async function main(run: Run): Promise<void> {
       assert.equal(await shell(`kubectl get pods -o jsonpath='{.items[*].status.containerStatuses[*].restartCount}'`), '0 0 0');
       await checkData();
     });
+    if (old !== PREVIOUS) {
+      await step(`After a full stop, the members run ${VERSION}, and each has all keys`, async () => {
+        await orders.patch({ version: VERSION, hibernate: true });
+        await eventually('the pods are gone', async () => (await podUids()) === '', 300_000);
+        await orders.patch({ hibernate: false });
+        await orders.ready(MEMBERS.length, VERSION);
+        await checkData();
+      });
+      continue;
+    }
     await step(`Under load, the members are updated to ${VERSION} and its feature level, and each has all keys`, async () => {
       const summary = await underLoad(orders, `from-${old}`, async () => {
         await follow('Upgrade to this release');

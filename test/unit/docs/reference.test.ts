@@ -139,6 +139,7 @@ describe('docs/reference/events.md', () => {
       'apply-companion': true,
       'delete-companion': true,
       'record-autoscale': true,
+      'forget-template': true,
       'record-hibernation': true,
       'record-restore': true,
     };

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { assert, present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
-import { misfitIn } from '../../../src/operator/plan/old-releases.ts';
+import { misfitIn } from '../../../src/operator/plan/misfit-text.ts';
 import { RestoreScratch } from '../../../src/server/restore-scratch.ts';
 import { RestoreUpload } from '../../../src/server/restore-upload.ts';
 import type { StateMachine } from '../../../src/store/state-machine.ts';

@@ -168,24 +168,9 @@ describe('the environment of a pod', () => {
     },
   );
 
-  test('may have the names of release 0.1.0', () => {
-    const { QUORATE_DATA_FOLDER: QUORATE_DATA, QUORATE_PEERS: QUORATE_PEER_HOST_TEMPLATE, ...rest } = environment;
-    const former = {
-      ...rest,
-      QUORATE_DATA,
-      QUORATE_PEER_HOST_TEMPLATE,
-      QUORATE_DATA_BYTES_MAX: '50000000',
-      QUORATE_CLIENTS_MAX: '7',
-    };
-    expect(nodeConfigFromEnvironment(former)).toMatchObject({
-      value: { dataFolder: '/data', peers: QUORATE_PEER_HOST_TEMPLATE, limits: { dataBytesMax: 50_000_000, clientsMax: 7 } },
-    });
-    expect(nodeConfigFromEnvironment({ ...former, ...environment }).ok).toBe(true);
-    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_CLIENTS_MAX: 'many' }))[0]).toMatch(
-      /^QUORATE_CLIENTS_MAX cannot be/,
-    );
-    expect(linesOf(nodeConfigFromEnvironment({ ...former, QUORATE_DATA_FOLDER: '/other' }))).toEqual([
-      expect.stringContaining('QUORATE_DATA is the former name of QUORATE_DATA_FOLDER'),
+  test('with a name of release 0.1.0 are rejected, so that no limit is lost', () => {
+    expect(linesOf(nodeConfigFromEnvironment({ ...environment, QUORATE_DATA_BYTES_MAX: '50000000' }))).toEqual([
+      expect.stringContaining('rename it to QUORATE_LIMITS_DATA_BYTES_MAX'),
     ]);
   });
 

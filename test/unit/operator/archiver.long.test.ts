@@ -5,6 +5,7 @@ import { load } from 'js-yaml';
 import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
 import type { LinkReport } from '../../../src/api/site-calls.ts';
+import { BUILD_VERSION } from '../../../src/base/build.ts';
 import type { ClusterId } from '../../../src/base/ids.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
 import type { Result } from '../../../src/base/result.ts';
@@ -52,15 +53,6 @@ describe('a new cluster with spec.backup', () => {
     expect([model.status.phase, model.status.restore, container('args.1')]).toEqual(['Ready', undefined, 'run']);
   });
 
-  test('starts empty if an archiver of 0.3.0 says so, which has no code for it', async () => {
-    restoring = succeed({
-      task: 'restore',
-      problem: 's3://backups/shop/orders has no verified backup; check the storage and the name of the cluster',
-    });
-    await model.deploy({ replicas: 1, backup });
-    expect(model.status.phase).toBe('Ready');
-  });
-
   test.each<[string, object, typeof restoring]>([
     ['is being restored', {}, succeed({ task: 'restore', problem: null })],
     ['cannot be read', {}, succeed({ task: 'restore', problem: 'access denied' })],
@@ -68,9 +60,11 @@ describe('a new cluster with spec.backup', () => {
     ['is empty, but a time was requested', { restoreFrom: { storage, cluster: 'orders', time: '2026-01-01T00:00:00Z' } }, EMPTY],
     ['is that of another cluster, and empty', { restoreFrom: { storage, cluster: 'typo' } }, EMPTY],
   ])('is not created if the archive %s', async (_name, more, report) => {
-    restoring = report;
+    const isSurveyed = 'restoreFrom' in more;
+    restoring = isSurveyed ? succeed({ task: 'survey', problem: null, repetition: null }) : report;
     model.sync({ replicas: 1, backup, ...more });
-    await model.until('the archiver exists', () => model.exists(ARCHIVER));
+    await model.until('the archiver restores', () => model.exists(ARCHIVER) && container('args.1') === 'seed');
+    restoring = report;
     await model.clock.advance(15_000);
     expect([model.status.clusterId, container('args.1')]).toEqual([undefined, 'seed']);
   });
@@ -119,6 +113,16 @@ describe('a new cluster with spec.backup and spec.restoreFrom', () => {
     model.sync({ version, replicas: 1, backup });
     await untilTask('seed');
     expect(container('args')).not.toContain('--backup=before-migration');
+  });
+
+  test('is surveyed with the image of the operator if the manifest still names 0.6.0', async () => {
+    restoring = succeed({ task: 'survey', problem: null, repetition });
+    model.sync({ version: '0.6.0', replicas: 1, backup, restoreFrom });
+    await model.untilReason('Ready', 'RestoreFailed');
+    expect([model.status.restore?.state, container('image')]).toEqual(['Refused', `registry.example/quorate:${BUILD_VERSION}`]);
+    model.sync({ version: '0.6.0', replicas: 1, backup, restoreFrom: { ...restoreFrom, replaces: 'last' } });
+    await untilTask('seed');
+    expect(container('image')).toBe('registry.example/quorate:0.6.0');
   });
 
   test('repeats a restore only if it names the last cluster', async () => {

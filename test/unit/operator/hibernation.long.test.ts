@@ -47,6 +47,7 @@ let operator: ReturnType<typeof startOperator>;
 
 beforeEach(async () => {
   model = new GitOpsModel();
+  model.call('POST', '/api/v1/namespaces/shop/secrets', { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' } });
   for (const plural of ['backups', 'scheduledbackups']) {
     const definition = load(readFileSync(`crds/quorate.io_${plural}.yaml`, 'utf8'));
     model.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
@@ -92,7 +93,6 @@ test('a hibernation that is cancelled while it waits restarts no member, and acc
 
 test.each<[string, typeof report, string, number]>([
   ['archiving fails', archivedUntil(EARLIER, { problem: 'access denied' }), 'access denied', 60_000],
-  ['the archiver is too old', archivedUntil(EARLIER, { check: undefined }), '0.3.0', 60_000],
   ['the archiver does not answer', refuse('no pod'), 'no pod', 180_000],
   ['the archive never catches up', archivedUntil(EARLIER), '330 s', LAST_WRITES_WAIT_MS + 90_000],
 ])('if %s, the members stop, and the status says which writes are missing', async (_name, answer, cause, withinMs) => {

@@ -54,8 +54,8 @@ describe('the life of a cluster', () => {
 
     world.change({ version: '0.2.0' });
     await world.untilReady(5);
-    expect(world.status).toMatchObject({ version: '0.2.0', featureLevel: 1 });
-    await world.until('S16: the feature level rises at the end', () => world.status.featureLevel === 2);
+    expect(world.status).toMatchObject({ version: '0.2.0', featureLevel: 5 });
+    await world.until('S16: the feature level rises at the end', () => world.status.featureLevel === 6);
 
     world.isChecked = false;
     world.change({ hibernate: true });
@@ -135,7 +135,7 @@ describe('rolling updates', () => {
     await world.until('halfway', () => world.disruptions.length === 2);
     world.change({ version: '0.1.0' });
     await world.untilReady(3);
-    expect(world.status).toMatchObject({ featureLevel: 1, version: '0.1.0' });
+    expect(world.status).toMatchObject({ featureLevel: 5, version: '0.1.0' });
   });
 });
 

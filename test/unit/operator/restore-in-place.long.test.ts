@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
-import { EMPTY_ARCHIVE } from '../../../src/api/archiver-calls.ts';
+import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport, CheckResult } from '../../../src/api/archiver-calls.ts';
 import { parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
@@ -99,7 +99,7 @@ class Scene extends GitOpsModel {
   #seed(): ArchiverReport {
     const words = this.exists(ARCHIVER) ? (field(this.get(ARCHIVER), 'spec.template.spec.containers.0.args') as string[]) : [];
     const flag = (name: string): string => words.find((word) => word.startsWith(`--${name}=`))?.split('=')[1] ?? '';
-    if (this.status.restoreInPlace === undefined) return { task: 'restore', problem: `s3://backups ${EMPTY_ARCHIVE}` };
+    if (this.status.restoreInPlace === undefined) return { task: 'restore', problem: 'empty', problemCode: EMPTY_ARCHIVE_CODE };
     if (this.nodes.restore(flag('member-id'), flag('new-cluster-id'), Number(flag('new-generation'))))
       this.seeds.push(words.join(' '));
     return { task: 'restore', problem: null, restoredTime: TIME };
@@ -306,7 +306,6 @@ describe('with two sites', () => {
     ['this site has not taken over yet', 'east', { role: 'Standby' }, 'not the primary'],
     ['the other site was promoted', 'east', { role: 'Fenced', state: 'Diverged' }, 'not the primary'],
     ['both sites take writes', 'east', { state: 'TwoPrimaries' }, 'both sites'],
-    ['the link is that of release 0.3.0', 'east', { epoch: undefined }, 'spec.version'],
   ])('nothing is deleted if %s', async (_name, primary, link, message) => {
     const claims = (await created({ replicas: 1, sites })).uids('persistentvolumeclaims');
     scene.spec = { ...scene.spec, sites: { ...sites, primary } };

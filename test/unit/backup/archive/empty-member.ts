@@ -32,10 +32,9 @@ export class EmptyMember {
   uploadedBytes = 0;
   /** Replace it to restart the member. */
   upload = newUpload();
-  readonly #replayBytesMax: number | null;
+  readonly #replayBytesMax: number;
 
-  /** @param replayBytesMax null for a member of release 0.3.0, which doesn't replay */
-  constructor(replayBytesMax: number | null = Infinity) {
+  constructor(replayBytesMax = Infinity) {
     this.#replayBytesMax = replayBytesMax;
   }
 
@@ -57,7 +56,6 @@ export class EmptyMember {
   } satisfies Calls as Calls as MemberClient;
 
   async #replay(request: ReplayRequest | ReplayBytesRequest, bytes: Buffer = Buffer.alloc(0)): Promise<object> {
-    if (this.#replayBytesMax === null) throw refused('not-found', 'no such call');
     const answer = await this.upload.replay.answer(request, [bytes], this.#replayBytesMax);
     if (!answer.ok) throw refused(answer.reason.code, answer.reason.message);
     return answer.value;

@@ -2,7 +2,6 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { pino } from 'pino';
 import { logPage } from '../../../../src/api/admin-calls.ts';
-import { EMPTY_ARCHIVE } from '../../../../src/api/archiver-calls.ts';
 import { GAPS_MAX } from '../../../../src/api/archive-fields.ts';
 import { Archive, encodeSegment, manifestName, partName, segmentName } from '../../../../src/backup/archive/archive.ts';
 import { LogShipper } from '../../../../src/backup/archive/log-shipper.ts';
@@ -64,7 +63,7 @@ const client: Pick<MemberClient, 'log' | 'snapshot'> = {
       for await (const chunk of bytes) yield Buffer.from(chunk);
       end();
     }
-    return { index, stateHash: stateHash!, file: file(), digest: () => digest() ?? undefined };
+    return { index, stateHash, file: file(), digest: () => digest() ?? undefined };
   },
 };
 
@@ -255,7 +254,7 @@ test('only an archive without files counts as empty', async () => {
   objects.delete(manifestName(timeline().backups[0]!));
   await expect(keysAt()).rejects.toThrow('damaged or unfinished');
   objects.clear();
-  await expect(keysAt()).rejects.toThrow(EMPTY_ARCHIVE);
+  await expect(keysAt()).rejects.toThrow('has no verified backup');
 });
 
 test('after the storage has failed, a restore continues with the segment that it could not read', async () => {

@@ -140,13 +140,6 @@ test('a backup is not reported as kept if a shard has pruned it while its hold w
   expect([filesWith(cluster, '/holds/'), archive.timelines[0]?.backups.some((each) => archive.keeps(each))]).toEqual([[], false]);
 });
 
-test('a backup is not reported as kept while the archiver of a shard is of release 0.3.0', async () => {
-  const { cluster } = await withBackup();
-  const name = `${CLUSTER_ID}/summaries/${cluster.shard(1).clusterId}`;
-  cluster.files.set(name, Buffer.from(String(cluster.files.get(name)).replace('"respectsHolds":true,', '')));
-  expect((await setKept(cluster, true)).backups?.map(({ kept }) => kept)).toEqual([undefined]);
-});
-
 test('no shard deletes the files of a kept backup while its hold is unreadable', async () => {
   const { cluster, expected } = await withBackup();
   await setKept(cluster, true);

@@ -44,7 +44,6 @@ test('the archiver sends no keys of its own, and the member ends with exactly th
 });
 
 test.each([
-  ['is of release 0.3.0', null],
   ['has no room for the backup', LONG.length],
   ['has no room for the log', 6 * LONG.length],
 ])('if the member %s, the archiver replays the archive', async (_, replayBytesMax) => {
@@ -64,7 +63,7 @@ test.each([1, 2, 3])('two shards give the same %i new ones, whoever replays them
   await cluster.archive();
   for (let number = 0; number < count; number += 1) {
     const [parts, member] = [{ target: { timeMs }, shard: { number, count } }, new EmptyMember()];
-    const [there, here] = [await cluster.restore(parts, member), await cluster.restore(parts, new EmptyMember(null))];
+    const [there, here] = [await cluster.restore(parts, member), await cluster.restore(parts, new EmptyMember(0))];
     expect(member.uploadedBytes).toBeLessThan(LONG.length);
     expect([there.state.dataBytes, there.blobs]).toEqual([here.state.dataBytes, here.blobs]);
     expect(snapshotOf(there.state).equals(snapshotOf(here.state))).toBe(true);

@@ -105,9 +105,9 @@ test('the archive of a lost primary is no second primary, unless it has later wr
 });
 
 test.each<[string, number | undefined, Partial<SiteState>, RegExp]>([
-  ['has room for the pages of the data', 1250, {}, /^copy/],
+  ['has room for the data in pages', 1250, {}, /^copy/],
   ['lacks one byte', 1249, {}, /^Failing.*spec\.storage\.size/],
-  ['is not reported, as by release 0.4.0', undefined, {}, /^copy/],
+  ['is unknown', undefined, {}, /^copy/],
   ['lacks room, but has no data to lose', 0, { isEmpty: true }, /^copy/],
   ['lacks room, but has already lost its data to a copy', 0, { record: { ...RECORD, isCopying: true } }, /^copy/],
 ])('a copy of 900 bytes over 100, when the disk of the standby %s', (_, diskSpareBytes, changes, expected) => {

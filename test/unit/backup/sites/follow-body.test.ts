@@ -25,10 +25,7 @@ test.each([
   expect(() => decodeFollow(body)).toThrow(MalformedBytesError);
 });
 
-test.each([
-  ['bytes to a leader that accepts them', { acceptsBytes: true }, REQUEST],
-  ['base64 to a leader of release 0.4.0', {}, { ...REQUEST, payloads: payloads.map((each) => each.toString('base64')) }],
-])('a link sends %s', async (_name, offer, expected) => {
+test('a link sends bytes to its leader', async () => {
   const state = {
     ...{ cluster: { id: 'west', generation: '1' }, record: null, stateHash: '', link: { term: 0, count: 0 } },
     ...{ timeMs: 0, isEmpty: true, dataBytes: 0, featureLevel: 3, obstacle: null },
@@ -36,7 +33,7 @@ test.each([
   const received: unknown[] = [];
   const answer = async (request: unknown): Promise<object> => {
     received.push(request);
-    return { state, dataBytesMax: 1, featureLevelMax: 3, confirmed: { index: 1, timeMs: 1 }, ...offer };
+    return { state, dataBytesMax: 1, featureLevelMax: 3, confirmed: { index: 1, timeMs: 1 } };
   };
   const unused = (): Promise<never> => Promise.reject(new Error('unexpected call'));
   const shard = new OwnShard(
@@ -52,5 +49,5 @@ test.each([
   );
   await shard.read();
   await shard.follow(REQUEST);
-  expect(received.slice(1)).toEqual([expected]);
+  expect(received.slice(1)).toEqual([REQUEST]);
 });

@@ -271,17 +271,6 @@ test('S28: a fence outlasts a restart of the link while shard 0 has no leader, b
   });
 });
 
-test('a standby of release 0.3.0 gets no entries with content, even after the buckets were deleted', async () => {
-  const dependencies = { events: [], needs: [], blobs: [{ id: 'a'.repeat(32), size: 5000 }] };
-  const entries = [{ timeMs: 1, stateHash: 'hash-9', payload: 'BQ==', dependencies }];
-  const own = new OwnSite([leaderWith(SOURCE, { log: { ...NO_LOG.log, entries, lastIndex: 1 } })], clock);
-  await own.shard(0).update(true);
-  const pageFor = (state: SiteState) =>
-    eastLink(own, UNREACHABLE).answer({ greeting: { ...GREETING, site: 'west', state }, after: { stateHash: 'hash-0' } }).page;
-  expect(pageFor({ ...stateAt(0), layout: { listed: [], slots: '', hasObjects: false } })?.payloads).toEqual(['BQ==']);
-  expect(pageFor(stateAt(0))).toBeNull();
-});
-
 test('a shard that needed a copy before its promotion follows without one after a switchover', async () => {
   const leader = leaderWith(stateAt(1));
   const own = new OwnSite([leader], clock);

@@ -98,9 +98,9 @@ describe('S6: creating a cluster', () => {
   });
 
   test.each([
-    [0, 1],
-    [1, 1],
-    [2, 2],
+    [0, 5],
+    [5, 5],
+    [6, 6],
   ])('S16: if shard 0 is known to have feature level %i, a further shard starts with %i', (featureLevelMax, expected) => {
     const levelsOf = (observation: Observation) =>
       planOf(observation).steps.flatMap((step) => (step.type === 'bootstrap-node' ? [step.featureLevel] : []));
@@ -142,17 +142,17 @@ describe('S6: creating a cluster', () => {
     expect(stepsOf(observation)).toEqual([`bootstrap-node ${nameOf(0)}`]);
   });
 
-  test.each(['retry-bootstrap', 'found-anew'])('only %s with the epoch creates the cluster again, and keeps volumes', (name) => {
+  test('only retry-bootstrap with the epoch creates the cluster again, and keeps volumes', () => {
     const lost = (ordinal: number) =>
       memberOf(ordinal, { node: answered(freshStatus(ordinal, 2)), claim: claimOf(ordinal, unlabelled) });
     const told = memberOf(0, { node: answered(bootstrappedStatus(0)) });
     const wrong = seen({
       status: bootstrapped,
-      annotations: { [`quorate.io/${name}`]: '2' },
+      annotations: { 'quorate.io/retry-bootstrap': '2' },
       members: [told, lost(1), lost(2)],
     });
     expect(gatesOf(wrong)).toEqual(['InitialMembers']);
-    const annotations = { [`quorate.io/${name}`]: '1' };
+    const annotations = { 'quorate.io/retry-bootstrap': '1' };
     const first = planOf(seen({ status: bootstrapped, annotations, members: [told, lost(1), lost(2)] }));
     expect(first.steps).toMatchObject([
       { type: 'delete-claim', uid: 'claim-0', retainVolume: true },

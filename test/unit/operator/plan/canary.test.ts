@@ -73,7 +73,7 @@ describe('the first updated follower is a canary', () => {
     expect(gatesOf(behind)).toEqual([`CaughtUp ${nameOf(2)}`, `Canary ${nameOf(2)}`]);
   });
 
-  test('status keeps the start of the trial, also if an operator of 0.3.0 has only recorded it in the gate', () => {
+  test('status keeps the start of the trial', () => {
     const canary = { member: nameOf(2), since: timestampOf(NOW_MS - 300 * SECOND_MS) };
     const fresh = trial({ closedFor: null, pod: unready });
     const canaryAfter = (recorded: StorageClusterStatus): StorageClusterStatus['canary'] => {
@@ -82,7 +82,6 @@ describe('the first updated follower is a canary', () => {
     };
     expect(canaryAfter({})).toEqual({ ...canary, since: timestampOf(NOW_MS) });
     expect(canaryAfter({ canary })).toEqual(canary);
-    expect(canaryAfter({ blockedBy: [{ gate: 'Canary', ...canary, message: '', unblock: '' }] })).toEqual(canary);
   });
 
   test('there is no canary if another updated member already works, or if there is only one member', () => {

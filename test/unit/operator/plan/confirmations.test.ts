@@ -37,7 +37,6 @@ test.each([
   ['accept-object-loss', idOf(4), '', factsOf(healthy(5, { replicas: 3 })), WHOLE],
   ['lost-shards', `${CLUSTER_ID}.1/1`, '=give-up', lostShard(1), runningShard(1, {})],
   ['retry-bootstrap', '1', '', LEADERLESS, WHOLE],
-  ['found-anew', '1', '', LEADERLESS, WHOLE],
 ])('%s is armed during its incident, and never applies to the next one', (name, subject, action, incident, healed) => {
   const annotation = `quorate.io/${name}`;
   const annotations = { [annotation]: subject + action };

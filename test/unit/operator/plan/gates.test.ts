@@ -203,7 +203,8 @@ const closed: Readonly<Record<BlockingGate, Scene | StorageClusterStatus | reado
     statefulSet: statefulSetOf(3, { rolledBack: { generation: 2, member: nameOf(2), reason: 'it is not ready' } }),
   },
   FeatureLevel: rollWith(halted('UnknownFormat')),
-  FeatureLevelSoak: healthy(3, {}, (ordinal) => ({ node: answered(nodeStatus(ordinal, { featureLevelMax: 2 })) })),
+  FeatureLevelSoak: healthy(3, {}, (ordinal) => ({ node: answered(nodeStatus(ordinal, { featureLevelMax: 6 })) })),
+  FullStop: only(2, { node: answered(nodeStatus(2, { featureLevelMax: 4 })) }),
   StateHash: rollWith(halted('StateDiverged')),
   ClaimDeletion: only(2, { claim: claimOf(2, { terminating: true }) }),
   VolumeExpansion: healthy(3, { storage: { size: '20Gi' } }, (ordinal) => ({ claim: claimOf(ordinal, { growable: false }) })),
@@ -293,7 +294,7 @@ test('a lost shard is in the status and in the metrics', async () => {
 test('S16: the gate SlotMove names a shard whose feature level is too low for the slots that it should get', () => {
   const all = { first: 0, last: 16_383 };
   const first = runningShard(0, { owned: [{ ...all, epoch: 0 }], load: [{ ...all, bytes: 0, writesPerSecond: 0 }] });
-  const raised = { ...first, leader: { ...first.leader!, status: { ...first.leader!.status, featureLevel: 2 } } };
+  const raised = { ...first, leader: { ...first.leader!, status: { ...first.leader!.status, featureLevel: 6 } } };
   const shards = [raised, runningShard(1, {})].map((facts) => ({ facts, plan: planOf(healthy(3)) }));
   const cluster = shardedCluster({ shards: 2 });
   const { blockedBy } = planSharding({ cluster, shards, removing: [], lost: new Map(), unowned: [], taken: new Map() });

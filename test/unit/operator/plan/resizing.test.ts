@@ -55,7 +55,6 @@ const NEVER = [{ schedule: '0 0 29 2 *', durationMinutes: 30 }];
 test.each<[string, Case, readonly string[]]>([
   ['more memory', {}, RESIZE],
   ['more memory outside of a window', { spec: { maintenanceWindows: NEVER } }, RESIZE],
-  ['less CPU for a member of 0.4.0', { wanted: { ...SMALL, requests: { cpu: '50m' } }, followedMib: null }, RESIZE],
   ['a kubelet that works on it', { asked: LARGE, condition: ['PodResizeInProgress', 5_000] }, []],
   ['a member that has the memory', { asked: LARGE, given: { ...LARGE, limits: { memory: '1024Mi' } }, followedMib: 1024 }, MARK],
   ['a paused update', { spec: { update: { strategy: 'Paused' } } }, []],
@@ -67,7 +66,7 @@ test.each<[string, Case, readonly string[]]>([
   ['a refusal', { annotations: { 'quorate.io/resize-refused': 'new' } }, EVICT],
   ['a machine without room', { asked: LARGE, condition: ['PodResizePending', 0] }, [`take back the resize of ${nameOf(2)}`]],
   ['a kubelet that does not finish', { asked: LARGE, condition: ['PodResizeInProgress', 90_000] }, EVICT],
-  ['more memory for a member of 0.4.0', { followedMib: null }, EVICT],
+  ['more memory for a member that reports no limit', { followedMib: null }, EVICT],
   ['a member that does not see its new limit', { asked: LARGE, given: LARGE }, EVICT],
 ])('resizing with %s', async (_name, given, steps) => {
   expect(await stepsFor(given)).toEqual(steps);

@@ -229,19 +229,19 @@ describe('S16: the feature level', () => {
   const able = (ordinal: number, level: number) => answered(nodeStatus(ordinal, { featureLevelMax: level }));
 
   test('rises by one when every member supports it and no pod is outdated', () => {
-    const nodes = { 0: able(0, 3), 1: able(1, 2), 2: able(2, 3) };
-    expect(stepsOf(rolling({ outdated: [], nodes, spec }))).toEqual(['raise-feature-level 2']);
+    const nodes = { 0: able(0, 7), 1: able(1, 6), 2: able(2, 7) };
+    expect(stepsOf(rolling({ outdated: [], nodes, spec }))).toEqual(['raise-feature-level 6']);
   });
 
   test('does not rise while a member does not support it, does not answer, or is outdated', () => {
-    const all = { 0: able(0, 2), 1: able(1, 2), 2: able(2, 2) };
-    expect(stepsOf(rolling({ outdated: [], nodes: { ...all, 1: able(1, 1) }, spec }))).toEqual([]);
+    const all = { 0: able(0, 6), 1: able(1, 6), 2: able(2, 6) };
+    expect(stepsOf(rolling({ outdated: [], nodes: { ...all, 1: able(1, 5) }, spec }))).toEqual([]);
     expect(stepsOf(rolling({ outdated: [], nodes: { ...all, 1: SILENT }, spec }))).toEqual([]);
     expect(stepsOf(rolling({ outdated: [2], nodes: all }))).toEqual([`evict-pod ${nameOf(2)} pod-2`]);
   });
 
   test('S28: does not rise on a standby, which gets its level from the primary', () => {
-    const nodes = { 0: able(0, 2), 1: able(1, 2), 2: able(2, 2) };
+    const nodes = { 0: able(0, 6), 1: able(1, 6), 2: able(2, 6) };
     const primary = leaderOf({ ordinal: 0, members: voters(3) });
     const leader = { ...primary, status: { ...primary.status, isStandby: true } };
     expect(stepsOf({ ...rolling({ outdated: [], nodes, spec }), leader })).toEqual([]);
@@ -251,12 +251,11 @@ describe('S16: the feature level', () => {
   const sites = { self: 'east', primary: 'east', peer: { address: 'west:7948' }, keySecret: 'key' };
 
   test.each([
-    [1, undefined, ['raise-feature-level 2']],
-    [2, undefined, []],
-    [2, 2, []],
-    [2, 3, ['raise-feature-level 3']],
+    [5, undefined, []],
+    [5, 5, []],
+    [5, 6, ['raise-feature-level 6']],
   ])('S28: a primary at level %i whose standby supports %s plans %j', (featureLevel, peerFeatureLevelMax, steps) => {
-    const nodes = { 0: able(0, 3), 1: able(1, 3), 2: able(2, 3) };
+    const nodes = { 0: able(0, 7), 1: able(1, 7), 2: able(2, 7) };
     const leader = leaderOf({ ordinal: 0, members: voters(3) });
     const observation: Observation = {
       ...rolling({ outdated: [], nodes, spec: { ...spec, sites } }),
@@ -267,14 +266,14 @@ describe('S16: the feature level', () => {
     expect(gatesOf(observation)).toEqual(steps.length === 0 ? ['FeatureLevelSoak'] : []);
   });
 
-  test('S28: a new standby starts at level 2, so that it can be rolled back together with its primary', () => {
+  test('S28: a new standby starts at level 5, so that it can be rolled back together with its primary', () => {
     const levelOf = (self: string) =>
       initialFeatureLevel(factsOf(rolling({ outdated: [], spec: { sites: { ...sites, self } } })));
-    expect(['east', 'west'].map(levelOf)).toEqual([undefined, 2]);
+    expect(['east', 'west'].map(levelOf)).toEqual([undefined, 5]);
   });
 
   test('waits for the soak time of the update, and for as long as the spec says', () => {
-    const nodes = { 0: able(0, 2), 1: able(1, 2), 2: able(2, 2) };
+    const nodes = { 0: able(0, 6), 1: able(1, 6), 2: able(2, 6) };
     const after = (seconds: number, hold: boolean) => {
       const observation = rolling({ outdated: [], nodes, spec: { update: { featureLevel: { soakSeconds: 600, hold } } } });
       const lastTransitionTime = new Date(NOW_MS - seconds * 1000).toISOString();
@@ -284,7 +283,7 @@ describe('S16: the feature level', () => {
     };
     expect(stepsOf(after(599, false))).toEqual([]);
     expect(gatesOf(after(599, false))).toEqual(['FeatureLevelSoak']);
-    expect(stepsOf(after(600, false))).toEqual(['raise-feature-level 2']);
+    expect(stepsOf(after(600, false))).toEqual(['raise-feature-level 6']);
     expect(stepsOf(after(6000, true))).toEqual([]);
   });
 });

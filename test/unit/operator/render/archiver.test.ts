@@ -10,7 +10,7 @@ import { archiverDeployment } from '../../../../src/operator/render/archiver.ts'
 import { archiverLabels } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';
 import { field } from '../../../support/model-api.ts';
-import { formedStatus, healthy, voters } from '../../../support/operator-observation.ts';
+import { healthy, voters } from '../../../support/operator-observation.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';
 import type { CompanionResources } from '../../../../src/api/companion-resources.ts';
 
@@ -35,11 +35,11 @@ test('a pod that archives to S3 is only stopped when its successor is ready', ()
     expect(other.archiver['strategy']).toEqual({ type: 'Recreate' });
 });
 
-test('the archiver of a further shard knows the extra member that this shard has while its volumes change', () => {
+test('the archiver of a further shard knows all members that this shard can have', () => {
   const { cluster } = healthy(3, { backup: { storage: { s3 } } }).shard;
-  const members = voters(4).map((member, ordinal) => ({ ...member, name: `orders-shard-1-${ordinal}` }));
+  const members = voters(8).map((member, ordinal) => ({ ...member, name: `orders-shard-1-${ordinal}` }));
   const template: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
-  const archiver = archiverDeployment(cluster, template, null, 1, formedStatus(members));
+  const archiver = archiverDeployment(cluster, template, null, 1);
   expect(JSON.stringify(archiver).match(/(?<=--address=)[-\w]+/g)).toEqual(members.map(({ name }) => name));
 });
 
@@ -165,26 +165,21 @@ test.each([
   ],
   [{ requests: { memory: '9Gi' } }, { requests: { cpu: '50m', memory: '9Gi' }, limits: { memory: '9Gi' } }],
 ])('the archiver has its own resources, and a disk for its copy: %j', (chosen, expected) => {
-  expect(field(podWith('0.5.0', chosen), 'containers.0.resources')).toEqual(expected);
-  expect(field(podWith('0.5.0', chosen), 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
+  expect(field(podWith('0.6.0', chosen), 'containers.0.resources')).toEqual(expected);
+  expect(field(podWith('0.6.0', chosen), 'volumes')).toContainEqual({ name: 'data', emptyDir: {} });
 });
 
-test('the archiver is told its scratch space, unless its release lacks the flag', () => {
+test('the archiver is told its scratch space', () => {
   const resources = { requests: { 'ephemeral-storage': '40Gi' } };
   expect(field(podWith('0.6.0', resources), 'containers.0.args')).toContain('--scratch-size=40Gi');
-  expect(JSON.stringify([podWith('0.6.0'), podWith('0.5.0', resources)])).not.toContain('--scratch-size');
-});
-
-test('an archiver of an older release keeps the memory of a member', () => {
-  expect(field(podWith('0.4.0'), 'containers.0.resources.requests.memory')).toBe('8Gi');
-  expect(JSON.stringify(podWith('0.4.0'))).not.toContain('emptyDir');
+  expect(JSON.stringify(podWith('0.6.0'))).not.toContain('--scratch-size');
 });
 
 test("the disk for the copy doesn't collide with a volume of the user", () => {
   const spec = { volumes: [{ name: 'scratch', emptyDir: {} }], volumeMounts: [{ name: 'scratch', mountPath: '/scratch' }] };
-  const { cluster } = healthy(3, { version: '0.5.0', backup: { storage: { s3 } }, podTemplate: { spec } }).shard;
+  const { cluster } = healthy(3, { version: '0.6.0', backup: { storage: { s3 } }, podTemplate: { spec } }).shard;
   const members: PodTemplateSpec = podTemplate(firstShard(cluster), { imageRepository: 'quorate' });
-  const archiver = archiverDeployment({ ...cluster, status: { ...cluster.status, version: '0.5.0' } }, members, null);
+  const archiver = archiverDeployment({ ...cluster, status: { ...cluster.status, version: '0.6.0' } }, members, null);
   const mounts = field(archiver?.spec, 'template.spec.containers.0.volumeMounts');
   expect(JSON.stringify(mounts).match(/scratch/g)).toHaveLength(2);
   expect(mounts).toContainEqual({ name: 'data', mountPath: '/data' });

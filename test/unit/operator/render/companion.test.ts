@@ -42,10 +42,6 @@ describe.each([
     expect(JSON.stringify(rendered({}))).toContain(`--address=orders-shard-0-${members - 1}.`);
   });
 
-  test('of release 0.5.0 gets exactly the members, because it cannot be told', () => {
-    expect(JSON.stringify(rendered({ version: '0.5.0', members: 4 })).match(/--address/g)).toHaveLength(4);
-  });
-
   test.each([
     [sized('4Gi'), sized('6Gi')],
     [sized('2Gi'), sized('1Gi')],

@@ -135,9 +135,9 @@ describe('updates', () => {
   test('S16: no shard raises its feature level before all shards run the new version', async () => {
     await ready({ shards: 2 });
     model.change({ version: '0.2.0', update: { featureLevel: { soakSeconds: 0 } } });
-    await model.until('a raised level', () => model.nodes.groups.some(({ featureLevel }) => featureLevel === 2));
+    await model.until('a raised level', () => model.nodes.groups.some(({ featureLevel }) => featureLevel === 6));
     expect([0, 1].flatMap(imagesOf)).toEqual(['0.2.0', '0.2.0']);
-    await model.until('all are raised', () => model.nodes.groups.every(({ featureLevel }) => featureLevel === 2));
+    await model.until('all are raised', () => model.nodes.groups.every(({ featureLevel }) => featureLevel === 6));
   });
 
   test('S24: a TLS change waits for a member of another shard', async () => {

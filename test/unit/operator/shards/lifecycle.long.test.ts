@@ -181,17 +181,6 @@ describe('S20: the status covers all shards', () => {
     expect(await loseSlots(3)).not.toBe(incident);
   });
 
-  test('slots without an owner need an upgrade of members that cannot take them', async () => {
-    await ready({ shards: 2 });
-    model.nodes.slots.reportsEpoch = false;
-    for (const shard of model.nodes.slots.shards.values()) if (shard.number === 1) shard.owned = [];
-    model.change({ disruptionsMax: 2 });
-    await model.clock.advance(60_000);
-    expect(model.status().blockedBy?.find(({ gate }) => gate === 'SlotOwner')?.unblock).toMatch(
-      /first set spec.version to 0.4.0/,
-    );
-  });
-
   test('commands across slots cause a warning and an event while there is still one shard', async () => {
     await ready({});
     expect(model.status().crossSlotWarning).toBeUndefined();

@@ -255,7 +255,6 @@ test.each([
   [true, true, 'Ready'],
   [true, false, 'Reconciling'],
   [undefined, true, 'Reconciling'],
-  [true, undefined, 'Stalled'],
   [undefined, undefined, 'Ready'],
 ] as const)('a Backup with keep: %s that the archive reports as kept: %s is %s', (keep, kept, type) => {
   const running = backupOf('manual', 'Running');
@@ -300,7 +299,6 @@ describe('a ScheduledBackup', () => {
 
   test.each([
     [{ keep: true }, [], 'Scheduled'],
-    [{ keep: true }, [undefined], 'CannotKeep'],
     [{ keep: true }, [undefined, true], 'Scheduled'],
     [{ keep: true }, [false], 'Scheduled'],
     [{}, [undefined], 'Scheduled'],

@@ -338,7 +338,7 @@ describe('fields of the status', () => {
       quorum: '3/3',
       version: '0.1.0',
       protocol: 'Raft',
-      featureLevel: 1,
+      featureLevel: 5,
       selector: 'app.kubernetes.io/component=storage,quorate.io/cluster=orders,quorate.io/shard=0',
       observedGeneration: 2,
       members: [

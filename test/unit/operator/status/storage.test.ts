@@ -13,7 +13,7 @@ import { firstShard } from '../../../../src/operator/shard.ts';
 import { deriveStatus } from '../../../../src/operator/status/derive.ts';
 import { statusPatch } from '../../../../src/operator/status/difference.ts';
 import { NOTHING_DONE } from '../../../../src/operator/status/outcome.ts';
-import { answered, healthy, nodeStatus, NOW_MS, planOf, podOf, stepsOf } from '../../../support/operator-observation.ts';
+import { answered, healthy, nodeStatus, NOW_MS, planOf } from '../../../support/operator-observation.ts';
 
 const [MIB, GIB] = [2 ** 20, 2 ** 30];
 const WARM: NodeCache = { hitRatio: 1, waitShare: 0, isTooSmall: false, memoryLimitBytes: 512 * MIB };
@@ -92,7 +92,7 @@ test('a restore in place may have as much data as a new member accepts, whatever
       }) / MIB,
     );
   };
-  expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB }), restorableMib({}, 3)]).toEqual([4096, 4096, 205]);
+  expect([restorableMib({}, 4), restorableMib({}, 4, { dataBytesMax: GIB })]).toEqual([4096, 4096]);
   const compressing = { dataBytesMax: 40 * GIB, isLimitedByVolume: true, storedBytes: GIB, diskTotalBytes: 10 * GIB };
   expect(restorableMib({}, 5, compressing)).toBe(4403);
   expect(restorableMib({}, 5, { ...compressing, diskTotalBytes: 100 * GIB })).toBe(4403);
@@ -120,22 +120,6 @@ test('damage causes one event, even if it is already repaired', () => {
   const seen = withReport({ scrub: { passes: 0, damagesFound: 1, damaged: null } });
   expect(planOf(seen).events).toMatchObject([{ reason: 'DiskDamaged' }]);
   expect(planOf({ ...seen, shard: firstShard({ ...seen.shard.cluster, status: statusOf(seen) }) }).events).toEqual([]);
-});
-
-test('no member of 0.4.0 restarts into a later release until all have room for pages', () => {
-  const upgrading = (version: string, freeMib: number) =>
-    healthy(3, { version }, (ordinal) => ({
-      pod: podOf(ordinal, { revision: 'old' }),
-      ...(ordinal === 1 && {
-        node: answered(nodeStatus(1, { featureLevelMax: 3, dataBytes: 517 * MIB, diskFreeBytes: freeMib * MIB })),
-      }),
-    }));
-  expect(planOf(upgrading('0.6.0', 870))).toMatchObject({
-    steps: [],
-    blockedBy: [{ unblock: 'Raise spec.storage.size to 3200Mi, or delete data.' }],
-  });
-  for (const fits of [upgrading('0.6.0', 1700), upgrading('0.4.0', 870)])
-    expect(stepsOf(fits)).toEqual([expect.stringContaining('evict-pod')]);
 });
 
 test.each([

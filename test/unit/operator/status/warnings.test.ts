@@ -18,3 +18,13 @@ test.each([
   const cluster = { ...shard.cluster, status: hasWarned ? { volumeWarning: 'before' } : {} };
   expect('volumeWarning' in volumeWarningOf({ ...NO_SHARED_OBJECTS, cluster, members })).toBe(warns);
 });
+
+test.each([
+  ['with a limit for data, which the warning advises', { limits: { dataBytesMax: '100Mi' } }, {}],
+  ['on the development cluster', {}, { isSimulated: true }],
+] as const)('a folder of a large disk causes no warning %s', (_where, spec, marks) => {
+  const volume = { kind: 'present', uid: 'volume', reclaimPolicy: 'Retain', unreachable: null, ...marks } as const;
+  const member = () => ({ claim: claimOf(0, { volume }), node: answered(nodeStatus(0, { diskTotalBytes: 60 * GIB })) });
+  const { shard, members } = healthy(1, spec, member);
+  expect(volumeWarningOf({ ...NO_SHARED_OBJECTS, cluster: shard.cluster, members })).toEqual({});
+});
