@@ -23,7 +23,7 @@ import { openingCheckpoint } from '../store/checkpoint.ts';
 import type { NodePorts } from './ports.ts';
 import { deflateOf } from './ports.ts';
 
-/** The name of the file while no checkpoint needs it. Every release deletes it at its start, so a rollback gets the space back. */
+/** The name of the file while no checkpoint needs it. The next start deletes it. */
 const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 
 /** After this time, a member is ready even if its cache is still filling. */

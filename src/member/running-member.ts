@@ -362,7 +362,6 @@ export class RunningMember implements PeerHandler {
       network: () => this.replica.network,
       clock,
       bytesPerSecond: limits.snapshotBytesPerSecond,
-      suspectedDamage: () => this.scrubber.checkSnapshot(),
       finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
     });
     this.#receiver = new SnapshotReceiver({

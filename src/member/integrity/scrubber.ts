@@ -8,7 +8,6 @@ import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import { DiskError } from '../../disk/disk.ts';
 import type { Disk } from '../../disk/disk.ts';
 import { scrubSegment, whileNeeded } from '../../disk/scrub.ts';
-import type { Throttle } from '../../disk/scrub.ts';
 import type { SavedStates } from '../../disk/saved-states.ts';
 import type { WriteAheadLog } from '../../disk/types.ts';
 import { ByteRate } from '../byte-rate.ts';
@@ -38,8 +37,6 @@ export class Scrubber {
   readonly #rate: ByteRate;
   #nextAtMs: number;
   #running: Promise<void> | null = null;
-  #checkingSnapshot: Promise<void> | null = null;
-  #nextSnapshotCheckAtMs = 0;
   #stopped = false;
   #passes = 0;
   #damagesFound = 0;
@@ -73,45 +70,23 @@ export class Scrubber {
     });
   }
 
-  /** Checks the newest snapshot now and at full speed, because another member is waiting for it. */
-  checkSnapshot(): void {
-    const nowMs = this.#parts.clock.monotonicMs();
-    if (this.#stopped || nowMs < this.#nextSnapshotCheckAtMs) return;
-    this.#nextSnapshotCheckAtMs = nowMs + SCRUB_RETRY_MS;
-    this.#checkingSnapshot ??= this.#unlessDiskFails(async () => {
-      const found = await this.#readSnapshot(async () => undefined);
-      if (found === null || this.#stopped) return;
-      await this.#heal(found);
-      this.#nextAtMs = this.#parts.clock.monotonicMs() + SCRUB_RETRY_MS;
-    }).finally(() => {
-      this.#checkingSnapshot = null;
-    });
-  }
-
   async stop(): Promise<void> {
     this.#stopped = true;
     await this.#running;
-    await this.#checkingSnapshot;
   }
 
   async #pass(): Promise<void> {
-    await this.#unlessDiskFails(async () => {
+    try {
       const found = await this.#read();
       if (this.#stopped) return;
       this.#passes += 1;
-      if (found !== null) await this.#heal(found);
-      this.#damaged = found === null ? null : this.#damaged;
-    });
-    this.#nextAtMs = this.#parts.clock.monotonicMs() + (this.#damaged === null ? SCRUB_PAUSE_MS : SCRUB_RETRY_MS);
-  }
-
-  async #unlessDiskFails(scrub: () => Promise<void>): Promise<void> {
-    try {
-      await scrub();
+      if (found === null) this.#damaged = null;
+      else await this.#heal(found);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#parts.report.warn({ event: 'scrub-failed', error: error.message }, 'failed to scrub the disk');
     }
+    this.#nextAtMs = this.#parts.clock.monotonicMs() + (this.#damaged === null ? SCRUB_PAUSE_MS : SCRUB_RETRY_MS);
   }
 
   /** The first damage, or null. */
@@ -133,10 +108,6 @@ export class Scrubber {
         if (stillExists() || !(error instanceof DiskError)) throw error;
       }
     }
-    return this.#readSnapshot(pace);
-  }
-
-  async #readSnapshot(pace: Throttle): Promise<string | null> {
     const { snapshots, checkpoints } = this.#parts.saved;
     const snapshot = (await checkpoints.scrubNewest(pace)) ?? (await snapshots.scrubNewest(pace));
     return snapshot && `${snapshot.file}: ${snapshot.message}`;

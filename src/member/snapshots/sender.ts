@@ -40,8 +40,6 @@ export interface SnapshotSenderParts {
   readonly clock: Clock;
   /** For all transfers together. */
   readonly bytesPerSecond: number;
-  /** The snapshot could not be read, or the receiver rejected it as a whole. It may be damaged. */
-  readonly suspectedDamage?: () => void;
   /** Reports the outcome to the core, with the `index` of the snapshot. */
   readonly finished: (to: MemberId, index: number, delivered: boolean) => void;
 }
@@ -115,7 +113,6 @@ export class SnapshotSender {
       );
     } catch (error) {
       if (!isUnreadable(error)) throw error;
-      this.#parts.suspectedDamage?.();
       return null;
     } finally {
       this.#opening.delete(to.id);
@@ -128,7 +125,6 @@ export class SnapshotSender {
     const { transfer, chunks } = copy;
     copy.progressAtMs = this.#parts.clock.monotonicMs();
     if (state === 'installed' || state === 'refused') {
-      if (state === 'refused' && copy.isRead) this.#parts.suspectedDamage?.();
       this.#end(copy, state === 'installed');
       return;
     }
@@ -186,7 +182,6 @@ export class SnapshotSender {
       }
     } catch (error) {
       if (!isUnreadable(error)) throw error;
-      if (copy.transfer) this.#parts.suspectedDamage?.();
       this.#end(copy, false);
     } finally {
       copy.isReading = false;

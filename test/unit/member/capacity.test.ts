@@ -102,7 +102,7 @@ test('a configured limit of 0 lets a cache use the volume', async () => {
 
 test('objects and keys share the volume', () => {
   const capacity = new Capacity({ limits: defaultLimits(null) } as never);
-  const state = { featureLevel: 4, dataBytes: 0, eviction: EvictionSettings.none };
+  const state = { dataBytes: 0, eviction: EvictionSettings.none };
   // The file system of a volume of 10Gi.
   capacity.measured(9.7 * GIB, 9.2 * GIB, 0);
   expect(capacity.limitOf(state)).toBeGreaterThan(4 * GIB);

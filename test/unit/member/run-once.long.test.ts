@@ -48,13 +48,8 @@ async function heal(group: NodeGroup): Promise<void> {
   expect(new Set(group.running().map((member) => contentOf(group, member))).size).toBe(1);
 }
 
-describe.each([
-  ['Raft', 1],
-  ['Raft', 2],
-  ['MultiPaxos', 2],
-  ['ThreePhaseCommit', 2],
-] as const)('%s at feature level %i', (protocol, level) => {
-  const create = (): Promise<NodeGroup> => NodeGroup.create(3, {}, undefined, protocol, level);
+describe.each(['Raft', 'MultiPaxos', 'ThreePhaseCommit'] as const)('%s', (protocol) => {
+  const create = (): Promise<NodeGroup> => NodeGroup.create(3, {}, undefined, protocol);
 
   test('a write that arrives after EXEC does not abort the transaction', async () => {
     const group = await create();
@@ -204,13 +199,14 @@ describe.each([
     expect(client.take()).toEqual(countTo(12));
   });
 
-  test('the snapshot of a leader lacks its uncommitted writes', async () => {
+  test('a leader saves none of its uncommitted writes', async () => {
     const group = await create();
     const leader = leaderOf(group);
     await group.run(leader, 'SET', 'a', 'committed');
     group.passes = ({ from }) => from !== leader.name;
     await new Client(group, leader).send('SET a uncommitted');
-    await takeSnapshot(group, leader);
+    void group.servingOf(leader).takeSnapshot();
+    await group.time.advance(200);
     expect(stateOf(group, leader).drafts.isEmpty).toBe(false);
     await group.kill(leader);
     await successorOf(group, leader);

@@ -12,8 +12,8 @@ import { parseRules } from '../../../../src/users/rules.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 
-async function start(featureLevel = 4, limits = {}) {
-  const group = await NodeGroup.create(3, limits, undefined, undefined, featureLevel);
+async function start(limits = {}) {
+  const group = await NodeGroup.create(3, limits);
   const [leader, follower] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
   const [onLeader, onFollower] = [new MemberClient(group, leader), new MemberClient(group, follower)];
   // Short replies open the window.
@@ -25,28 +25,25 @@ async function start(featureLevel = 4, limits = {}) {
 const times = (count: number, ...commands: string[]): string[] => Array.from({ length: count }, () => commands).flat();
 const counted = (count: number): string[] => Array.from({ length: count }, (_, at) => `:${at + 1}`);
 
-test.each([{ level: 4, expected: ['run'] }])(
-  'at feature level $level, a follower forwards a pipeline as $expected',
-  async ({ level, expected }) => {
-    const { group, onFollower } = await start(level);
-    const forwarded: string[] = [];
-    group.passes = ({ frame }) => {
-      if (frame.type === 'forward-request')
-        forwarded.push(...decodeForwardRequests(frame.bytes, CATALOG).requests.map(({ operation }) => operation.type));
-      return true;
-    };
-    await onFollower.send('SET a x', 'GET a', 'INCR a', 'SET a y EX soon', 'DEL a', 'EXISTS a');
-    const notAnInteger = '-ERR value is not an integer or out of range';
-    expect(onFollower.take()).toEqual(['+OK', 'x', notAnInteger, notAnInteger, ':1', ':0']);
-    expect(forwarded).toEqual(expected);
-    expect(onFollower.registry.commands.commands.get('incr')).toMatchObject({ calls: 1, failed: 1 });
-  },
-);
+test('a follower forwards a pipeline as one run', async () => {
+  const { group, onFollower } = await start();
+  const forwarded: string[] = [];
+  group.passes = ({ frame }) => {
+    if (frame.type === 'forward-request')
+      forwarded.push(...decodeForwardRequests(frame.bytes, CATALOG).requests.map(({ operation }) => operation.type));
+    return true;
+  };
+  await onFollower.send('SET a x', 'GET a', 'INCR a', 'SET a y EX soon', 'DEL a', 'EXISTS a');
+  const notAnInteger = '-ERR value is not an integer or out of range';
+  expect(onFollower.take()).toEqual(['+OK', 'x', notAnInteger, notAnInteger, ':1', ':0']);
+  expect(forwarded).toEqual(['run']);
+  expect(onFollower.registry.commands.commands.get('incr')).toMatchObject({ calls: 1, failed: 1 });
+});
 
 test.each([0, 1, 2, 3, 99])(
   'each command runs once if the leader fails after %i messages with entries of a run',
   async (sent) => {
-    const { group, leader, follower, onFollower } = await start(4, { entryBytesMax: 512 });
+    const { group, leader, follower, onFollower } = await start({ entryBytesMax: 512 });
     const left = new Map(group.followers().map(({ name }) => [name, sent]));
     group.passes = ({ from, to, frame }) => {
       if (from !== leader.name) return true;

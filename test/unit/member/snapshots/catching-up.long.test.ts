@@ -5,9 +5,8 @@ import { present } from '../../../../src/base/assert.ts';
 import { DiskError } from '../../../../src/disk/disk.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 
-/** Below level 4, the leader sends the snapshot that its own log depends on. */
-async function withLaggard(level = 3) {
-  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 1 }, undefined, undefined, level);
+async function withLaggard() {
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 1 });
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   await group.kill(laggard);
   for (let key = 0; key < 10; key += 1) await group.run(leader, 'SET', `k${key}`, 'v'.repeat(1000));
@@ -19,20 +18,12 @@ async function withLaggard(level = 3) {
     group,
     leader,
     laggard,
-    file: present(/\S+\.(snapshot|checkpoint)/.exec(leader.disk.listing().join(' '))?.[0], 'just taken'),
+    file: present(/\S+\d\.checkpoint/.exec(leader.disk.listing().join(' '))?.[0], 'just taken'),
   };
 }
 
-test('S11: a leader replaces its damaged snapshot as soon as a member rejects it', async () => {
-  const { group, leader, laggard, file } = await withLaggard();
-  leader.disk.flipBit(file, 3000, 1);
-  await group.start(laggard);
-  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
-  expect(group.servingOf(leader).scrubber).toMatchObject({ damagesFound: 1, passes: 0 });
-});
-
-test('S11: a leader with checkpoints sends a new snapshot if a member rejects the first one', async () => {
-  const { group, laggard } = await withLaggard(4);
+test('S11: a leader sends a new snapshot if a member rejects the first one', async () => {
+  const { group, laggard } = await withLaggard();
   let chunks = 0;
   group.passes = ({ frame }) => {
     if (frame.type === 'snapshot-chunk' && (chunks += 1) === 1) frame.bytes.fill(0, 3000, 3100);
@@ -44,7 +35,7 @@ test('S11: a leader with checkpoints sends a new snapshot if a member rejects th
 });
 
 test('S21: a member is not ready while it receives a snapshot', async () => {
-  const { group, laggard } = await withLaggard(4);
+  const { group, laggard } = await withLaggard();
   let chunks = 0;
   group.passes = ({ frame }) => frame.type !== 'snapshot-chunk' || (chunks += 1) > 1;
   await group.start(laggard);
@@ -54,46 +45,21 @@ test('S21: a member is not ready while it receives a snapshot', async () => {
   expect(laggard.node?.readiness().ready).toBe(true);
 });
 
-test.each(['unreadable', 'truncated'])('S11: a leader replaces a snapshot that is %s', async (damage) => {
-  const { group, leader, laggard, file } = await withLaggard();
-  const { scrubber } = group.servingOf(leader);
-  const open = leader.disk.open.bind(leader.disk);
-  leader.disk.open = async (path, options) => {
-    const opened = await open(path, options);
-    if (path !== file || scrubber.damagesFound > 0) return opened;
-    if (damage === 'unreadable') throw new DiskError('EIO', 'bad inode');
-    return Object.assign(opened, { size: async () => 0, read: async () => Buffer.alloc(0) });
-  };
-  await group.start(laggard);
-  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
-  expect(scrubber.damagesFound).toBe(1);
-});
-
-test('S11: a missing snapshot counts as damage until another one could be written', async () => {
+test('S11: a missing checkpoint counts as damage until another one could be written', async () => {
   const { group, leader, file } = await withLaggard();
   const { scrubber } = group.servingOf(leader);
   await leader.disk.remove(file);
   const open = leader.disk.open.bind(leader.disk);
   leader.disk.open = (path, options) => (options?.create ? Promise.reject(new DiskError('ENOSPC', 'full')) : open(path, options));
   await group.time.advance(SCRUB_FIRST_MS + 3 * SCRUB_RETRY_MS);
-  expect(scrubber.damaged).toContain('.snapshot');
+  expect(scrubber.damaged).toContain('.checkpoint');
   leader.disk.open = open;
   await group.time.advance(3 * SCRUB_RETRY_MS);
-  expect([scrubber.damaged, await leader.disk.exists(file)]).toEqual([null, true]);
-});
-
-test('a member catches up although it cannot delete a snapshot that it has rejected', async () => {
-  const { group, leader, laggard, file } = await withLaggard();
-  leader.disk.flipBit(file, 3000, 1);
-  await group.start(laggard);
-  const remove = laggard.disk.remove.bind(laggard.disk);
-  laggard.disk.remove = (path) => (path.includes('.snapshot') ? Promise.reject(new DiskError('EIO', 'unlink')) : remove(path));
-  await group.until('it has the data', () => laggard.node?.serving?.replica.state.keys === 10);
-  expect(laggard.logged).toContain('snapshot-not-received');
+  expect([scrubber.damaged, leader.disk.listing().join(' ')]).toEqual([null, expect.stringMatching(/\d\.checkpoint/)]);
 });
 
 test('S21: a member is not ready once it was too far behind for a read, even if no snapshot arrives', async () => {
-  const { group, laggard } = await withLaggard(4);
+  const { group, laggard } = await withLaggard();
   group.passes = ({ frame }) => frame.type !== 'snapshot-offer';
   await group.start(laggard);
   await group.until('it has a leader', () => Boolean(laggard.node?.serving?.replica.status.leader));
@@ -107,22 +73,13 @@ test('S21: a member is not ready once it was too far behind for a read, even if 
   expect(laggard.node?.readiness().ready).toBe(true);
 });
 
-test.each([
-  [3, 8_000_000],
-  [4, 1_500_000],
-])('S17: at level %i, a member without room for two copies starts from the snapshot', async (level, freeBytes) => {
+test('S17: a member without room for two copies starts from the snapshot', async () => {
   const capacities = [Infinity, Infinity, Infinity];
-  const group = await NodeGroup.create(
-    3,
-    { keptLogBytesMax: 0, trailingEntries: 1, snapshotLogBytes: 1 },
-    (position) => ({
-      get capacityBytes() {
-        return Math.min(2 ** 40, capacities[position] ?? 0);
-      },
-    }),
-    undefined,
-    level,
-  );
+  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, trailingEntries: 1, snapshotLogBytes: 1 }, (position) => ({
+    get capacityBytes() {
+      return Math.min(2 ** 40, capacities[position] ?? 0);
+    },
+  }));
   const [leader, laggard] = [present(group.leader(), 'elected'), present(group.followers()[0], 'of three')];
   const fill = async (letter: string): Promise<void> => {
     for (let key = 0; key < 20; key += 1) await group.run(leader, 'SET', `k${key}`, letter.repeat(150_000));
@@ -134,7 +91,7 @@ test.each([
   await group.run(leader, 'SET', 'last', '1');
   void group.servingOf(leader).takeSnapshot();
   await group.time.advance(1000);
-  capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + freeBytes;
+  capacities[group.members.indexOf(laggard)] = laggard.disk.usedBytes + 1_500_000;
   await group.start(laggard);
   await group.until('it has reopened', () => laggard.logged.includes('snapshot-reloading'));
   await group.time.advance(3000);

@@ -28,7 +28,7 @@ test.each([700, 12_000])(
       return counts.misses - before;
     };
     hotMisses();
-    const header = { featureLevel: 4, base: { index: 1, term: 1, configuration: EMPTY_CONFIGURATION } };
+    const header = { featureLevel: 5, base: { index: 1, term: 1, configuration: EMPTY_CONFIGURATION } };
     const stream = outgoingStream({ fork: state.fork(), header, stateHash: '', pageBytes: 0, random: new SeededRandom(1) });
     const { misses, hits } = counts;
     const awaited = { ...store.cache.awaited };

@@ -25,10 +25,10 @@ async function finish<Value>(group: NodeGroup, work: Promise<Value>) {
   return result;
 }
 
-async function start(mebibytes: readonly number[], featureLevel?: number) {
+async function start(mebibytes: readonly number[]) {
   const volumes = mebibytes.map((each) => ({ capacityBytes: each * MIB }));
   const limits = { segmentBytes: MIB / 4, cacheBytesMax: MIB };
-  const group = await NodeGroup.create(volumes.length, limits, (at) => present(volumes[at], 'a volume'), undefined, featureLevel);
+  const group = await NodeGroup.create(volumes.length, limits, (at) => present(volumes[at], 'a volume'));
   const leader = () => present(group.leader(), 'a leader');
   const run = (...words: string[]) => group.run(leader(), ...words);
   /** Returns how many documents have fitted. */
@@ -49,13 +49,13 @@ async function start(mebibytes: readonly number[], featureLevel?: number) {
 }
 
 test('a change that is too large is refused whole, and the commands around it keep their order', async () => {
-  // With layers, deleting these keys would only write short marks.
-  const { group, leader, run, fill } = await start([12, 12, 12], 4);
+  const { group, leader, run, fill } = await start([12, 12, 12]);
   const count = await fill(1500);
   for (const member of group.members) {
     const client = new MemberClient(group, member);
-    const script = `for i = 0, ${count} do redis.call('del', 'doc' .. i) end`;
-    await client.send('SET n 0', 'INCR n', `DEL ${names('doc', 0, count).join(' ')}`, 'INCR n', 'SETRANGE doc0 0 x', 'INCR n');
+    const script = `for i = 0, ${count} do redis.call('set', 'doc' .. i, string.rep('x', 3000)) end`;
+    const pairs = names('doc', 0, count).map((key) => `${key} ${'x'.repeat(3000)}`);
+    await client.send('SET n 0', 'INCR n', `MSET ${pairs.join(' ')}`, 'INCR n', 'SETRANGE doc0 0 x', 'INCR n');
     await group.time.advance(2000);
     expect(client.take()).toEqual([
       '+OK',
@@ -75,8 +75,7 @@ test('a change that is too large is refused whole, and the commands around it ke
 });
 
 test('on a full disk, a script may delete, and one that adds data is undone', async () => {
-  // With layers, the limit for data would be reached first.
-  const { leader, run, fill, statusOf } = await start([8], 4);
+  const { leader, run, fill, statusOf } = await start([8]);
   await fill();
   expect(statusOf(leader()).full).toBe('disk');
   expect(await run('EVAL', "redis.call('del','doc1') redis.pcall('set','new',1)", '0')).toMatch(/OOM/);
@@ -202,16 +201,6 @@ test('the file shrinks after a queue is trimmed, while clients keep writing to i
     expect(group.servingOf(member).pageKeeper.report.fileBytes).toBeLessThan(3 * MIB);
     expect(await group.run(member, 'LINDEX', 'queue', '7')).toBe(`${DOCUMENT}2907`);
   }
-});
-
-test('below feature level 4, the pages have a name that every release deletes at its start', async () => {
-  const { group, leader, fill } = await start([32], 3);
-  await fill(500);
-  const pageFiles = async () => (await finish(group, leader().disk.list('current'))).filter((name) => name.startsWith('pages'));
-  expect(await pageFiles()).toEqual(['pages.new']);
-  await finish(group, present(leader().node, 'it runs').raiseFeatureLevel(4));
-  await finish(group, group.servingOf(leader()).takeSnapshot());
-  expect(await pageFiles()).toEqual(['pages']);
 });
 
 test('a follower continues by itself once another program no longer takes the room for an entry', async () => {

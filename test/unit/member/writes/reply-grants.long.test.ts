@@ -10,8 +10,8 @@ const LONG = 'x'.repeat(100_000);
 const POP_SCRIPT = "return{redis.call('INCR','count'),redis.call('LPOP','jobs')}";
 
 /** The member of the client has no room for long replies until `makeRoom` is called. */
-async function crowded(role: Role, featureLevel = 4, unreadMib = 50) {
-  const group = await NodeGroup.create(3, { segmentBytes: 4 * 1024 * 1024 }, undefined, undefined, featureLevel);
+async function crowded(role: Role, unreadMib = 50) {
+  const group = await NodeGroup.create(3, { segmentBytes: 4 * 1024 * 1024 });
   const leader = present(group.leader(), 'a leader');
   const member = role === 'leader' ? leader : present(group.followers()[0], 'a follower');
   await group.run(leader, 'RPUSH', 'jobs', LONG, 'second');
@@ -71,7 +71,7 @@ describe.each(['leader', 'follower'] as const)('on a %s without room', (role) =>
 });
 
 test('a slow reader holds up no write whose reply still fits', async () => {
-  const { group, client, take } = await crowded('follower', 4, 20);
+  const { group, client, take } = await crowded('follower', 20);
   await client.send('LPOP jobs');
   await group.time.advance(20);
   expect(take()).toEqual(['long']);
@@ -86,12 +86,4 @@ test('a write that waits for room runs once under the next leader', async () => 
   expect(take()).toEqual([]);
   await makeRoom();
   expect(take()).toEqual(['long', ':1']);
-});
-
-test('a follower sends no tickets while the leader may be of release 0.4.0', async () => {
-  const { group, leader, client, take } = await crowded('follower', 3);
-  present(leader.node, 'a running leader').memory.measured = { headroomBytes: Infinity, socketBytes: Infinity };
-  await group.time.advance(200);
-  await client.send('LPOP jobs');
-  expect(take()).toEqual(['long']);
 });
