@@ -107,3 +107,19 @@
   events: 1
 - DELETE: /apis/apiextensions.k8s.io/v1/customresourcedefinitions/parts.applied.quorate.io
   unseen: true
+# `helm test`. No node takes this pod.
+- PATCH: /api/v1/namespaces/$ns/pods/golden-applied?fieldManager=helm&fieldValidation=Strict&force=false
+  unseen: true
+  as: apply
+  body:
+    apiVersion: v1
+    kind: Pod
+    metadata: { name: golden-applied }
+    spec:
+      {
+        serviceAccountName: golden-applied,
+        nodeSelector: { golden: none },
+        containers: [{ name: probe, image: 'quorate:0.1.0' }],
+      }
+- until: /api/v1/namespaces/$ns/pods/golden-applied
+  holds: { spec.containers.0.name: probe }

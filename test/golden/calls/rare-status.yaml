@@ -56,6 +56,7 @@
   as: merge
   body:
     status:
+      replaceRequests: [{ request: orders-shard-0-0, memberId: 00000000000000aa, withdrawn: true }]
       backup: { state: Archiving, archive: a, warning: tight }
       restore: { state: Refused, clusterId: earlier, origin: b, surveyed: c }
       restoreInPlace: { state: Deleting, request: d, confirm: g, point: {}, kept: { volumeSize: 3Gi, template: e, podSpec: f } }
