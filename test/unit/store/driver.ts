@@ -93,6 +93,10 @@ export class Driver {
 
   /** Runs any command as its own log entry. If a session would reject the command, returns the error without applying anything. */
   run(...words: Words): Shown {
+    return this.runWords(words);
+  }
+
+  protected runWords(words: Words): Shown {
     const prepared = prepareCommand(wordsOf(words), this.state.featureLevel);
     return prepared.type === 'command' ? (this.apply(prepared)[0] ?? []) : show(prepared.reply);
   }
@@ -134,9 +138,9 @@ export class OldDriver extends Driver {
     return state.apply(this.index, encodeBatch({ timeMs, dataBytesMax, operations }), this.isAnswered).map(show);
   }
 
-  override run(...words: Words): Shown {
+  protected override runWords(words: Words): Shown {
     const error = callError(wordsOf(words), 0);
-    return error ? show(error) : super.run(...words);
+    return error ? show(error) : super.runWords(words);
   }
 }
 
