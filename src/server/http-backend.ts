@@ -53,7 +53,6 @@ import type { Interface } from '../member/interface.ts';
 import type { ChunkClient } from '../s3/chunks/chunk-client.ts';
 import { inspectMember, recoverMember } from '../backup/recovery/recover-own.ts';
 import { CALLER_OFFSET_MS_MAX, setTimeBack } from '../member/writes/time-back.ts';
-import { TIME_BACK_LEVEL } from '../store/changes/time-back-entry.ts';
 import { scratchPages } from '../disk/scratch-pages.ts';
 import { RestoreScratch } from './restore-scratch.ts';
 import { unlessDamaged } from '../pages/page-file.ts';
@@ -104,7 +103,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'cannot-give-up':
     'only ranges of Redis keys can be given up: without a slot move, on a primary that serves, and with up to 2 MiB of ' +
     'names that have deadlines. If the status names one key, delete that. Otherwise restore a backup, or save the rest with `quorate check`',
-  'time-not-settable': `setting the time back needs feature level ${TIME_BACK_LEVEL}, the primary site, and a shard whose slots are not moving (S13)`,
+  'time-not-settable': 'setting the time back needs the primary site, and a shard whose slots are not moving (S13)',
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',
   'disk-full': "the disk of this site's leader is full, so the standby takes no entries; raise spec.storage.size (S17)",

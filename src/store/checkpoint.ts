@@ -27,7 +27,7 @@ import { rootWithoutLayers } from '../layers/table.ts';
 
 const CHECKPOINT_VERSION = 1;
 /** A checkpoint that was stored below this feature level lacks the layers, the looseness of its pages, and those that were cached. */
-export const LAYERS_LEVEL = 5;
+const LAYERS_LEVEL = 5;
 const SLOT_BYTES = 10 + BUCKET_BYTES;
 /** For the garbage, the blocked commands, and the file system's own needs. */
 const OTHER_BYTES_MAX = 1024 * 1024;

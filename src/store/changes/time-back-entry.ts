@@ -5,8 +5,6 @@ import type { ChainLink } from './entry.ts';
 import { CHANGE } from './kinds.ts';
 import { ChangeRecorder } from './recorder.ts';
 
-export const TIME_BACK_LEVEL = 4;
-
 export interface TimeBack {
   readonly term: number;
   /** That of the state which the entry continues. */
