@@ -19,12 +19,12 @@ export const DATA_SHARE_OF_FILE_SYSTEM = 0.43;
 export const PAGE_BYTES_PER_DATA_BYTE = 1.5;
 
 /**
- * From feature level 5 on, data is compressed, and its pages may take these shares of the file system. Writes are refused between `full` and
+ * Data is compressed, and its pages may take these shares of the file system. Writes are refused between `full` and
  * `tolerated`. A restore or a standby accepts more, because its pages differ from those of the original.
  */
 export const STORED_SHARE = { full: 0.7, tolerated: 0.75, incoming: 0.85 } as const;
 
-/** The size of some data. `storedBytes` is what it takes on disk, and is only known from feature level 5 on. */
+/** The size of some data. `storedBytes` is what it takes on disk. Old archives don't say. */
 export interface DataSize {
   readonly dataBytes: number;
   readonly storedBytes?: number | undefined;
@@ -128,7 +128,7 @@ export function promisesDataLimit(spec: SizedSpec & { readonly storage: { readon
 /**
  * Maximum size of the keys and values in a member: `spec.limits.dataBytesMax`, or a share of the volume or of the memory limit.
  *
- * @param members those that run. Their default also depends on their release, their feature level and their volume
+ * @param members those that run. Their default also depends on their release and their volume
  */
 export function dataBytesMaxOf(spec: SizedSpec, members: readonly SizedMember[] = []): number {
   if (hasDataLimit(spec)) return bytesOf(spec.limits.dataBytesMax ?? '');

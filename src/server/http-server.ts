@@ -128,7 +128,6 @@ export interface HttpBackend {
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   awaitVoters(request: AwaitVotersRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
-  /** @param bytes as text, in base64 */
   restoreReplay(request: ReplayRequest | ReplayBytesRequest, body?: readonly Buffer[]): Promise<AdminOutcome>;
   restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
   emptyShard(request: EmptyShardRequest): Promise<AdminOutcome>;
