@@ -236,8 +236,8 @@ async function removeLeftovers(disk: Disk, identity: Identity): Promise<void> {
 
 async function findAside(disk: Disk): Promise<Aside | null> {
   const name = (await disk.list('')).find((each) => each.startsWith(ASIDE_PREFIX));
-  // A crash may have interrupted its deletion, and nothing depends on it.
-  return name === undefined ? null : { name, bytes: await measureFolder(disk, name).catch(() => Infinity) };
+  // A crash may have interrupted its deletion. Without a size, it stays until the volume is full.
+  return name === undefined ? null : { name, bytes: await measureFolder(disk, name).catch(() => 0) };
 }
 
 /** Rule S2: random, and never reused. */
