@@ -275,7 +275,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.hashesChanges = this.#needsRevision = false;
   }
 
-  /** Begins an entry of the leader. @param changes null if the entry holds commands */
+  /** Begins an entry of the leader. */
   beginRecording(undo: UndoLog, changes: ChangeRecorder): void {
     this.settle();
     this.beginChanges();

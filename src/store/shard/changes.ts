@@ -25,8 +25,6 @@ import { possiblyChanged, removedKeys } from '../../layers/walks.ts';
 export const CHUNK_BYTES = 128 * 1024;
 const UNCHANGED_BETWEEN_PAUSES = 512;
 
-/** All releases reject `levelCheck` with these words, so they are part of the protocol. */
-
 const REMOVED = 0;
 /** A string or a packed collection. */
 const VALUE = 1;
