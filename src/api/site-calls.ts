@@ -105,6 +105,8 @@ export const siteAnswer = z.object({
   storedBytesMax: count.optional(),
   /** Set on a cache: its limit for data without `keepsLimit`. */
   cacheBytesMax: count.optional(),
+  /** A chosen limit that the volume can't promise. No more data fits, however well it compresses. */
+  chosenBytesMax: count.optional(),
   /** Free disk space for data and its snapshots; negative on a full disk. Absent if it is unknown. */
   diskSpareBytes: z.number().optional(),
   featureLevelMax: count,

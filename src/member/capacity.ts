@@ -132,12 +132,13 @@ export class Capacity {
   }
 
   /** What a standby accepts. The data of the primary brings its own settings for eviction, so the link decides whether it is a cache. */
-  get following(): Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax'> {
-    if (this.#chosenBytes > 0) return { dataBytesMax: this.#chosenBytes, storedBytesMax: 0 };
+  get following(): Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax' | 'chosenBytesMax'> {
+    if (this.#promisedBytes > 0) return { dataBytesMax: this.#chosenBytes, storedBytesMax: 0 };
     return {
       dataBytesMax: this.ceilingBytes,
       storedBytesMax: Math.floor(STORED_SHARE.incoming * this.#totalBytes),
       cacheBytesMax: this.#isCacheInMemory ? this.baseBytes : undefined,
+      chosenBytesMax: this.#chosenBytes || undefined,
     };
   }
 

@@ -19,7 +19,7 @@ type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;
 export async function answerSiteCall(
   member: RunningMember,
   request: SiteRequest | FollowRequest,
-  limits: Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax'>,
+  limits: Pick<SiteAnswer, 'dataBytesMax' | 'storedBytesMax' | 'cacheBytesMax' | 'chosenBytesMax'>,
 ): Promise<Result<SiteAnswer, Refusal>> {
   const { replica, admin } = member;
   if (replica.status.role !== 'leader') return refuse('not-leader');

@@ -91,7 +91,7 @@ export function mayReplace(states: ShardStates, shard: number, source: SiteState
 
 /** Why this site can't hold the data of the source; null if it can. */
 export function misfitOf(
-  { state, dataBytesMax, storedBytesMax = 0, cacheBytesMax = Infinity, featureLevelMax }: SiteAnswer,
+  { state, dataBytesMax, storedBytesMax = 0, cacheBytesMax = Infinity, chosenBytesMax = Infinity, featureLevelMax }: SiteAnswer,
   source: SiteState,
 ): string | null {
   const obstacle = state.layout ? obstacleOf(source) : source.obstacle;
@@ -100,6 +100,8 @@ export function misfitOf(
     return `the other site has feature level ${source.featureLevel}, but this version supports only ${featureLevelMax}; raise spec.version`;
   if (source.keepsLimit !== true && source.dataBytes > DATA_SLACK * cacheBytesMax)
     return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${cacheBytesMax}; raise the memory limit or spec.limits.dataBytesMax`;
+  if (source.dataBytes > DATA_SLACK * chosenBytesMax)
+    return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${chosenBytesMax}; raise spec.limits.dataBytesMax`;
   if (source.dataBytes > DATA_SLACK * dataBytesMax && (source.storedBytes ?? Infinity) >= storedBytesMax)
     return `the other site has ${source.dataBytes} bytes of data, but the limit here is ${dataBytesMax}; raise spec.storage.size or spec.limits.dataBytesMax`;
   return null;

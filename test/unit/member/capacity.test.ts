@@ -204,3 +204,15 @@ test.each<[string, EvictionSettings, boolean]>([
   await group.until('the restore has ended', () => outcomes.length > 0);
   expect(outcomes).toMatchObject([isAccepted ? { ok: true } : { message: expect.stringContaining('limits.dataBytesMax') }]);
 });
+
+test.each([
+  [100, 50, 20, 'raise spec.storage.size'],
+  [100, 20, 5, 'fits'],
+  [15, 20, 5, 'the limit here is 16106127360'],
+  [4, 20, 5, 'the limit here is 4294967296'],
+])('a standby on 10Gi with a chosen limit of %i GiB, and a primary with %i GiB in %i GiB: %s', (chosen, data, stored, text) => {
+  const capacity = new Capacity({ limits: { ...defaultLimits(null), dataBytesMax: chosen * GIB } } as never, 10 * GIB);
+  const state = describeSite(new Driver(stateAt(5)).state, { clusterId: 'east', generation: { number: 1, id: '0' } });
+  const standby = { state, featureLevelMax: 6, confirmed: { index: 0, timeMs: 0 }, ...capacity.following };
+  expect(misfitOf(standby, { ...state, dataBytes: data * GIB, storedBytes: stored * GIB }) ?? 'fits').toMatch(text);
+});
