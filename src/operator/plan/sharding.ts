@@ -14,6 +14,7 @@ import { shardNamed, statefulSetName } from '../render/names.ts';
 import { nameTaken } from './children.ts';
 import { reportOf, votersOf } from './facts.ts';
 import type { Facts } from './facts.ts';
+import { oldMembersOf } from './full-stop.ts';
 import { isFullyScaled, isSteady } from './outdated.ts';
 import type { Plan } from './plan.ts';
 import { gate } from './proposal.ts';
@@ -97,14 +98,16 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const observations = shards
     .map((shard) => shardObservationOf(shard, busy))
     .map((shard) => (waiting.includes(shard.number) ? { ...shard, members: [], report: null } : shard));
-  const movesMax = Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
+  // Until the full stop, the shards stay as they are. Moves that have begun still finish.
+  const awaitsFullStop = all.some(({ observation }) => oldMembersOf(observation).length > 0);
+  const movesMax = awaitsFullStop ? 0 : Math.max(0, (spec.disruptionsMax ?? 1) - busy.size);
   const restoring = planShardRestores(cluster, all, seen.lost.size === 0);
   const forPrimary = planShards(observations, { shards: spec.shards, movesMax });
   const planned = isStandby ? asStandby(forPrimary, all, spec.shards) : forPrimary;
   const lingering = shards
     .filter((shard) => planned.removable.includes(numberOf(shard)) && awaitsLastEntries(seen, shard))
     .map(numberOf);
-  const removable = planned.removable.filter((number) => !lingering.includes(number));
+  const removable = planned.removable.filter((number) => !awaitsFullStop && !lingering.includes(number));
   const slots = restoring.point === null ? { ...planned, removable } : { ...planned, calls: [], removable: [] };
   const missing = missingShards(seen, restoring.point?.shards ?? 0);
   const moves = [...running, ...(isActive ? slots.calls.flatMap(startedMove) : [])].slice(0, DISRUPTIONS_MAX);
@@ -114,11 +117,12 @@ export function planSharding(seen: ShardingObservation): ShardingPlan {
   const mayBeMoving = isStandby || moves.length + (status?.sharding?.moves?.length ?? 0) > 0;
   const lacksOwner = !isCovered && !mayBeMoving && missing.length === 0 && observations.every(({ report }) => report !== null);
   const ownerless = lacksOwner ? planOwnerlessSlots(cluster, all, slots.unclaimed) : null;
+  const added = awaitsFullStop ? missing.filter((number) => seen.lost.has(number)) : missing;
   const steps = isActive
-    ? [...slots.calls, ...restoring.calls, ...(ownerless?.calls ?? []), ...shardChanges(seen, missing, slots)]
+    ? [...slots.calls, ...restoring.calls, ...(ownerless?.calls ?? []), ...shardChanges(seen, added, slots)]
     : [];
   const isDone = slots.isDone && missing.length + removing.length === 0;
-  const message = isActive && !isDone ? progressText(seen, missing, slots, moves) : null;
+  const message = isActive && !isDone && !awaitsFullStop ? progressText(seen, missing, slots, moves) : null;
   return {
     steps,
     disrupted,

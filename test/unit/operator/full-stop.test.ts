@@ -52,6 +52,15 @@ describe('members of 0.5.0', () => {
     expect([versions(), model.status.featureLevel]).toEqual([['0.5.0'], 4]);
   });
 
+  test.each([1, 3])('keep their two shards and their slots if the spec asks for %i', async (shards) => {
+    await createAt(4, { version: '0.5.0', shards: 2 });
+    const pods = podUids();
+    model.sync({ version: '0.5.0', shards });
+    await model.clock.advance(20_000);
+    expect([podUids(), model.status.sharding?.moves]).toEqual([pods, undefined]);
+    await model.untilReason('Stalled', 'UpgradeRequired');
+  });
+
   test('of all shards stop before any gets the new image, and none returns to the old one', async () => {
     const spec = { shards: 2, update: { canary } };
     await createAt(4, { ...spec, version: '0.5.0' });
