@@ -26,9 +26,11 @@ async function startWithKills(member: LocalMember, patterns: readonly RegExp[]):
   const starts: Promise<void>[] = [];
   for (const pattern of patterns) {
     const watchers = ['', 'snapshots', 'wal'].map((folder) => watch(join(member.folder, 'current', folder)));
-    await new Promise<void>((resolve) => {
+    await new Promise<void>((resolve, reject) => {
       for (const watcher of watchers) watcher.on('change', (_, name) => pattern.test(String(name)) && resolve());
-      starts.push(cluster.start(member));
+      const started = cluster.start(member);
+      started.catch(reject);
+      starts.push(started);
     });
     await cluster.kill(member);
     for (const watcher of watchers) watcher.close();
