@@ -27,7 +27,7 @@ shard = $(if $(SHARD),--shard=$(SHARD))
 LONG := '\.long\.test\.ts$$'
 # The pages of the docs need kubectl, and some need helm. Skip what this machine can't run.
 found = $(shell PATH='$(E2E_PATH)' command -v $(1))
-PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgnorePatterns test/pages/helm))
+PAGES = $(if $(call found,kubectl),pages $(if $(call found,helm),,--testPathIgnorePatterns test/docs/pages/helm))
 
 # Tests and tools use the Node.js release of the image, no matter which one is installed on this machine.
 NODE_VERSION := $(shell sed -n 's/^ARG NODE_IMAGE=node:\(.*\)-slim$$/\1/p' Dockerfile)
@@ -55,7 +55,7 @@ build: install ## bundle dist/quorate.cjs and dist/quorate-dev.cjs
 test: node types ## check the types and run the quick tests of every area
 	WORKER_HEAP_MAX=600MiB $(JEST) --selectProjects unit integration -w 2 --testPathIgnorePatterns $(LONG) $(call report,test)
 
-only: install node ## run some tests, including long ones: FILES=test/unit/disk TEST='words of a title'
+only: install node ## run some tests, including long ones: FILES=test/unit/replication/log TEST='words of a title'
 	$(JEST) --selectProjects unit integration scenarios pages -w 1 --testPathPatterns '$(or $(FILES),$(error FILES= is missing))' \
 	  $(if $(TEST),--testNamePattern '$(TEST)') $(call report,only)
 
@@ -133,7 +133,7 @@ release: install release-tools ## build the files of a release: VERSION=0.7.0; R
 
 types: install
 	npx tsc --noEmit -p .
-	npx tsc --noEmit -p src/console/page
+	npx tsc --noEmit -p src/tools/console/page
 
 lint: install
 	npx oxlint
@@ -159,7 +159,7 @@ processes: install node redis newer-servers go python s3-servers $(call needed,c
   $(call needed,/file-systems.long,file-systems)
 	$(if $(PAGES),,@echo 'skipping the commands of the docs, because kubectl is not in the PATH')
 	PATH='$(E2E_PATH)' $(JEST) --selectProjects integration scenarios $(PAGES) -w 3 \
-	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/pages/) \
+	  $(if $(PATHS),--runTestsByPath $(PATHS),--testPathPatterns $(LONG) test/scenarios/ test/docs/pages/) \
 	  $(if $(EXCEPT),--testPathIgnorePatterns '$(EXCEPT)') $(shard) $(call report,processes)
 
 # The scenarios of `make e2e` on the development cluster, without Docker.
@@ -171,9 +171,9 @@ pages: install node
 
 # Only these folders' own tests count: the simulator reaches many branches by chance.
 coverage: install node
-	$(JEST) --selectProjects unit -w 2 --testPathPatterns 'test/unit/(consensus|disk|hostile|backup/recovery)/|test/transcripts/' \
-	  --coverage --coverageReporters text json-summary --collectCoverageFrom 'src/consensus/**/*.ts' --collectCoverageFrom 'src/disk/**/*.ts' \
-	  --coverageThreshold '{"./src/consensus/":{"branches":95},"./src/disk/":{"branches":95}}'
+	$(JEST) --selectProjects unit -w 2 --testPathPatterns 'test/unit/(replication/consensus|replication/log|hostile|backup/recovery)/|test/transcripts/' \
+	  --coverage --coverageReporters text json-summary --collectCoverageFrom 'src/replication/consensus/**/*.ts' --collectCoverageFrom 'src/replication/log/**/*.ts' \
+	  --coverageThreshold '{"./src/replication/consensus/":{"branches":95},"./src/replication/log/":{"branches":95}}'
 
 # Saves all pages of the web console in .cache/screenshots, and updates those in the docs.
 screenshots: chromium

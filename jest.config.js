@@ -32,7 +32,7 @@ export default {
     },
     { ...common, displayName: 'integration', testMatch: ['<rootDir>/test/integration/**/*.test.ts'] },
     { ...common, displayName: 'scenarios', testMatch: ['<rootDir>/test/scenarios/devcluster/**/*.test.ts'] },
-    { ...common, displayName: 'pages', testMatch: ['<rootDir>/test/pages/**/*.test.ts'] },
+    { ...common, displayName: 'pages', testMatch: ['<rootDir>/test/docs/pages/**/*.test.ts'] },
     { ...common, displayName: 'e2e', testMatch: ['<rootDir>/test/e2e/**/*.test.ts'] },
     { ...common, displayName: 'e2e-features', testMatch: ['<rootDir>/test/suites/features/**/*.test.ts'] },
     { ...common, displayName: 'endurance', testMatch: ['<rootDir>/test/suites/endurance/**/*.test.ts'] },

@@ -1,4 +1,4 @@
-// Bundles the product (src/main.ts and src/cli/member-main.ts) as dist/quorate.cjs, and the development cluster as
+// Bundles the product (src/main.ts and src/tools/cli/member-main.ts) as dist/quorate.cjs, and the development cluster as
 // dist/quorate-dev.cjs. Both run without node_modules. The environment variables VERSION and FEATURE_LEVEL set the values in
 // src/base/build.ts; by default, the version comes from package.json. OUTDIR replaces dist.
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -55,7 +55,7 @@ function asciiOf(source) {
 const started = performance.now();
 const { outputFiles } = await build({
   absWorkingDir: root,
-  entryPoints: ['src/inspect/view/chart-script.ts'],
+  entryPoints: ['src/tools/inspect/view/chart-script.ts'],
   bundle: true,
   minify: true,
   format: 'iife',
@@ -91,11 +91,11 @@ const options = {
   banner: { js: BANNER },
 };
 const bundles = await Promise.all([
-  build({ ...options, entryPoints: ['src/cli/member-restart.ts'], format: 'iife', banner: {}, tsconfigRaw: {} }),
+  build({ ...options, entryPoints: ['src/tools/cli/member-restart.ts'], format: 'iife', banner: {}, tsconfigRaw: {} }),
   // Names stay, for stack traces and profiles.
   build({
     ...options,
-    entryPoints: ['src/cli/member-main.ts'],
+    entryPoints: ['src/tools/cli/member-main.ts'],
     plugins: [plainProperties],
     minifyWhitespace: true,
     minifySyntax: true,

@@ -15,7 +15,7 @@ const html = (title, body) => `<!doctype html>
 </html>`;
 
 export async function consoleFiles(root) {
-  const folder = join(root, 'src/console/page');
+  const folder = join(root, 'src/tools/console/page');
   const bundle = async (file) => {
     const options = { bundle: true, minify: true, format: 'iife', target: 'es2022', write: false, logLevel: 'warning' };
     return (await build({ ...options, entryPoints: [join(folder, file)] })).outputFiles[0].text;

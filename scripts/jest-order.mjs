@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 
 /** Folders with the longest tests. Jest would sort by file size, but these files are short. */
-const LONGEST_FIRST = ['operator-simulation', 'simulation', 'scenarios', 'pages', 'integration'];
+const LONGEST_FIRST = ['operator-simulation', 'simulation', 'scenarios', 'docs', 'integration'];
 
 function rankOf({ path, context }) {
   const folder = path.slice(context.config.rootDir.length).split('/')[2];

@@ -1,7 +1,7 @@
-/** The entry point of `quorate`, except for `quorate node` (cli/member-main.ts). */
-import { invocationOf, programFor } from './cli/invocation.ts';
-import { hidePasswords } from './cli/process-title.ts';
-import { start } from './cli/start.ts';
+/** The entry point of `quorate`, except for `quorate node` (tools/cli/member-main.ts). */
+import { invocationOf, programFor } from './tools/cli/invocation.ts';
+import { hidePasswords } from './tools/cli/process-title.ts';
+import { start } from './tools/cli/start.ts';
 
 hidePasswords();
 const [, file = 'quorate', ...given] = process.argv;

@@ -9,9 +9,9 @@ import { storageShardDefinition } from '../../src/api/storage-shard.ts';
 import { OPERATOR_SETTINGS, operatorSettings } from '../../src/operator/settings.ts';
 import { PART_METRICS, WORK_METRICS } from '../../src/operator/metrics.ts';
 import { CLUSTER_METRICS, STEP_METRICS } from '../../src/operator/reconcile-counters.ts';
-import { aclTable } from '../../src/redis/acl-table.ts';
-import { GROUPS } from '../../src/redis/command-row.ts';
-import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
+import { aclTable } from '../../src/interfaces/redis/acl-table.ts';
+import { GROUPS } from '../../src/interfaces/redis/command-row.ts';
+import { catalogue } from '../../src/interfaces/redis/server-commands/local-commands.ts';
 import { ALL_NODE_METRICS } from '../../src/server/metrics.ts';
 import type { MetricTable } from '../../src/system/metrics.ts';
 import { pageWith, table } from './markdown.ts';
@@ -28,7 +28,7 @@ export function generatedFiles(): ReadonlyMap<string, string> {
     ...definitionFiles(storageShardDefinition(), 'storageshards'),
     ...definitionFiles(backup, 'backups'),
     ...definitionFiles(schedule, 'scheduledbackups'),
-    ['src/users/commands.json', `[\n${aclRows.join(',\n')}\n]\n`],
+    ['src/api/users/commands.json', `[\n${aclRows.join(',\n')}\n]\n`],
     pageWith('docs/reference/storagecluster.md', { fields: fieldTables(cluster) }),
     pageWith('docs/reference/backup.md', {
       'Backup fields': fieldTables(backup),

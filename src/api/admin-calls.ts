@@ -197,7 +197,7 @@ export type LogPage = DeepReadonly<z.output<typeof logPage>>;
 /** The ID becomes the name of a folder. */
 const chunkFolder = clusterId().refine((id) => !/^\.+$/.test(id), 'must not be only dots');
 const blob = z.string().regex(/^[0-9a-f]{32}$/);
-/** `CHUNK_BYTES` of src/s3/objects, which this folder may not import. */
+/** `CHUNK_BYTES` of src/interfaces/s3/objects, which this folder may not import. */
 const CHUNK_BYTES_MAX = 4 * 1024 * 1024;
 /** With its checksums. */
 export const CHUNK_BODY_BYTES_MAX = CHUNK_BYTES_MAX + 1024;

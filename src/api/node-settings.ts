@@ -46,7 +46,7 @@ const limits = z.strictObject({
   garbageGraceMs: wholeNumber(1000).describe('milliseconds for which the content of a deleted object stays on disk'),
   slowClientGraceMs: wholeNumber(100).describe('milliseconds for which an S3 client may transfer less than 4 KiB per second'),
 });
-/** With their defaults, except for `dataBytesMax`, whose default changes while the member runs (member/capacity.ts). */
+/** With their defaults, except for `dataBytesMax`, whose default changes while the member runs (member/volume/capacity.ts). */
 export type NodeLimits = Readonly<Omit<z.output<typeof limits>, 'dataBytesMax'> & { dataBytesMax?: number | undefined }>;
 
 const file = () => z.string().min(1);

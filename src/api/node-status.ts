@@ -22,7 +22,7 @@ export const HALT_REASONS = [
   'HigherGeneration', // S5
 ] as const;
 
-/** As in src/consensus/core.ts. The longest list is that of the removed members. */
+/** As in src/replication/consensus/core.ts. The longest list is that of the removed members. */
 const MEMBERS_MAX = 16;
 const ITEMS_MAX = 1024;
 

@@ -1,10 +1,10 @@
 /** What backups, restores and recoveries do with the spaces of a state that no member runs. */
-import { revisionJumpOperation } from '../etcd/store/revision-jump.ts';
-import { StoreView } from '../etcd/store/store.ts';
-import { ownersOf, removalOf } from '../s3/objects/contents.ts';
-import type { BlobOwner } from '../s3/objects/contents.ts';
-import type { SpaceOperation } from '../store/operation.ts';
-import type { StateMachine } from '../store/state-machine.ts';
+import { revisionJumpOperation } from '../interfaces/etcd/store/revision-jump.ts';
+import { StoreView } from '../interfaces/etcd/store/store.ts';
+import { ownersOf, removalOf } from '../interfaces/s3/objects/contents.ts';
+import type { BlobOwner } from '../interfaces/s3/objects/contents.ts';
+import type { SpaceOperation } from '../storage/keyspace/commands/operation.ts';
+import type { StateMachine } from '../storage/keyspace/state-machine.ts';
 
 /** Apply these after every restore or recovery, because clients may have seen later writes than the state has. */
 export function revisionJumpOperations({ spaces, timeMs }: StateMachine, nowMs: number): readonly SpaceOperation[] {

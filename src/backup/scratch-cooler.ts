@@ -1,5 +1,5 @@
-import { deflateInPool } from '../disk/node-deflate.ts';
-import { LoadCooler } from '../store/load-cooler.ts';
+import { deflateInPool } from '../replication/log/node-deflate.ts';
+import { LoadCooler } from '../storage/keyspace/keys/load-cooler.ts';
 
 /** Compresses a state in scratch pages while it is loaded, so that it takes about as much disk space as in a member. */
 export function scratchCooler(): LoadCooler {

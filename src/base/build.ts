@@ -21,7 +21,7 @@ export const ACTIVE_LEVEL_MIN: number = 5;
 /** Rule S16 says what each level adds. */
 export const NEW_CLUSTER_FEATURE_LEVEL: number = Math.min(6, FEATURE_LEVEL_MAX);
 
-/** The script of the page that `kubectl quorate advise --chart` writes: src/inspect/view/chart-script.ts, for browsers. */
+/** The script of the page that `kubectl quorate advise --chart` writes: src/tools/inspect/view/chart-script.ts, for browsers. */
 export const CHART_SCRIPT: string = typeof __QUORATE_CHART_SCRIPT__ === 'string' ? __QUORATE_CHART_SCRIPT__ : '';
 
 /** The files of the web console as JSON, compressed with gzip and in base64, from scripts/console-files.mjs. */

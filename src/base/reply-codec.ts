@@ -8,7 +8,7 @@ import type { ByteWriter } from './bytes.ts';
 import { bytesIn, itemsOf, NULL, NULL_ARRAY, OK } from './reply.ts';
 import type { LazyReply, Reply } from './reply.ts';
 
-/** Maximum nesting depth. Scripts can return 100 levels (src/lua/replies.ts), and EXEC adds one. */
+/** Maximum nesting depth. Scripts can return 100 levels (src/storage/lua/replies.ts), and EXEC adds one. */
 export const REPLY_DEPTH_MAX = 110;
 
 const typeCodes = {

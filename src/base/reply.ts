@@ -1,6 +1,6 @@
 import { assert } from './assert.ts';
 
-/** The reply to a command, before src/redis/resp encodes it as RESP2 or RESP3. */
+/** The reply to a command, before src/interfaces/redis/resp encodes it as RESP2 or RESP3. */
 export type Reply =
   /** `+OK` */
   | { readonly type: 'simple'; readonly text: string }
@@ -38,7 +38,7 @@ export type Reply =
   | EncodedReplies
   | LazyReply;
 
-/** The replies to a part of a run (store/run.ts), as its client gets them. None is an error. */
+/** The replies to a part of a run (storage/keyspace/commands/run.ts), as its client gets them. None is an error. */
 export interface EncodedReplies {
   readonly type: 'encoded';
   readonly bytes: Buffer;

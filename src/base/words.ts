@@ -1,4 +1,4 @@
-/** Commands and replies without objects, for the direct path (store/direct.ts). */
+/** Commands and replies without objects, for the direct path (storage/keyspace/commands/direct.ts). */
 import { BufferView } from './bytes.ts';
 import type { Reply } from './reply.ts';
 

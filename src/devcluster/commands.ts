@@ -1,9 +1,9 @@
 /** The program `quorate-dev`: it starts a development cluster, and has commands to work with it. */
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { CommandContext } from '../system/command.ts';
-import { addCompletionCommands } from '../cli/completion/completion-commands.ts';
-import { addHelpCommand } from '../cli/help-command.ts';
-import { createProgram } from '../cli/run.ts';
+import { addCompletionCommands } from '../tools/cli/completion/completion-commands.ts';
+import { addHelpCommand } from '../tools/cli/help-command.ts';
+import { createProgram } from '../tools/cli/run.ts';
 import { addKubectlCommand } from './kubectl/kubectl-command.ts';
 import { addChaosCommand } from './session/chaos-command.ts';
 import { addStartAction } from './session/start-command.ts';

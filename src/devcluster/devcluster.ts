@@ -7,8 +7,8 @@ import { availableParallelism, tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '../system/clock.ts';
 import { systemRandom } from '../system/random.ts';
-import type { KubernetesTransport } from '../kubernetes/api.ts';
-import { lockFolder } from '../disk/folder-lock.ts';
+import type { KubernetesTransport } from '../system/kubernetes/api.ts';
+import { lockFolder } from '../replication/log/folder-lock.ts';
 import { ApiHttpServer } from './http/server.ts';
 import { API_HOST, Identity } from './identity.ts';
 import { ModelCluster } from './model/cluster.ts';
@@ -27,7 +27,7 @@ import { ClusterNetwork } from './services/cluster-network.ts';
 import { afterPowerCut } from './storage/after-power-cut.ts';
 import { ObjectLog } from './storage/object-log.ts';
 import { removeLeftovers, killRecorded, Supervisor } from './supervision/supervisor.ts';
-import { counted } from '../inspect/view/time.ts';
+import { counted } from '../tools/inspect/view/time.ts';
 
 export interface DevclusterOptions {
   /**

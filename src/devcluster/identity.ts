@@ -10,8 +10,8 @@ import { stringAt } from '../base/json.ts';
 import type { Pod } from './model/kinds.ts';
 import { ADMIN } from './model/request.ts';
 import type { User } from './model/request.ts';
-import { AUTHORITY_LIFETIME_MS, issueAuthority, issueCertificate } from '../net/tls/issue.ts';
-import type { KeyPair } from '../net/tls/issue.ts';
+import { AUTHORITY_LIFETIME_MS, issueAuthority, issueCertificate } from '../system/tls/issue.ts';
+import type { KeyPair } from '../system/tls/issue.ts';
 
 export const API_HOST = '127.0.0.1';
 const NAME = 'quorate-devcluster';

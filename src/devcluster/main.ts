@@ -1,5 +1,5 @@
 /** The entry point of `quorate-dev`. It is a separate program, so that the product does not contain the development cluster. */
-import { runCommandLine } from '../cli/run.ts';
+import { runCommandLine } from '../tools/cli/run.ts';
 import { devProgram } from './commands.ts';
 
 process.on('unhandledRejection', (error) => {

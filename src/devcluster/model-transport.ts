@@ -2,8 +2,8 @@
  * Connects the operator to the model within one process, without HTTP. Responses arrive asynchronously, rejected calls throw
  * the same errors as over HTTP, and watches are streams that end when the model closes them.
  */
-import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../kubernetes/api.ts';
-import { KubernetesApiError, errorOfResponse } from '../kubernetes/errors.ts';
+import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../system/kubernetes/api.ts';
+import { KubernetesApiError, errorOfResponse } from '../system/kubernetes/errors.ts';
 import type { ModelApi } from './model/api.ts';
 import { ApiFailure } from './model/failure.ts';
 import { numberAt } from '../base/json.ts';

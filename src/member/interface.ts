@@ -1,12 +1,12 @@
 /** The contract between a member and the APIs that it serves. */
 import type { Registry } from 'prom-client';
 import type { StorageNode } from './storage-node.ts';
-import type { Log } from './log.ts';
+import type { Log } from './status/log.ts';
 import type { ResolveAddress } from '../base/address-book.ts';
-import type { MemberTls } from '../net/tls/member-tls.ts';
+import type { MemberTls } from '../system/tls/member-tls.ts';
 import type { NodeStatus } from '../api/node-status.ts';
-import type { Measurements } from './metric.ts';
-import type { User } from '../users/user.ts';
+import type { Measurements } from './status/metric.ts';
+import type { User } from './users/user.ts';
 
 export interface InterfaceParts {
   readonly node: StorageNode;

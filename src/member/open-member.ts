@@ -2,23 +2,23 @@
  * Opens a data folder and starts the member: opens the newest checkpoint or snapshot, reads the log after it, and creates the core from
  * both.
  */
-import type { LogBase } from '../consensus/core.ts';
-import { CORE_OPTIONS_DEFAULT } from '../consensus/options.ts';
-import type { CoreOptions } from '../consensus/options.ts';
-import { PROTOCOLS } from '../consensus/protocols.ts';
-import { settledLog } from '../consensus/settled-log.ts';
+import type { LogBase } from '../replication/consensus/core.ts';
+import { CORE_OPTIONS_DEFAULT } from '../replication/consensus/options.ts';
+import type { CoreOptions } from '../replication/consensus/options.ts';
+import { PROTOCOLS } from '../replication/consensus/protocols.ts';
+import { settledLog } from '../replication/consensus/settled-log.ts';
 import { present } from '../base/assert.ts';
 import type { MemberId } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import { initialBase } from '../disk/first-log.ts';
-import { SavedStates } from '../disk/saved-states.ts';
-import type { LogDamage } from '../disk/types.ts';
-import { openLog } from '../disk/write-ahead-log.ts';
+import { initialBase } from '../replication/log/first-log.ts';
+import { SavedStates } from '../replication/log/saved-states.ts';
+import type { LogDamage } from '../replication/log/types.ts';
+import { openLog } from '../replication/log/write-ahead-log.ts';
 import { RunningMember } from './running-member.ts';
 import type { RunningMemberParts } from './running-member.ts';
-import { MemberPages } from './member-pages.ts';
-import type { OpenedState } from './member-pages.ts';
+import { MemberPages } from './cache/member-pages.ts';
+import type { OpenedState } from './cache/member-pages.ts';
 import { deflateOf } from './ports.ts';
 import { rescueFullVolume } from './volume/rescue.ts';
 import type { CreateCore } from './membership/protocol-switch.ts';

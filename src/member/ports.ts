@@ -1,15 +1,15 @@
 /**
- * Everything outside of a node: disk (src/disk/disk.ts), clock (src/base/clock.ts), random numbers (src/base/random.ts) and
- * the network to the other members (src/net/peer/peer-network.ts). Production connects them to the machine, a simulation to a
+ * Everything outside of a node: disk (src/replication/log/disk.ts), clock (src/base/clock.ts), random numbers (src/base/random.ts) and
+ * the network to the other members (src/replication/peers/peer-network.ts). Production connects them to the machine, a simulation to a
  * virtual world. Apart from these, a member only reads its secrets from files.
  */
 import type { Clock } from '../base/clock.ts';
 import type { ClusterId } from '../base/ids.ts';
 import type { Random } from '../base/random.ts';
-import type { Disk } from '../disk/disk.ts';
-import type { PeerAddress, PeerHandler, PeerNetwork } from '../net/peer/peer-network.ts';
-import type { Deflate } from '../layers/block.ts';
-import { deflateNow } from '../layers/block.ts';
+import type { Disk } from '../replication/log/disk.ts';
+import type { PeerAddress, PeerHandler, PeerNetwork } from '../replication/peers/peer-network.ts';
+import type { Deflate } from '../storage/layers/block.ts';
+import { deflateNow } from '../storage/layers/block.ts';
 
 export type { PeerAddress, PeerHandler, PeerNetwork };
 

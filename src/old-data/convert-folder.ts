@@ -7,13 +7,13 @@ import { PAGE_BYTES_PER_DATA_BYTE } from '../api/sizing.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import { CURRENT_FOLDER } from '../disk/data-folder.ts';
-import { DiskError } from '../disk/disk.ts';
-import { SavedStates } from '../disk/saved-states.ts';
-import type { FolderDamage } from '../disk/types.ts';
-import { MemberPages, removeOutdatedPages } from '../member/member-pages.ts';
-import type { MemberPagesParts } from '../member/member-pages.ts';
-import { isPageError } from '../pages/page-file.ts';
+import { CURRENT_FOLDER } from '../replication/log/data-folder.ts';
+import { DiskError } from '../replication/log/disk.ts';
+import { SavedStates } from '../replication/log/saved-states.ts';
+import type { FolderDamage } from '../replication/log/types.ts';
+import { MemberPages, removeOutdatedPages } from '../member/cache/member-pages.ts';
+import type { MemberPagesParts } from '../member/cache/member-pages.ts';
+import { isPageError } from '../storage/pages/page-file.ts';
 
 export interface ConversionParts extends Omit<MemberPagesParts, 'saved' | 'failed'> {
   /** The log needs room for one when it opens. */

@@ -1,10 +1,10 @@
 /** The feature level at which a data folder was last used. It reads a few headers, and changes and locks nothing. */
 import { ACTIVE_LEVEL_MIN, FEATURE_LEVEL_MIN } from '../base/build.ts';
-import { WAL_FOLDER } from '../disk/data-folder.ts';
-import type { Disk } from '../disk/disk.ts';
-import { pathIn } from '../disk/durable-file.ts';
-import { SavedStates } from '../disk/saved-states.ts';
-import { readSegmentHeader, SEGMENT_HEADER_BYTES, SEGMENT_SUFFIX } from '../disk/segment.ts';
+import { WAL_FOLDER } from '../replication/log/data-folder.ts';
+import type { Disk } from '../replication/log/disk.ts';
+import { pathIn } from '../replication/log/durable-file.ts';
+import { SavedStates } from '../replication/log/saved-states.ts';
+import { readSegmentHeader, SEGMENT_HEADER_BYTES, SEGMENT_SUFFIX } from '../replication/log/segment.ts';
 
 export interface FolderLevel {
   /** The highest that its member had applied. One that was behind, or had just joined, has a lower one than its cluster. */

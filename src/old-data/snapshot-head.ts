@@ -1,7 +1,13 @@
 /** What this version would have written instead of the snapshot of an earlier release. Only the head differs. */
 import { ACTIVE_LEVEL_MIN } from '../base/build.ts';
-import { LENGTH_BYTES } from '../store/snapshot/chunks.ts';
-import { FORMAT_WITHOUT_LINK, HEADER_BYTES, LEVEL_OFFSET, LINK_BYTES, STATE_FORMAT_VERSION } from '../store/snapshot/head.ts';
+import { LENGTH_BYTES } from '../storage/keyspace/snapshot/chunks.ts';
+import {
+  FORMAT_WITHOUT_LINK,
+  HEADER_BYTES,
+  LEVEL_OFFSET,
+  LINK_BYTES,
+  STATE_FORMAT_VERSION,
+} from '../storage/keyspace/snapshot/head.ts';
 
 /** For comparing a stored state with one that was encoded again. A chunk is valid for as long as it was before. */
 export async function* withCurrentHead(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, undefined> {

@@ -15,15 +15,15 @@ import type { Random } from '../base/random.ts';
 import { pause } from '../base/timing.ts';
 import { PodDeletionNotifier } from './observe/gone-pods.ts';
 import { HttpNodeClient } from './observe/http-node-client.ts';
-import type { KubernetesApi, KubernetesObject, KubernetesTransport, Resource } from '../kubernetes/api.ts';
-import type { ObjectCache, StoredObject, ObjectChange } from '../kubernetes/object-store.ts';
-import { kubeConfigCredentials } from '../kubernetes/credentials.ts';
-import { loadKubeConfig } from '../kubernetes/load-kube-config.ts';
-import { ApiEventRecorder } from '../kubernetes/events.ts';
-import { HttpTransport } from '../kubernetes/http-transport.ts';
-import { joinedCache } from '../kubernetes/object-store.ts';
-import { Reflector } from '../kubernetes/reflector.ts';
-import type { PersistentVolumeClaim, Pod, StorageShard, StoredStorageCluster } from '../kubernetes/objects.ts';
+import type { KubernetesApi, KubernetesObject, KubernetesTransport, Resource } from '../system/kubernetes/api.ts';
+import type { ObjectCache, StoredObject, ObjectChange } from '../system/kubernetes/object-store.ts';
+import { kubeConfigCredentials } from '../system/kubernetes/credentials.ts';
+import { loadKubeConfig } from '../system/kubernetes/load-kube-config.ts';
+import { ApiEventRecorder } from '../system/kubernetes/events.ts';
+import { HttpTransport } from '../system/kubernetes/http-transport.ts';
+import { joinedCache } from '../system/kubernetes/object-store.ts';
+import { Reflector } from '../system/kubernetes/reflector.ts';
+import type { PersistentVolumeClaim, Pod, StorageShard, StoredStorageCluster } from '../system/kubernetes/objects.ts';
 import {
   BACKUPS,
   CLAIMS,
@@ -36,22 +36,22 @@ import {
   STATEFUL_SETS,
   STORAGE_CLUSTERS,
   STORAGE_SHARDS,
-} from '../kubernetes/resources.ts';
-import { LeaseElector, LeaseLostError } from '../kubernetes/lease.ts';
+} from '../system/kubernetes/resources.ts';
+import { LeaseElector, LeaseLostError } from '../system/kubernetes/lease.ts';
 import type { OperatorLog } from './world.ts';
 import { registerOperatorMetrics, registerPartMetrics } from './metrics.ts';
 import type { MeasuredReflector, OperatorMetrics } from './metrics.ts';
 import type { NodeClient } from './observe/node-client.ts';
 import type { ClusterKey, OperatorCaches } from './observe/objects.ts';
 import { eventSubject } from './execute/execute.ts';
-import { deletionWarning } from './plan/last-writes.ts';
+import { deletionWarning } from './plan/backups/last-writes.ts';
 import { createReconciler } from './reconcile.ts';
 import type { Reconciler } from './reconcile.ts';
 import { ReconcileCounters } from './reconcile-counters.ts';
 import type { HealthCheck } from './server.ts';
 import type { OperatorSettings } from './settings.ts';
-import { WorkQueue } from '../kubernetes/work-queue.ts';
-import type { WorkQueueOptions, WorkOutcome } from '../kubernetes/work-queue.ts';
+import { WorkQueue } from '../system/kubernetes/work-queue.ts';
+import type { WorkQueueOptions, WorkOutcome } from '../system/kubernetes/work-queue.ts';
 import { reconcileBackups } from './backups/reconcile-backups.ts';
 import type { BackupsWorld } from './backups/reconcile-backups.ts';
 import { ArchiverClient } from './observe/archiver.ts';

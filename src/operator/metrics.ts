@@ -1,8 +1,8 @@
 /** The operator's Prometheus metrics. Values that exist elsewhere are read when Prometheus scrapes them. */
 import type { Registry } from 'prom-client';
 import type { Clock } from '../base/clock.ts';
-import type { CallObservation } from '../kubernetes/client.ts';
-import type { ReflectorCounters } from '../kubernetes/reflector.ts';
+import type { CallObservation } from '../system/kubernetes/client.ts';
+import type { ReflectorCounters } from '../system/kubernetes/reflector.ts';
 import { registerCounter, registerHistogram, registerScraped } from '../system/metrics.ts';
 import type { MetricTable, Sample, ScrapedMetric } from '../system/metrics.ts';
 

@@ -6,9 +6,9 @@
 import { setMaxListeners } from 'node:events';
 import { API_VERSION, KIND, LABELS, parseStorageCluster } from '../api/storage-cluster.ts';
 import type { StorageCluster } from '../api/storage-cluster.ts';
-import { isKubernetesApiError } from '../kubernetes/errors.ts';
-import type { StoredStorageCluster } from '../kubernetes/objects.ts';
-import { PODS } from '../kubernetes/resources.ts';
+import { isKubernetesApiError } from '../system/kubernetes/errors.ts';
+import type { StoredStorageCluster } from '../system/kubernetes/objects.ts';
+import { PODS } from '../system/kubernetes/resources.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { isUnderWay } from '../api/restore-fields.ts';
 import { awaitsUpgrade, holdForUpgrade, migrateRecords } from '../old-data/kubernetes/first-release.ts';
@@ -32,17 +32,17 @@ import { isSharded, listShards } from './observe/shard-list.ts';
 import { TlsCache } from './observe/tls.ts';
 import { VolumesCache } from './observe/volumes.ts';
 import { ZonesCache } from './observe/zones.ts';
-import { planClaimDeletion } from './plan/claim-deletion.ts';
+import { planClaimDeletion } from './plan/volumes/claim-deletion.ts';
 import { planCluster, stepsOf } from './plan/cluster.ts';
 import type { ClusterPlan } from './plan/cluster.ts';
 import { factsOf } from './plan/facts.ts';
-import { numberOf } from './plan/sharding.ts';
+import { numberOf } from './plan/shards/sharding.ts';
 import { ordinalOfClaim } from './render/names.ts';
 import { report, writeUnobservedStatus } from './report.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS } from './requeue.ts';
 import { holderOf } from './shard.ts';
 import type { ReconcilerParts, ReconcileContext } from './world.ts';
-import type { WorkOutcome } from '../kubernetes/work-queue.ts';
+import type { WorkOutcome } from '../system/kubernetes/work-queue.ts';
 
 export interface Reconciler {
   /**

@@ -6,11 +6,11 @@
 import * as z from 'zod';
 import { ANNOTATIONS, LABELS, parseStorageCluster } from '../api/storage-cluster.ts';
 import { jsonOrText } from '../base/json.ts';
-import { isKubernetesApiError } from '../kubernetes/errors.ts';
-import type { PersistentVolume } from '../kubernetes/objects.ts';
-import { NAMESPACES, STORAGE_CLUSTERS, VOLUMES } from '../kubernetes/resources.ts';
-import { timestampOf } from '../kubernetes/time.ts';
-import type { WorkOutcome } from '../kubernetes/work-queue.ts';
+import { isKubernetesApiError } from '../system/kubernetes/errors.ts';
+import type { PersistentVolume } from '../system/kubernetes/objects.ts';
+import { NAMESPACES, STORAGE_CLUSTERS, VOLUMES } from '../system/kubernetes/resources.ts';
+import { timestampOf } from '../system/kubernetes/time.ts';
+import type { WorkOutcome } from '../system/kubernetes/work-queue.ts';
 import { findVolume, giveBack } from './execute/reclaim-policy.ts';
 import { isOperatorRunning } from './observe/other-operator.ts';
 import { unlessForbidden } from './observe/volumes.ts';

@@ -1,7 +1,7 @@
 /** When to reconcile again. */
 import type { StorageClusterStatus } from '../api/storage-cluster.ts';
 import type { Executed } from './execute/execute.ts';
-import type { PlannedShard } from './plan/sharding.ts';
+import type { PlannedShard } from './plan/shards/sharding.ts';
 import { isChangingRole } from './status/sites.ts';
 
 /** While something is in progress. */

@@ -3,10 +3,10 @@
  * volumes, every restart would leave one behind. So these volumes get the reclaim policy Delete.
  */
 import { PROVISIONED_BY } from '../api/constants.ts';
-import type { KubernetesApi } from '../kubernetes/api.ts';
-import type { Pod } from '../kubernetes/objects.ts';
-import { CLAIMS, VOLUMES } from '../kubernetes/resources.ts';
-import type { WorkOutcome } from '../kubernetes/work-queue.ts';
+import type { KubernetesApi } from '../system/kubernetes/api.ts';
+import type { Pod } from '../system/kubernetes/objects.ts';
+import { CLAIMS, VOLUMES } from '../system/kubernetes/resources.ts';
+import type { WorkOutcome } from '../system/kubernetes/work-queue.ts';
 import { findVolume } from './execute/reclaim-policy.ts';
 import { CLAIM_TEMPLATE } from './render/names.ts';
 

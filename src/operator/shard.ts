@@ -1,10 +1,10 @@
 /** A cluster is a list of shards. This file builds that list from the resources, and alone knows which of them has a shard's status. */
 import { parseStatus } from '../api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterStatus } from '../api/storage-cluster.ts';
-import type { Resource } from '../kubernetes/api.ts';
-import type { StoredObject } from '../kubernetes/object-store.ts';
-import type { StorageShard } from '../kubernetes/objects.ts';
-import { STORAGE_CLUSTERS, STORAGE_SHARDS } from '../kubernetes/resources.ts';
+import type { Resource } from '../system/kubernetes/api.ts';
+import type { StoredObject } from '../system/kubernetes/object-store.ts';
+import type { StorageShard } from '../system/kubernetes/objects.ts';
+import { STORAGE_CLUSTERS, STORAGE_SHARDS } from '../system/kubernetes/resources.ts';
 
 export interface Shard {
   /** The resource with the spec that all shards share. Its status is that of the whole cluster. */

@@ -1,7 +1,7 @@
 /** The dependencies of a reconcile, and the caches that it keeps. Each part of a reconcile takes only what it needs. */
 import type { StorageClusterStatus } from '../api/storage-cluster.ts';
-import type { KubernetesApi } from '../kubernetes/api.ts';
-import type { EventRecorder } from '../kubernetes/events.ts';
+import type { KubernetesApi } from '../system/kubernetes/api.ts';
+import type { EventRecorder } from '../system/kubernetes/events.ts';
 import type { Clock } from '../base/clock.ts';
 import type { Random } from '../base/random.ts';
 import type { ApiOutage } from './observe/api-outage.ts';
@@ -14,10 +14,10 @@ import type { ActionType } from './plan/step.ts';
 import type { RenderSettings } from './render/settings.ts';
 import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
-import type { ObjectCache, StoredObject } from '../kubernetes/object-store.ts';
-import type { Deployment, StorageShard } from '../kubernetes/objects.ts';
+import type { ObjectCache, StoredObject } from '../system/kubernetes/object-store.ts';
+import type { Deployment, StorageShard } from '../system/kubernetes/objects.ts';
 import type { LeaderSpreadPauses } from './leader-spread-pauses.ts';
-import type { KubernetesLogEvent } from '../kubernetes/log.ts';
+import type { KubernetesLogEvent } from '../system/kubernetes/log.ts';
 import type { StructuredLog } from '../base/structured-log.ts';
 
 export interface ReconcilerParts {

@@ -5,9 +5,9 @@
  */
 import type { Clock } from '../base/clock.ts';
 import { refuse } from '../base/result.ts';
-import type { KubernetesTransport } from '../kubernetes/api.ts';
-import { LEASE_LIMITS, LeaseLostError } from '../kubernetes/lease.ts';
-import { EVENTS, LEASES } from '../kubernetes/resources.ts';
+import type { KubernetesTransport } from '../system/kubernetes/api.ts';
+import { LEASE_LIMITS, LeaseLostError } from '../system/kubernetes/lease.ts';
+import { EVENTS, LEASES } from '../system/kubernetes/resources.ts';
 import type { NodeClient } from './observe/node-client.ts';
 
 /** Short enough that the last renewal of the lease is still valid afterwards. */

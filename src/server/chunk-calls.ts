@@ -1,15 +1,15 @@
 /** Gives the archiver the chunks of this member, and receives those of a restore. */
 import type { ChunkRequest, RestoreChunkRequest } from '../api/admin-calls.ts';
 import { VOLUME_BYTES_FIXED } from '../api/sizing.ts';
-import { allBlocks, ChunkError } from '../s3/chunks/blocks.ts';
-import { ChunkStore } from '../s3/chunks/chunk-store.ts';
-import { joinBlocks, splitBlocks } from '../s3/chunks/whole-chunk.ts';
-import type { StateMachine } from '../store/state-machine.ts';
+import { allBlocks, ChunkError } from '../interfaces/s3/chunks/blocks.ts';
+import { ChunkStore } from '../interfaces/s3/chunks/chunk-store.ts';
+import { joinBlocks, splitBlocks } from '../interfaces/s3/chunks/whole-chunk.ts';
+import type { StateMachine } from '../storage/keyspace/state-machine.ts';
 import { missingChunks } from '../backup/recovery/surviving-chunks.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import { Semaphore } from '../base/semaphore.ts';
-import { storesContent } from '../s3/content/copies-report.ts';
+import { storesContent } from '../interfaces/s3/content/copies-report.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 
 export const NO_S3_API = 'the archive has objects, but this member has no S3 API; set spec.interfaces.s3.enabled to true';

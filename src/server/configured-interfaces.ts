@@ -2,7 +2,7 @@
 import { INTERFACE_NAMES } from '../api/interfaces.ts';
 import type { InterfaceName } from '../api/interfaces.ts';
 import { isAsynchronous } from '../base/protocol-name.ts';
-import type { NodeConfig } from '../member/node-config.ts';
+import type { NodeConfig } from '../member/settings/node-config.ts';
 
 export function configuredInterfaces(config: NodeConfig): readonly InterfaceName[] {
   return INTERFACE_NAMES.filter((name) => config[`${name}Port`] !== undefined);

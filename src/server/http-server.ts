@@ -70,8 +70,8 @@ import { errorMessage } from '../base/error-message.ts';
 import { equalsInConstantTime } from '../system/constant-time.ts';
 import { descriptorOf } from '../system/descriptor.ts';
 import { createHttpServer, trustedConnections } from '../system/http-server.ts';
-import { OpenConnections } from '../net/open-connections.ts';
-import type { TlsGate } from '../net/tls/gate.ts';
+import { OpenConnections } from '../system/connections/open-connections.ts';
+import type { TlsGate } from '../system/tls/gate.ts';
 import type { HttpTls } from './open-tls.ts';
 
 /** Outcome of an admin call; `status` is the HTTP status of a rejection. A body is sent as JSON, unless it is a Buffer. */

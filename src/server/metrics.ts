@@ -6,16 +6,16 @@ import { countSlots, SLOTS } from '../base/slots.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import type { StorageNode } from '../member/storage-node.ts';
 import type { NodeTls } from '../api/tls.ts';
-import type { Measurements, Metrics } from '../member/metric.ts';
+import type { Measurements, Metrics } from '../member/status/metric.ts';
 import { registerScraped } from '../system/metrics.ts';
 import type { MetricTable, ScrapedMetric } from '../system/metrics.ts';
-import { REDIS_METRICS } from '../redis/interface.ts';
-import { S3_METRICS, S3_REQUEST_METRICS, VOLUME_METRICS } from '../s3/content/object-metrics.ts';
-import { ETCD_METRICS, ETCD_REQUEST_METRICS } from '../etcd/interface.ts';
+import { REDIS_METRICS } from '../interfaces/redis/interface.ts';
+import { S3_METRICS, S3_REQUEST_METRICS, VOLUME_METRICS } from '../interfaces/s3/content/object-metrics.ts';
+import { ETCD_METRICS, ETCD_REQUEST_METRICS } from '../interfaces/etcd/interface.ts';
 import type { Interface } from '../member/interface.ts';
-import { measure } from '../member/metric.ts';
+import { measure } from '../member/status/metric.ts';
 import type { MemoryBudget } from '../base/memory/budget.ts';
-import { unlessDamaged } from '../pages/page-file.ts';
+import { unlessDamaged } from '../storage/pages/page-file.ts';
 
 // prettier-ignore
 const MEMBER_METRICS: Metrics<RunningMember> = {

@@ -1,11 +1,11 @@
 /** Opens the TLS folders of a member. */
 import { succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import type { Log } from '../member/log.ts';
-import type { NodeConfig } from '../member/node-config.ts';
+import type { Log } from '../member/status/log.ts';
+import type { NodeConfig } from '../member/settings/node-config.ts';
 import { MACHINE_NAME } from '../api/tls.ts';
-import { MemberTls } from '../net/tls/member-tls.ts';
-import type { MemberTlsOptions } from '../net/tls/member-tls.ts';
+import { MemberTls } from '../system/tls/member-tls.ts';
+import type { MemberTlsOptions } from '../system/tls/member-tls.ts';
 import { systemClock } from '../system/clock.ts';
 
 export type HttpTls = Pick<MemberTls, 'gates' | 'status'>;

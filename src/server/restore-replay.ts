@@ -10,15 +10,15 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { SlotRange } from '../base/slots.ts';
 import { CATALOG } from '../catalog.ts';
-import { Keyspace } from '../store/keyspace.ts';
-import { keyspaceChunks } from '../store/snapshot/writer.ts';
-import { KeyspaceReader } from '../store/snapshot/reader.ts';
-import { Spaces } from '../store/spaces/spaces.ts';
-import { StateMachine } from '../store/state-machine.ts';
+import { Keyspace } from '../storage/keyspace/keyspace.ts';
+import { keyspaceChunks } from '../storage/keyspace/snapshot/writer.ts';
+import { KeyspaceReader } from '../storage/keyspace/snapshot/reader.ts';
+import { Spaces } from '../storage/keyspace/spaces/spaces.ts';
+import { StateMachine } from '../storage/keyspace/state-machine.ts';
 import { systemClock } from '../system/clock.ts';
-import type { Pages } from '../pages/pages.ts';
+import type { Pages } from '../storage/pages/pages.ts';
 import type { RestoreScratch } from './restore-scratch.ts';
-import { isPageError } from '../pages/page-file.ts';
+import { isPageError } from '../storage/pages/page-file.ts';
 
 const LENGTH_BYTES = 4;
 /** Old archives hold commands, so a few bytes can take long. Probes are answered after each slice. */

@@ -3,20 +3,20 @@
  * In the end, their file becomes that of the member.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { CURRENT_FOLDER } from '../disk/data-folder.ts';
-import type { Disk, OpenPageFile } from '../disk/disk.ts';
-import { pathIn, TEMPORARY_SUFFIX } from '../disk/durable-file.ts';
+import { CURRENT_FOLDER } from '../replication/log/data-folder.ts';
+import type { Disk, OpenPageFile } from '../replication/log/disk.ts';
+import { pathIn, TEMPORARY_SUFFIX } from '../replication/log/durable-file.ts';
 import type { NodePorts } from '../member/ports.ts';
-import { Bitmap } from '../pages/bitmap.ts';
-import { PageStore } from '../pages/page-store.ts';
-import { Pages } from '../pages/pages.ts';
-import { reachableFrom } from '../pages/references.ts';
-import { rootsOf } from '../store/checkpoint.ts';
-import type { StateMachine } from '../store/state-machine.ts';
+import { Bitmap } from '../storage/pages/bitmap.ts';
+import { PageStore } from '../storage/pages/page-store.ts';
+import { Pages } from '../storage/pages/pages.ts';
+import { reachableFrom } from '../storage/pages/references.ts';
+import { rootsOf } from '../storage/keyspace/checkpoint.ts';
+import type { StateMachine } from '../storage/keyspace/state-machine.ts';
 import { STORED_SHARE } from '../api/sizing.ts';
 import { deflateOf } from '../member/ports.ts';
-import type { Keyspace } from '../store/keyspace.ts';
-import { LoadCooler } from '../store/load-cooler.ts';
+import type { Keyspace } from '../storage/keyspace/keyspace.ts';
+import { LoadCooler } from '../storage/keyspace/keys/load-cooler.ts';
 
 /** Probes are answered in between. */
 const PAGES_PER_TURN = 4096;

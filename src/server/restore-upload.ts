@@ -4,11 +4,11 @@
  */
 import { crc32 } from 'node:zlib';
 import type { EmptyShardRequest, RestoreRequest, RestoreStateRequest } from '../api/admin-calls.ts';
-import { EMPTY_CONFIGURATION } from '../consensus/configuration.ts';
-import { Keyspace } from '../store/keyspace.ts';
-import { ShardState } from '../store/shard/shard-state.ts';
-import { KeyspaceReader } from '../store/snapshot/reader.ts';
-import { StateMachine } from '../store/state-machine.ts';
+import { EMPTY_CONFIGURATION } from '../replication/consensus/configuration.ts';
+import { Keyspace } from '../storage/keyspace/keyspace.ts';
+import { ShardState } from '../storage/keyspace/shard/shard-state.ts';
+import { KeyspaceReader } from '../storage/keyspace/snapshot/reader.ts';
+import { StateMachine } from '../storage/keyspace/state-machine.ts';
 import { soleMemberBase, writeNewMember } from '../backup/recovery/new-member.ts';
 import { present } from '../base/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../base/build.ts';
@@ -16,14 +16,14 @@ import { MalformedBytesError } from '../base/bytes.ts';
 import { FIRST_GENERATION } from '../base/ids.ts';
 import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
-import { generateMemberId, openDataFolder } from '../disk/data-folder.ts';
-import type { DataFolder } from '../disk/data-folder.ts';
-import type { NodeConfig } from '../member/node-config.ts';
+import { generateMemberId, openDataFolder } from '../replication/log/data-folder.ts';
+import type { DataFolder } from '../replication/log/data-folder.ts';
+import type { NodeConfig } from '../member/settings/node-config.ts';
 import type { NodePorts } from '../member/ports.ts';
 import { CATALOG } from '../catalog.ts';
 import { RestoreReplay } from './restore-replay.ts';
-import { isPageError } from '../pages/page-file.ts';
-import type { Pages } from '../pages/pages.ts';
+import { isPageError } from '../storage/pages/page-file.ts';
+import type { Pages } from '../storage/pages/pages.ts';
 import type { RestoreScratch } from './restore-scratch.ts';
 
 export const NOT_EMPTY = 'this member belongs to a cluster or has another ID; only an empty member accepts a restore';

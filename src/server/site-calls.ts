@@ -9,8 +9,8 @@ import { refuse, succeed } from '../base/result.ts';
 import type { Result } from '../base/result.ts';
 import type { RunningMember } from '../member/running-member.ts';
 import { loggedEntry } from '../member/snapshots/log-tail.ts';
-import { holdsChanges } from '../store/changes/entry.ts';
-import type { StateMachine } from '../store/state-machine.ts';
+import { holdsChanges } from '../storage/keyspace/changes/entry.ts';
+import type { StateMachine } from '../storage/keyspace/state-machine.ts';
 
 type Refusal = 'not-leader' | 'busy' | 'site-changed' | 'disk-full' | 'unknown';
 type RequestOf<Type> = Extract<SiteRequest, { readonly type: Type }>;

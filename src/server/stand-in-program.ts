@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeStatus } from '../api/node-status.ts';
-import type { SignOfLife } from '../net/peer/sign-of-life.ts';
+import type { SignOfLife } from '../replication/peers/sign-of-life.ts';
 
 /** What the process needs to know, as the first line of its input. Each further line has the time for which the member has been blocked, and the input ends with the block. */
 export interface StandInOrder {

@@ -8,10 +8,10 @@ import type { Writable } from 'node:stream';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
-import { LEADERLESS_READY_MS } from '../member/limits.ts';
-import type { Log } from '../member/log.ts';
-import type { SignOfLife } from '../net/peer/sign-of-life.ts';
-import type { MemberTls } from '../net/tls/member-tls.ts';
+import { LEADERLESS_READY_MS } from '../member/settings/limits.ts';
+import type { Log } from '../member/status/log.ts';
+import type { SignOfLife } from '../replication/peers/sign-of-life.ts';
+import type { MemberTls } from '../system/tls/member-tls.ts';
 import { standInProgram } from './stand-in-program.ts';
 import type { StandInOrder } from './stand-in-program.ts';
 

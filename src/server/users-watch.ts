@@ -1,10 +1,10 @@
 /** Reads the users file regularly, so that users change without a restart. While it is invalid, the previous users stay. */
-import { parseUsersFile, revisionOf, userLine } from '../users/users-file.ts';
-import type { DeclaredUser } from '../users/users-file.ts';
+import { parseUsersFile, revisionOf, userLine } from '../api/users/users-file.ts';
+import type { DeclaredUser } from '../api/users/users-file.ts';
 import type { NodeStatus } from '../api/node-status.ts';
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/error-message.ts';
-import type { Log } from '../member/log.ts';
+import type { Log } from '../member/status/log.ts';
 import { readTextFile } from '../system/text-file.ts';
 
 export const USERS_CHECK_MS = 1000;

@@ -1,7 +1,7 @@
 /** The CPU time of scripts that use Lua's libraries: the engine in this process, and Valkey. */
 import { createHash } from 'node:crypto';
-import { ScriptEngine } from '../../src/lua/engine.ts';
-import type { ScriptHost } from '../../src/lua/engine.ts';
+import { ScriptEngine } from '../../src/storage/lua/engine.ts';
+import type { ScriptHost } from '../../src/storage/lua/engine.ts';
 import { OK } from '../../src/base/reply.ts';
 import { startValkey } from '../support/newer-servers.ts';
 import { table } from '../support/report.ts';

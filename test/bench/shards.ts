@@ -2,7 +2,7 @@
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster, Redis } from 'ioredis';
-import { slotOf } from '../../src/store/key.ts';
+import { slotOf } from '../../src/storage/keyspace/keys/key.ts';
 import { assert, present } from '../../src/base/assert.ts';
 import { rangeAround } from '../../src/base/slots.ts';
 import { LocalCluster, PASSWORD } from '../support/local-cluster.ts';

@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import type { StorageClusterSpecInput } from '../../src/api/storage-cluster.ts';
-import type { Backup, ScheduledBackup } from '../../src/kubernetes/objects.ts';
+import type { Backup, ScheduledBackup } from '../../src/system/kubernetes/objects.ts';
 import { backupStatusOf, planSchedule } from '../../src/operator/status/backups.ts';
 import { PROGRESS_DEADLINE_MS } from '../../src/operator/status/convergence.ts';
 import { refuse, succeed } from '../../src/base/result.ts';

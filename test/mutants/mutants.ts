@@ -16,31 +16,31 @@ export interface Mutant {
   readonly edits: readonly Edit[];
 }
 
-const pages = 'src/pages/pages.ts';
-const cache = 'src/pages/cache.ts';
-const checkpointer = 'src/member/member-pages.ts';
-const election = 'src/consensus/raft/election.ts';
-const replication = 'src/consensus/raft/replication.ts';
-const reads = 'src/consensus/common/reads.ts';
-const raft = 'src/consensus/raft/raft.ts';
-const state = 'src/consensus/common/state.ts';
-const membership = 'src/consensus/common/membership.ts';
-const following = 'src/consensus/raft/following.ts';
-const log = 'src/consensus/common/gapless-log.ts';
-const ballots = 'src/consensus/multi-paxos/campaign.ts';
-const accepting = 'src/consensus/multi-paxos/accepting.ts';
-const adoption = 'src/consensus/multi-paxos/adoption.ts';
-const proposing = 'src/consensus/multi-paxos/proposing.ts';
-const ticking = 'src/consensus/common/tick.ts';
-const paxos = 'src/consensus/multi-paxos/multi-paxos.ts';
-const discovery = 'src/consensus/three-phase-commit/discovery.ts';
-const synchronization = 'src/consensus/three-phase-commit/synchronization.ts';
-const failover = 'src/consensus/primary-replica/failover.ts';
-const streaming = 'src/consensus/primary-replica/streaming.ts';
-const logWriter = 'src/disk/log-writer.ts';
-const keyspace = 'src/store/keyspace.ts';
-const stateMachine = 'src/store/state-machine.ts';
-const changes = 'src/store/changes/entry.ts';
+const pages = 'src/storage/pages/pages.ts';
+const cache = 'src/storage/pages/cache.ts';
+const checkpointer = 'src/member/cache/member-pages.ts';
+const election = 'src/replication/consensus/raft/election.ts';
+const replication = 'src/replication/consensus/raft/replication.ts';
+const reads = 'src/replication/consensus/common/reads.ts';
+const raft = 'src/replication/consensus/raft/raft.ts';
+const state = 'src/replication/consensus/common/state.ts';
+const membership = 'src/replication/consensus/common/membership.ts';
+const following = 'src/replication/consensus/raft/following.ts';
+const log = 'src/replication/consensus/common/gapless-log.ts';
+const ballots = 'src/replication/consensus/multi-paxos/campaign.ts';
+const accepting = 'src/replication/consensus/multi-paxos/accepting.ts';
+const adoption = 'src/replication/consensus/multi-paxos/adoption.ts';
+const proposing = 'src/replication/consensus/multi-paxos/proposing.ts';
+const ticking = 'src/replication/consensus/common/tick.ts';
+const paxos = 'src/replication/consensus/multi-paxos/multi-paxos.ts';
+const discovery = 'src/replication/consensus/three-phase-commit/discovery.ts';
+const synchronization = 'src/replication/consensus/three-phase-commit/synchronization.ts';
+const failover = 'src/replication/consensus/primary-replica/failover.ts';
+const streaming = 'src/replication/consensus/primary-replica/streaming.ts';
+const logWriter = 'src/replication/log/log-writer.ts';
+const keyspace = 'src/storage/keyspace/keyspace.ts';
+const stateMachine = 'src/storage/keyspace/state-machine.ts';
+const changes = 'src/storage/keyspace/changes/entry.ts';
 const leader = 'src/member/writes/leader.ts';
 const rounds = 'src/member/writes/rounds.ts';
 
@@ -100,7 +100,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M13', log, 'while (this.#configurations.length > 1 && this.configuration.index >= index) this.#configurations.pop();', ''),
   one(
     'M14',
-    'src/consensus/common/member-core.ts',
+    'src/replication/consensus/common/member-core.ts',
     'committedConfiguration: log.configurationAt(commitIndex),',
     'committedConfiguration: state.configuration,',
   ),
@@ -120,7 +120,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M18', election, 'return comparePositions(position, state.log.position) >= 0;', 'return position.index >= 0;'),
   one(
     'M19',
-    'src/consensus/core.ts',
+    'src/replication/consensus/core.ts',
     'return left.term !== right.term ? left.term - right.term : left.index - right.index;',
     'return left.index !== right.index ? left.index - right.index : left.term - right.term;',
   ),
@@ -132,7 +132,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M21',
-    'src/consensus/quorum.ts',
+    'src/replication/consensus/quorum.ts',
     "const voters = configuration.members.filter((member) => member.role === 'voter').map((member) => member.id);",
     'const voters = configuration.members.map((member) => member.id);',
   ),
@@ -160,7 +160,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M29',
-    'src/consensus/common/disk-ledger.ts',
+    'src/replication/consensus/common/disk-ledger.ts',
     'if (this.#pending.get(index) === persist.sequence) this.#pending.delete(index);',
     'this.#pending.delete(index);',
   ),
@@ -175,18 +175,23 @@ export const MUTANTS: readonly Mutant[] = [
   one('M33', logWriter, 'file.writeDurably(this.#end', 'file.write(this.#end'),
   one(
     'M34',
-    'src/disk/durable-file.ts',
+    'src/replication/log/durable-file.ts',
     'await disk.rename(pathIn(folder, temporaryName), pathIn(folder, name));\n  await disk.syncFolder(folder);',
     'await disk.rename(pathIn(folder, temporaryName), pathIn(folder, name));',
   ),
   one(
     'M35',
-    'src/disk/segment-files.ts',
+    'src/replication/log/segment-files.ts',
     'await file.writeDurably(0, [header, ...batch.chunks]);',
     'await file.write(0, [header, ...batch.chunks]);',
   ),
-  one('M36', 'src/disk/recovery.ts', 'if (read < needed) return corrupt(', 'if (read < 0) return corrupt('),
-  one('M37', 'src/disk/batch.ts', "if (crc32(body, saltChecksum) !== bodyChecksum) return { type: 'torn-body', header };", ''),
+  one('M36', 'src/replication/log/recovery.ts', 'if (read < needed) return corrupt(', 'if (read < 0) return corrupt('),
+  one(
+    'M37',
+    'src/replication/log/batch.ts',
+    "if (crc32(body, saltChecksum) !== bodyChecksum) return { type: 'torn-body', header };",
+    '',
+  ),
   one(
     'M38',
     logWriter,
@@ -199,7 +204,12 @@ export const MUTANTS: readonly Mutant[] = [
     'this.#segment.file.writeDurably(this.#end, inPlace.chunks)',
     'this.#segment.file.writeDurably(this.#end, inPlace.chunks).catch(() => this.#segment.file.datasync())',
   ),
-  one('M40', 'src/consensus/configuration.ts', "if (findRemoval(configuration, change.id)) return refuse('id-was-removed');", ''),
+  one(
+    'M40',
+    'src/replication/consensus/configuration.ts',
+    "if (findRemoval(configuration, change.id)) return refuse('id-was-removed');",
+    '',
+  ),
   {
     id: 'M41',
     edits: [
@@ -215,16 +225,16 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
   },
-  one('M42', 'src/disk/data-folder.ts', 'memberId: generateMemberId(this.#random),', 'memberId,'),
+  one('M42', 'src/replication/log/data-folder.ts', 'memberId: generateMemberId(this.#random),', 'memberId,'),
   one(
     'M43',
-    'src/net/peer/handshake.ts',
+    'src/replication/peers/handshake.ts',
     'if (!sameGeneration(own.generation, other.generation)) {',
     'if (own.generation.number < 0) {',
   ),
   one(
     'M44',
-    'src/disk/data-folder.ts',
+    'src/replication/log/data-folder.ts',
     'if (!wanted.bootstrap || sameBootstrap(current.bootstrap, wanted.bootstrap)) return null;',
     'if (wanted.clusterId === current.clusterId) return null;',
   ),
@@ -236,7 +246,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M46',
-    'src/member/replica.ts',
+    'src/member/replica/replica.ts',
     'return this.#time.nowMs(this.#clock.wallMs(), this.#clock.monotonicMs());',
     'return Math.max(this.#state.timeMs, Math.floor(this.#clock.wallMs()));',
   ),
@@ -252,11 +262,11 @@ export const MUTANTS: readonly Mutant[] = [
     ],
   },
   one('M48', stateMachine, 'nextDeadlineMs > nowMs ||', 'nextDeadlineMs > 0 ||'),
-  one('M49', 'src/redis/sessions/submissions.ts', 'if (!isWrite && !this.#window.hasWrites) {', 'if (!isWrite) {'),
+  one('M49', 'src/interfaces/redis/sessions/submissions.ts', 'if (!isWrite && !this.#window.hasWrites) {', 'if (!isWrite) {'),
   one('M50', keyspace, '?? this.databaseAt(key.database).tombstones.modRevision(key.position);', '?? 0;'),
   one(
     'M51',
-    'src/member/replica.ts',
+    'src/member/replica/replica.ts',
     'this.stop();\n        if (isPageError(error)) this.onPagesFailed(error, entry.index);\n        else this.#events.poisoned(entry.index, error);\n        return;',
     'void error;',
   ),
@@ -274,20 +284,20 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M54',
-    'src/disk/segment.ts',
+    'src/replication/log/segment.ts',
     "if (featureLevel < levels.min || featureLevel > levels.max) return { type: 'unknown-format', featureLevel };",
     '',
   ),
-  one('M55', 'src/store/executor.ts', 'if (!this.hasRoomFor(command, action.grows))', 'if (false)'),
+  one('M55', 'src/storage/keyspace/commands/executor.ts', 'if (!this.hasRoomFor(command, action.grows))', 'if (false)'),
   one(
     'M56',
-    'src/consensus/common/transfer.ts',
+    'src/replication/consensus/common/transfer.ts',
     'if (!isStuck || state.transfer) return false;',
     'if (isStuck || leadership.stalledTicks >= 0) return false;',
   ),
   one(
     'M57',
-    'src/disk/snapshot-files.ts',
+    'src/replication/log/snapshot-files.ts',
     'await file.datasync();\n      return await this.#publish(temporaryName, header, fileBytes, mark);',
     'return await this.#publish(temporaryName, header, fileBytes, mark);',
   ),
@@ -313,10 +323,10 @@ export const MUTANTS: readonly Mutant[] = [
       },
     ],
   },
-  one('M60', 'src/member/core-host.ts', 'if (!this.isWriting) for', 'if (this.#lastSequence >= 0) for'),
+  one('M60', 'src/member/replica/core-host.ts', 'if (!this.isWriting) for', 'if (this.#lastSequence >= 0) for'),
   one(
     'M61',
-    'src/consensus/raft/codec.ts',
+    'src/replication/consensus/raft/codec.ts',
     "return message.type === 'append-request' && message.entries.length > 0 ? 'bulk' : 'control';",
     "return message.type === 'append-request' || message.type === 'append-response' ? 'bulk' : 'control';",
   ),
@@ -417,7 +427,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M86', synchronization, 'if (keep.index < state.lastIndex) state.truncateFrom(keep.index + 1);', ''),
   one(
     'M87',
-    'src/consensus/three-phase-commit/broadcast.ts',
+    'src/replication/consensus/three-phase-commit/broadcast.ts',
     'if (index >= leadership.noopIndex && index > state.commitIndex)',
     'if (index > state.commitIndex)',
   ),
@@ -429,7 +439,7 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M89',
-    'src/consensus/primary-replica/following.ts',
+    'src/replication/consensus/primary-replica/following.ts',
     "state.sendAfterPersist(from, { type: 'received', term, through });",
     "state.send(from, { type: 'received', term, through });",
   ),
@@ -441,7 +451,12 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one('M91', streaming, ' || !hasLease(state)) return;', ') return;'),
   one('M92', streaming, ' || !hasCommittedInTerm(state, primary) ||', ' ||'),
-  one('M93', 'src/consensus/primary-replica/state.ts', 'if (index < this.applyThrough) {', 'if (index < this.commitIndex) {'),
+  one(
+    'M93',
+    'src/replication/consensus/primary-replica/state.ts',
+    'if (index < this.applyThrough) {',
+    'if (index < this.commitIndex) {',
+  ),
   one(
     'M94',
     'src/member/reads/read-handler.ts',
@@ -449,10 +464,10 @@ export const MUTANTS: readonly Mutant[] = [
     '',
   ),
   one('M95', proposing, "log.get(slot)?.kind === 'configuration';", 'log.get(slot) === null;'),
-  one('M96', 'src/consensus/multi-paxos/state.ts', 'isFilledGap(this.log.termAt(last))', 'isFilledGap(null)'),
+  one('M96', 'src/replication/consensus/multi-paxos/state.ts', 'isFilledGap(this.log.termAt(last))', 'isFilledGap(null)'),
   one(
     'M97',
-    'src/consensus/common/lease.ts',
+    'src/replication/consensus/common/lease.ts',
     'clock - startedAt < leaseTicks(options)',
     'clock - startedAt < 20 * leaseTicks(options)',
   ),
@@ -485,23 +500,23 @@ export const MUTANTS: readonly Mutant[] = [
     'if ((frames.flagsOf(frame) & DIRTY) !== 0 && !this.#writeNow(frame)) return false;',
     'if ((frames.flagsOf(frame) & DIRTY) !== 0) this.#writeNow(frame);',
   ),
-  one('M112', 'src/pages/background.ts', 'await cache.file.sync();', ''),
+  one('M112', 'src/storage/pages/background.ts', 'await cache.file.sync();', ''),
   one(
     'M113',
     checkpointer,
     'const earlier = this.checkpointPin;',
     'const earlier = this.checkpointPin;\n    checkpoint.pin.release();',
   ),
-  one('M114', 'src/pages/layout.ts', "page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version'", 'null'),
+  one('M114', 'src/storage/pages/layout.ts', "page.readDoubleLE(STAMP_AT) === stamp ? null : 'it holds another version'", 'null'),
   one(
     'M115',
-    'src/member/replica.ts',
+    'src/member/replica/replica.ts',
     'if (!this.#stopped) this.#perform(this.#host.step(event));',
     'this.#perform(this.#host.step(event));',
   ),
   one('M116', pages, 'if (kind === REPLACED) used.delete(number);', 'if (kind === CREATED) used.delete(number);'),
-  one('M117', 'src/redis/sessions/submissions.ts', 'const reads = window.hasWrites', 'const reads = false'),
-  one('M118', 'src/redis/sessions/input-runs.ts', ' || (user && !isAllowed(user, definition))', ''),
+  one('M117', 'src/interfaces/redis/sessions/submissions.ts', 'const reads = window.hasWrites', 'const reads = false'),
+  one('M118', 'src/interfaces/redis/sessions/input-runs.ts', ' || (user && !isAllowed(user, definition))', ''),
   one('M119', 'src/member/calls/client-calls.ts', 'number: number + offset,', 'number,'),
   one('M120', 'src/member/writes/reply-grants.ts', 'return !this.#rejected.has(connectionOf(waiting));', 'return true;'),
   one(
@@ -510,11 +525,16 @@ export const MUTANTS: readonly Mutant[] = [
     'return !ticket || ticket.grantedBytes > 0 || this.#unaskedBytes > 0;',
     'return true;',
   ),
-  one('M122', 'src/member/cold-requests.ts', 'if (!line) return false;', 'return false;'),
-  one('M123', 'src/store/read-ahead.ts', "if ('value' in result && !this.#hasMissed) return", "if ('value' in result) return"),
-  one('M124', 'src/layers/cooling.ts', 'dropsMarks: isWhole,', 'dropsMarks: true,'),
-  one('M125', 'src/layers/cooling.ts', 'generation === this.#generation && ', ''),
-  one('M126', 'src/layers/leaving.ts', ' && isSame(now, record)', ''),
+  one('M122', 'src/member/cache/cold-requests.ts', 'if (!line) return false;', 'return false;'),
+  one(
+    'M123',
+    'src/storage/keyspace/keys/read-ahead.ts',
+    "if ('value' in result && !this.#hasMissed) return",
+    "if ('value' in result) return",
+  ),
+  one('M124', 'src/storage/layers/cooling.ts', 'dropsMarks: isWhole,', 'dropsMarks: true,'),
+  one('M125', 'src/storage/layers/cooling.ts', 'generation === this.#generation && ', ''),
+  one('M126', 'src/storage/layers/leaving.ts', ' && isSame(now, record)', ''),
   one(
     'M127',
     'src/member/volume/cooler.ts',
@@ -523,15 +543,20 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M128',
-    'src/layers/table.ts',
+    'src/storage/layers/table.ts',
     'searchBlock(readBlock(this.pages, layer, block), order, key, start, end)',
     'unlessDamaged(null, () => searchBlock(readBlock(this.pages, layer, block), order, key, start, end))',
   ),
-  one('M129', 'src/layers/table.ts', 'count += surplus;', 'count += 0;'),
-  one('M130', 'src/layers/walks.ts', 'return layers.filter(({ id }) => !others.some((layer) => layer.id === id));', 'return [];'),
-  one('M131', 'src/layers/policy.ts', 'room.isHeld ? RANGE_BYTES_MAX / 32 : Infinity', 'Infinity'),
-  one('M132', 'src/layers/cooling.ts', 'parts > 1 ? this.rawBytes / parts : Infinity', 'Infinity'),
-  one('M133', 'src/layers/policy.ts', 'WARM_SHARE * cacheBytes - headBytes', 'WARM_SHARE * cacheBytes'),
+  one('M129', 'src/storage/layers/table.ts', 'count += surplus;', 'count += 0;'),
+  one(
+    'M130',
+    'src/storage/layers/walks.ts',
+    'return layers.filter(({ id }) => !others.some((layer) => layer.id === id));',
+    'return [];',
+  ),
+  one('M131', 'src/storage/layers/policy.ts', 'room.isHeld ? RANGE_BYTES_MAX / 32 : Infinity', 'Infinity'),
+  one('M132', 'src/storage/layers/cooling.ts', 'parts > 1 ? this.rawBytes / parts : Infinity', 'Infinity'),
+  one('M133', 'src/storage/layers/policy.ts', 'WARM_SHARE * cacheBytes - headBytes', 'WARM_SHARE * cacheBytes'),
   one('M134', 'src/member/volume/cooler.ts', 'fill <= SLOWED_FILL || ', 'true || '),
   one('M135', 'src/member/writes/request-numbers.ts', 'random.uint32() * SPACING', '0 * random.uint32() * SPACING'),
   one('M136', leader, 'this.#current = null;\n    this.#undo(0);', 'this.#current = null;'),

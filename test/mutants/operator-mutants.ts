@@ -6,14 +6,14 @@ const derive = 'src/operator/status/derive.ts';
 const execute = 'src/operator/execute/execute.ts';
 const executeVolumes = 'src/operator/execute/volumes.ts';
 const facts = 'src/operator/plan/facts.ts';
-const initialMembers = 'src/operator/plan/initial-members.ts';
-const bootstrap = 'src/operator/plan/bootstrap.ts';
+const initialMembers = 'src/operator/plan/members/initial-members.ts';
+const bootstrap = 'src/operator/plan/members/bootstrap.ts';
 const heardNodes = 'src/operator/observe/nodes.ts';
 const observedVolumes = 'src/operator/observe/volumes.ts';
-const replacing = 'src/operator/plan/replacing.ts';
-const restoreInPlace = 'src/operator/plan/restore-in-place.ts';
-const rolling = 'src/operator/plan/rolling.ts';
-const scaling = 'src/operator/plan/scaling.ts';
+const replacing = 'src/operator/plan/members/replacing.ts';
+const restoreInPlace = 'src/operator/plan/backups/restore-in-place.ts';
+const rolling = 'src/operator/plan/rollout/rolling.ts';
+const scaling = 'src/operator/plan/members/scaling.ts';
 const sites = 'src/backup/sites/decide.ts';
 
 function one(id: string, file: string, find: string, replace: string): Mutant {
@@ -137,7 +137,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one('O10', initialMembers, 'if (left < quorumOf(bootstrap.members.length)) {', 'if (left < 1) {'),
   one(
     'O11',
-    'src/operator/plan/children.ts',
+    'src/operator/plan/shared/children.ts',
     'if (wanted > replicas) {',
     'if (wanted > replicas && (facts.leader !== null || facts.configuration === null)) {',
   ),
@@ -168,13 +168,13 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   one('O16', rolling, 'const followers = next.filter(({ name }) => name !== leader.member.name);', 'const followers = next;'),
   one(
     'O17',
-    'src/kubernetes/client.ts',
+    'src/system/kubernetes/client.ts',
     '      deleteOptions: { preconditions },\n',
     '      deleteOptions: preconditions.uid.length > 0 ? {} : { preconditions },\n',
   ),
   one(
     'O18',
-    'src/operator/plan/broken-pods.ts',
+    'src/operator/plan/rollout/broken-pods.ts',
     '} else if (outdated.includes(member)) {',
     '} else if (outdated.includes(member) && facts.caughtUp.size > facts.target / 2) {',
   ),
@@ -188,12 +188,12 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     id: 'O20',
     edits: [
       {
-        file: 'src/operator/plan/joining.ts',
+        file: 'src/operator/plan/members/joining.ts',
         find: 'if (listed !== undefined) return listed.id === status.memberId ? planPromotion(facts, leader, member) : NOTHING;',
         replace: 'if (listed !== undefined && listed.id === status.memberId) return planPromotion(facts, leader, member);',
       },
       {
-        file: 'src/operator/plan/joining.ts',
+        file: 'src/operator/plan/members/joining.ts',
         find: 'if (member === null || isVoter(leader, member.name)) continue;',
         replace:
           'if (member === null || leader.replication.committedConfiguration.members.some(({ id, role }) => role === "voter" && id === answerOf(member)?.memberId)) continue;',
@@ -242,7 +242,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   ),
   one(
     'O25',
-    'src/operator/plan/joining.ts',
+    'src/operator/plan/members/joining.ts',
     'if (!belongsTo(identity, status)) return NOTHING;',
     'if (!belongsTo(identity, status) || status.memberId.length > 0) return NOTHING;',
   ),
@@ -263,6 +263,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     'if (repetition === undefined && repetition.lastClusterId',
   ),
   one('O32', 'src/operator/render/running-template.ts', 'if (number > 0 ||', 'if (number >= 0 ||'),
-  one('O33', 'src/operator/plan/volume-size.ts', '?? smallest, restored]', '?? smallest]'),
-  one('O34', 'src/operator/plan/intact-copies.ts', 'return facts.caughtUp.has(id) && damageOf(member) === null;', 'return true;'),
+  one('O33', 'src/operator/plan/volumes/volume-size.ts', '?? smallest, restored]', '?? smallest]'),
+  one(
+    'O34',
+    'src/operator/plan/members/intact-copies.ts',
+    'return facts.caughtUp.has(id) && damageOf(member) === null;',
+    'return true;',
+  ),
 ];

@@ -4,7 +4,7 @@
  */
 import { restore } from '../../src/backup/archive/restore.ts';
 import { errorMessage } from '../../src/base/error-message.ts';
-import type { StateMachine } from '../../src/store/state-machine.ts';
+import type { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import { field } from '../support/model-api.ts';
 import type { Bucket } from './companions/bucket.ts';
 import { textOf } from './scene.ts';

@@ -1,6 +1,6 @@
 /** Counts every call of an operator and checks it against the true state. It can also kill the operator at a chosen write. */
 import type { StoreChange } from '../../src/devcluster/model/store.ts';
-import type { WatchEvent, WatchRequest } from '../../src/kubernetes/api.ts';
+import type { WatchEvent, WatchRequest } from '../../src/system/kubernetes/api.ts';
 import { field } from '../support/model-api.ts';
 import { actionOf } from './actions.ts';
 import type { Action } from './actions.ts';

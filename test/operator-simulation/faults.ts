@@ -2,7 +2,7 @@
  * Random faults around an operator. Each seed has only some kinds of faults, so that every kind also occurs without the others.
  * After a while, all faults stop, and the cluster must reach its desired state.
  */
-import { REFLECTOR_LIMITS } from '../../src/kubernetes/reflector.ts';
+import { REFLECTOR_LIMITS } from '../../src/system/kubernetes/reflector.ts';
 import type { Random } from '../../src/base/random.ts';
 import type { Interference, OperatorSimulation } from './simulation.ts';
 import type { CallFate } from './wires.ts';

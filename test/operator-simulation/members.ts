@@ -5,8 +5,8 @@
 import { generationFileName } from '../../src/api/generation-file.ts';
 import type { ContainerExit, ContainerRequest } from '../../src/devcluster/model/kubelet/runtime.ts';
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
-import type { LogFields } from '../../src/member/log.ts';
-import type { NodeConfig } from '../../src/member/node-config.ts';
+import type { LogFields } from '../../src/member/status/log.ts';
+import type { NodeConfig } from '../../src/member/settings/node-config.ts';
 import type { NodeHttpBackend } from '../../src/server/http-backend.ts';
 import type { NodeMetrics } from '../../src/server/metrics.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';

@@ -4,4 +4,4 @@ export { NodeHttpBackend } from '../../src/server/http-backend.ts';
 export { NodeMetrics } from '../../src/server/metrics.ts';
 export { inspectMember, recoverMember } from '../../src/backup/recovery/recover-own.ts';
 export { buildApp } from '../../src/server/http-server.ts';
-export { OpenConnections } from '../../src/net/open-connections.ts';
+export { OpenConnections } from '../../src/system/connections/open-connections.ts';

@@ -6,7 +6,7 @@
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
 import { Operator } from '../../src/operator/main.ts';
-import type { KubernetesTransport } from '../../src/kubernetes/api.ts';
+import type { KubernetesTransport } from '../../src/system/kubernetes/api.ts';
 import type { ArchiverClient } from '../../src/operator/observe/archiver.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';

@@ -3,22 +3,22 @@
  * state. The rules of the log itself (one leader per term, one change at a time, no id twice) are checked by the store
  * simulator's own watcher, one for each generation.
  */
-import type { CoreStatus } from '../../src/consensus/core.ts';
+import type { CoreStatus } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
-import type { Membership } from '../../src/disk/types.ts';
+import type { Membership } from '../../src/replication/log/types.ts';
 import { field } from '../support/model-api.ts';
 import { Watcher } from '../simulation/watcher.ts';
 import type { Machine, NodeProcess } from '../simulation/machine.ts';
 import type { Members, Volume } from './members.ts';
 import type { MemberScene, ResourceScene, Scene, VolumeScene } from './scene.ts';
 import { quorumOf } from './scene.ts';
-import type { StateMachine } from '../../src/store/state-machine.ts';
+import type { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import type { ShardReport } from '../../src/api/shards.ts';
 import { compareQuantities } from '../../src/api/quantity.ts';
 import { listAt, stringAt } from '../../src/base/json.ts';
 
-/** The limit that leaders use as well (src/consensus/options.ts). */
+/** The limit that leaders use as well (src/replication/consensus/options.ts). */
 const CAUGHT_UP_ENTRIES = 64;
 const BROKEN = new Set([
   'ErrImagePull',

@@ -5,8 +5,8 @@
 import { ModelTransport } from '../../src/devcluster/model-transport.ts';
 import type { ModelApi } from '../../src/devcluster/model/api.ts';
 import type { NodeStatus } from '../../src/api/node-status.ts';
-import { KubernetesApiError } from '../../src/kubernetes/errors.ts';
-import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../src/kubernetes/api.ts';
+import { KubernetesApiError } from '../../src/system/kubernetes/errors.ts';
+import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../src/system/kubernetes/api.ts';
 import { NODE_CALL_LIMITS, refusalFrom } from '../../src/operator/observe/http-node-client.ts';
 import type {
   NodeCallOptions,

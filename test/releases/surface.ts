@@ -6,14 +6,14 @@ import { load } from 'js-yaml';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
 import { NODE_SETTINGS } from '../../src/api/node-settings.ts';
 import { variableOf } from '../../src/api/settings.ts';
-import { quorateProgram } from '../../src/cli/commands.ts';
+import { quorateProgram } from '../../src/tools/cli/commands.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
-import { catalogue } from '../../src/redis/server-commands/local-commands.ts';
+import { catalogue } from '../../src/interfaces/redis/server-commands/local-commands.ts';
 import { OPERATOR_SETTINGS } from '../../src/operator/settings.ts';
-import { ROUTES } from '../../src/s3/api/routes.ts';
+import { ROUTES } from '../../src/interfaces/s3/api/routes.ts';
 import { filesUnder } from '../tidy/source-files.ts';
-import { commandByOpcode } from '../../src/redis/command-table.ts';
-import { aclCommands } from '../../src/users/commands.ts';
+import { commandByOpcode } from '../../src/interfaces/redis/command-table.ts';
+import { aclCommands } from '../../src/api/users/commands.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -62,7 +62,7 @@ export function currentSurface(): ReadonlySet<string> {
         .map(variableOf)
         .map((name) => `member ${name}`),
       ...Object.keys(OPERATOR_SETTINGS).map((key) => `operator ${variableOf(key)}`),
-      ...namesIn('src/cli', /(?<=env\[')(?:QUORATE|REDISCLI)_[A-Z_]+/g).map((name) => `command ${name}`),
+      ...namesIn('src/tools/cli', /(?<=env\[')(?:QUORATE|REDISCLI)_[A-Z_]+/g).map((name) => `command ${name}`),
     ],
     chart: fieldsOf(JSON.parse(readFileSync('charts/quorate/values.schema.json', 'utf8')) as Schema, 'values'),
     // Other tests compare this page with what members and the operator export.

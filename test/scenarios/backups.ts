@@ -1,10 +1,10 @@
 /** Tests backups from end to end: archiving across a failover, restores to a time and to a Backup, and failures that status must show. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { passwordHash } from '../../src/users/users-file.ts';
+import { passwordHash } from '../../src/api/users/users-file.ts';
 import { API_VERSION, conditionOf, LABELS, PORTS } from '../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../src/api/storage-cluster.ts';
-import type { Backup, ScheduledBackup } from '../../src/kubernetes/objects.ts';
+import type { Backup, ScheduledBackup } from '../../src/system/kubernetes/objects.ts';
 import { createNamespace, deleteNamespace, waitFor } from './kubernetes.ts';
 import type { Kubernetes } from './kubernetes.ts';
 import { TestCluster } from './test-cluster.ts';

@@ -1,6 +1,6 @@
 /** Tests a StorageCluster with each protocol under a write load: creation, loss of the leader, scaling, an update, and a switch to Raft and back. */
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../src/replication/consensus/protocols.ts';
 import { PROTOCOL_NAMES } from '../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { createNamespace, deleteNamespace } from './kubernetes.ts';

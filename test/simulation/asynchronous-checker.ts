@@ -8,13 +8,13 @@
  *
  * The committed log, replayed from the beginning, says which value a key had at each index.
  */
-import type { Entry } from '../../src/consensus/core.ts';
-import { Collection } from '../../src/store/collection.ts';
-import type { Key } from '../../src/store/key.ts';
-import { Keyspace } from '../../src/store/keyspace.ts';
-import { StateMachine } from '../../src/store/state-machine.ts';
-import { valueBytes } from '../../src/store/value.ts';
-import type { Value } from '../../src/store/value.ts';
+import type { Entry } from '../../src/replication/consensus/core.ts';
+import { Collection } from '../../src/storage/keyspace/values/collection.ts';
+import type { Key } from '../../src/storage/keyspace/keys/key.ts';
+import { Keyspace } from '../../src/storage/keyspace/keyspace.ts';
+import { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
+import { valueBytes } from '../../src/storage/keyspace/values/value.ts';
+import type { Value } from '../../src/storage/keyspace/values/value.ts';
 import type { RecordedOperation } from '../support/history/history.ts';
 import { describeOperation } from '../support/history/linearizability.ts';
 import { CATALOG } from '../../src/catalog.ts';

@@ -3,7 +3,7 @@
  * the cluster.
  */
 import type { MemberId } from '../../src/base/ids.ts';
-import type { BootstrapRecord } from '../../src/disk/types.ts';
+import type { BootstrapRecord } from '../../src/replication/log/types.ts';
 import { hold } from '../support/core-checker.ts';
 
 export class BootstrapChecker {

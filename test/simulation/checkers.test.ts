@@ -1,10 +1,10 @@
 /** Tests each check of the simulator with an invented violation of its rule, and with a similar case that is correct. */
 import { describe, expect, test } from '@jest/globals';
-import type { Configuration, CoreStatus, Entry, Member } from '../../src/consensus/core.ts';
+import type { Configuration, CoreStatus, Entry, Member } from '../../src/replication/consensus/core.ts';
 import { present } from '../../src/base/assert.ts';
 import { parseMemberId } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import type { BootstrapRecord } from '../../src/disk/types.ts';
+import type { BootstrapRecord } from '../../src/replication/log/types.ts';
 import { CoreChecker } from '../support/core-checker.ts';
 import type { DurableView, Observed, ObservedCore } from '../support/core-checker.ts';
 import type { RecordedOperation } from '../support/history/history.ts';

@@ -1,5 +1,5 @@
 /** A simulated client connection: RESP2 over a link, with any number of concurrent commands and a deadline for each. */
-import type { PeerLink } from '../../src/net/peer/link.ts';
+import type { PeerLink } from '../../src/replication/peers/link.ts';
 import { decodeReply, encodeCommand } from '../support/resp-client.ts';
 import type { CallOutcome } from '../support/resp-client.ts';
 import type { Endpoint, Network } from './network.ts';

@@ -1,9 +1,9 @@
 /**
- * Accepts simulated clients: production sessions over simulated links, instead of src/redis/sessions/client-server.ts with its
+ * Accepts simulated clients: production sessions over simulated links, instead of src/interfaces/redis/sessions/client-server.ts with its
  * sockets.
  */
 import type { StorageNode } from '../../src/member/storage-node.ts';
-import type { LinkEvents, PeerLink } from '../../src/net/peer/link.ts';
+import type { LinkEvents, PeerLink } from '../../src/replication/peers/link.ts';
 import type { ClientPort } from './client-connection.ts';
 import type { NodeProcess } from './machine.ts';
 import type { Endpoint, Network } from './network.ts';

@@ -2,7 +2,7 @@
  * Checks rules S1 and S2: configurations change one at a time, only after an entry of the term was committed, and removed ids
  * never return.
  */
-import type { Configuration, CoreStatus, LogBase } from '../../src/consensus/core.ts';
+import type { Configuration, CoreStatus, LogBase } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { hold } from '../support/core-checker.ts';
 

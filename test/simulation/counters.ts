@@ -1,5 +1,5 @@
 /** Counts what happened in a run. If a type of fault or a command never occurs in any seed, it is not tested. */
-import type { LogEvent } from '../../src/member/log.ts';
+import type { LogEvent } from '../../src/member/status/log.ts';
 import type { World } from './world.ts';
 
 export interface Availability {

@@ -3,8 +3,8 @@
  * way as after a restart. Because it uses the disk and not the member's state, it shows if a member relies on more than its disk
  * contains.
  */
-import type { HardState } from '../../src/consensus/core.ts';
-import type { LogRecord } from '../../src/disk/batch.ts';
+import type { HardState } from '../../src/replication/consensus/core.ts';
+import type { LogRecord } from '../../src/replication/log/batch.ts';
 import type { DurableView } from '../support/core-checker.ts';
 import type { DurableFile, SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';
@@ -14,7 +14,7 @@ const SNAPSHOTS_FOLDER = '/snapshots';
 
 /**
  * The files in the folder that would be used after a crash: `current`, or `next` while the rename to `current` is not durable
- * (src/disk/data-folder.ts).
+ * (src/replication/log/data-folder.ts).
  */
 export function durableFilesIn(disk: SimulatedDisk, folder: '' | '/wal' | '/snapshots'): readonly DurableFile[] {
   const name = disk.durableFiles('current').length > 0 ? 'current' : 'next';

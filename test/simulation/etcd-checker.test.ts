@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import * as api from '../../src/etcd/messages/messages.ts';
+import * as api from '../../src/interfaces/etcd/messages/messages.ts';
 import { EtcdChecker } from './etcd-checker.ts';
 
 const kv = (modRevision: number, value = `v${modRevision}`): api.KeyValue => ({

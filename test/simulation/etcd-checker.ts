@@ -1,5 +1,5 @@
 /** Checks what the clients in etcd-clients.ts observe. Each method throws if that breaks a guarantee of the etcd API. */
-import type { KeyValue, WatchResponse } from '../../src/etcd/messages/messages.ts';
+import type { KeyValue, WatchResponse } from '../../src/interfaces/etcd/messages/messages.ts';
 import { hold } from '../support/core-checker.ts';
 
 /** The revision of an empty store. */

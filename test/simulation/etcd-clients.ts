@@ -2,12 +2,12 @@
  * Simulated clients of the etcd API. They call its methods inside the members' processes, without the HTTP server. Every write
  * stores a unique value in two keys, so each revision has one value, on which all replies, reads and events must agree.
  */
-import * as api from '../../src/etcd/messages/messages.ts';
-import { decode, encode } from '../../src/etcd/messages/protobuf.ts';
-import type { Draft } from '../../src/etcd/messages/schema.ts';
-import { COMPACTED, FUTURE_REVISION, NO_LEADER, NO_SPACE, UNKNOWN_OUTCOME } from '../../src/etcd/store/errors.ts';
-import type { Access } from '../../src/etcd/server/access.ts';
-import type { Call, Method } from '../../src/etcd/server/method.ts';
+import * as api from '../../src/interfaces/etcd/messages/messages.ts';
+import { decode, encode } from '../../src/interfaces/etcd/messages/protobuf.ts';
+import type { Draft } from '../../src/interfaces/etcd/messages/schema.ts';
+import { COMPACTED, FUTURE_REVISION, NO_LEADER, NO_SPACE, UNKNOWN_OUTCOME } from '../../src/interfaces/etcd/store/errors.ts';
+import type { Access } from '../../src/interfaces/etcd/server/access.ts';
+import type { Call, Method } from '../../src/interfaces/etcd/server/method.ts';
 import type { Random } from '../../src/base/random.ts';
 import { hold } from '../support/core-checker.ts';
 import { EtcdChecker } from './etcd-checker.ts';
@@ -165,7 +165,7 @@ export class EtcdClients {
     });
   }
 
-  /** Sets up a process like src/etcd/server/server.ts does, when it is first used. */
+  /** Sets up a process like src/interfaces/etcd/server/server.ts does, when it is first used. */
   #methodOf(process: NodeProcess, name: string): Method {
     if (!this.#methods.has(process)) {
       const { build, clock, node } = process;

@@ -1,9 +1,9 @@
 /** Executes the faults of a plan, within the limits that Quorate promises to survive, and repairs everything at the end. */
 import type { Random } from '../../src/base/random.ts';
 import { SeededRandom } from '../../src/base/random.ts';
-import type { Configuration, Member } from '../../src/consensus/core.ts';
+import type { Configuration, Member } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import type { PeerFrame } from '../../src/net/peer/frame.ts';
+import type { PeerFrame } from '../../src/replication/peers/frame.ts';
 import type { Operation } from '../support/simulated-disk.ts';
 import { restorePast, scaleInAndBack } from './episodes.ts';
 import { clientFaults } from './faults-of-clients.ts';

@@ -1,10 +1,10 @@
 /**
  * Checks the final state, after all faults are repaired and clients have stopped: all members must be complete, equal and idle.
  */
-import type { Configuration, CoreStatus } from '../../src/consensus/core.ts';
+import type { Configuration, CoreStatus } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import { describeGap } from '../../src/store/content/walk.ts';
-import type { StateMachine } from '../../src/store/state-machine.ts';
+import { describeGap } from '../../src/storage/keyspace/content/walk.ts';
+import type { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
 import type { Build } from './builds.ts';
 

@@ -3,8 +3,8 @@
  * work but commit nothing (rule S18). Runs a few times per second. The limits are generous, because clocks drift and messages may
  * be in transit.
  */
-import type { CoreStatus, Member } from '../../src/consensus/core.ts';
-import { isQuorum } from '../../src/consensus/quorum.ts';
+import type { CoreStatus, Member } from '../../src/replication/consensus/core.ts';
+import { isQuorum } from '../../src/replication/consensus/quorum.ts';
 import { hold } from '../support/core-checker.ts';
 
 /** An election timeout of 1 s on a slow clock, plus the maximum network delay. */

@@ -3,15 +3,15 @@
  * and disk. If the process is killed, everything that it wrote remains readable. If the machine loses power, unsynced data may be
  * there, missing or torn (test/support/simulated-disk.ts).
  */
-import { MEMBERS_MAX } from '../../src/consensus/core.ts';
-import type { Log, LogFields } from '../../src/member/log.ts';
-import { PageDamagedError } from '../../src/pages/page-file.ts';
-import type { NodeConfig } from '../../src/member/node-config.ts';
+import { MEMBERS_MAX } from '../../src/replication/consensus/core.ts';
+import type { Log, LogFields } from '../../src/member/status/log.ts';
+import { PageDamagedError } from '../../src/storage/pages/page-file.ts';
+import type { NodeConfig } from '../../src/member/settings/node-config.ts';
 import type { NodePorts, PeerNetwork } from '../../src/member/ports.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import type { Random } from '../../src/base/random.ts';
-import type { PeerFrame } from '../../src/net/peer/frame.ts';
+import type { PeerFrame } from '../../src/replication/peers/frame.ts';
 import { SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Operation, SimulatedDiskOptions } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';
@@ -108,7 +108,7 @@ export class NodeProcess implements Endpoint {
     try {
       act();
     } catch (error) {
-      // As in a real process (src/cli/node-command.ts).
+      // As in a real process (src/tools/cli/node-command.ts).
       if (this.#machine.process === this && !(error instanceof PageDamagedError))
         this.#machine.world.failed(this.#machine, error);
     }

@@ -3,7 +3,7 @@
  * breaks. If a direction is blocked or slow, its bytes wait until it works again or one end gives up the link.
  */
 import { crc32 } from 'node:zlib';
-import type { LinkEvents, PeerLink, PeerTransport } from '../../src/net/peer/link.ts';
+import type { LinkEvents, PeerLink, PeerTransport } from '../../src/replication/peers/link.ts';
 import type { Random } from '../../src/base/random.ts';
 import type { Scheduler } from './scheduler.ts';
 

@@ -4,7 +4,7 @@
  * removed disks return with new ids (S3), and raises the feature level once all members support it (S16). Its connection to the
  * nodes' admin ports delays answers and, during faults, loses some.
  */
-import type { Configuration, ConfigurationChange, Member } from '../../src/consensus/core.ts';
+import type { Configuration, ConfigurationChange, Member } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { FIRST_GENERATION } from '../../src/base/ids.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';

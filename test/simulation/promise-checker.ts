@@ -5,7 +5,7 @@
  * have been truncated in between, because that leader counts only its own acknowledgements. How a log lost its entries does not
  * matter here.
  */
-import type { LogPosition } from '../../src/consensus/core.ts';
+import type { LogPosition } from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { hold } from '../support/core-checker.ts';
 import type { ObservedCore } from '../support/core-checker.ts';

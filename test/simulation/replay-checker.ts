@@ -3,9 +3,9 @@
  * can't show that: it covers the entries, not the keys, so it misses a wrong undo and a snapshot with uncommitted changes.
  */
 import { createHash } from 'node:crypto';
-import type { Entry } from '../../src/consensus/core.ts';
-import { holdsChanges, isPart } from '../../src/store/changes/entry.ts';
-import { StateMachine } from '../../src/store/state-machine.ts';
+import type { Entry } from '../../src/replication/consensus/core.ts';
+import { holdsChanges, isPart } from '../../src/storage/keyspace/changes/entry.ts';
+import { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import { hold } from '../support/core-checker.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { memoryPages } from '../support/memory-pages.ts';

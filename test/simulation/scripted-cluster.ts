@@ -1,6 +1,6 @@
 /** Simulated machines on one network, which a script drives. The run fails if a member exits or halts. */
 import { NodeHttpBackend } from '../../src/server/http-backend.ts';
-import type { LogFields } from '../../src/member/log.ts';
+import type { LogFields } from '../../src/member/status/log.ts';
 import { NodeMetrics } from '../../src/server/metrics.ts';
 import { present } from '../../src/base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../src/base/ids.ts';

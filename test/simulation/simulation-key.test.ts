@@ -71,7 +71,12 @@ describe('the key of stored results', () => {
 test('the bundles list their source files: the core and the simulator, but not the operator', async () => {
   await bundleSimulation(root);
   const inputs = JSON.parse(await readFile(join(root, 'inputs.json'), 'utf8')) as string[];
-  for (const path of ['src/consensus/core.ts', 'src/disk/recovery.ts', 'test/simulation/plan.ts', 'test/simulation/bundle.ts'])
+  for (const path of [
+    'src/replication/consensus/core.ts',
+    'src/replication/log/recovery.ts',
+    'test/simulation/plan.ts',
+    'test/simulation/bundle.ts',
+  ])
     expect([path, inputs.includes(path)]).toEqual([path, true]);
-  expect(inputs.filter((path) => path.startsWith('src/operator/') || path.startsWith('src/cli/'))).toEqual([]);
+  expect(inputs.filter((path) => path.startsWith('src/operator/') || path.startsWith('src/tools/cli/'))).toEqual([]);
 });

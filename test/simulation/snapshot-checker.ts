@@ -5,11 +5,11 @@
 import { PropertyBroken } from '../support/core-checker.ts';
 import type { SimulatedDisk } from '../support/simulated-disk.ts';
 import type { Build } from './builds.ts';
-import type { LogBase } from '../../src/consensus/core.ts';
-import { PAGE_BYTES } from '../../src/pages/layout.ts';
+import type { LogBase } from '../../src/replication/consensus/core.ts';
+import { PAGE_BYTES } from '../../src/storage/pages/layout.ts';
 import { SMALL_CACHE_BYTES } from '../support/memory-pages.ts';
 import { durableFilesIn } from './durable-log.ts';
-import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
+import { MemoryPageFile } from '../../src/replication/log/memory-page-file.ts';
 
 export interface DurableSnapshot {
   readonly base: LogBase;

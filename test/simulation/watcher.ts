@@ -2,12 +2,12 @@
  * Checks every member after each turn of its loop, and all disks, and throws if a rule is violated. It shares no code with the
  * members except for reading file formats and replaying the log.
  */
-import type { Configuration, CoreStatus, Entry, LogBase } from '../../src/consensus/core.ts';
-import { isQuorum } from '../../src/consensus/quorum.ts';
+import type { Configuration, CoreStatus, Entry, LogBase } from '../../src/replication/consensus/core.ts';
+import { isQuorum } from '../../src/replication/consensus/quorum.ts';
 import type { StorageNode } from '../../src/member/storage-node.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import type { Identity } from '../../src/disk/types.ts';
-import type { PeerFrame } from '../../src/net/peer/frame.ts';
+import type { Identity } from '../../src/replication/log/types.ts';
+import type { PeerFrame } from '../../src/replication/peers/frame.ts';
 import { hold, CoreChecker } from '../support/core-checker.ts';
 import type { DurableView, Observed, ObservedCore } from '../support/core-checker.ts';
 import { promisedBy } from '../support/promises.ts';

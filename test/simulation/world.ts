@@ -2,16 +2,16 @@
  * One simulation: machines with disks and clocks, a network, clients and an operator. Faults happen for a while; afterwards, the
  * cluster must work again. The seed decides everything, so nothing here uses the real time or real random numbers.
  */
-import type { LogFields } from '../../src/member/log.ts';
-import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import type { LogFields } from '../../src/member/status/log.ts';
+import { PROTOCOLS } from '../../src/replication/consensus/protocols.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
-import type { NodeConfig } from '../../src/member/node-config.ts';
+import type { NodeConfig } from '../../src/member/settings/node-config.ts';
 import type { BootstrapRequest } from '../../src/api/admin-calls.ts';
 import { FIRST_GENERATION } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';
-import type { PeerFrame } from '../../src/net/peer/frame.ts';
+import type { PeerFrame } from '../../src/replication/peers/frame.ts';
 import { hold } from '../support/core-checker.ts';
 import type { Operation } from '../support/simulated-disk.ts';
 import type { Builds } from './builds.ts';

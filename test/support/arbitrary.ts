@@ -1,14 +1,14 @@
 /** Generators for the messages and data that the components exchange, for fast-check. */
 import fc from 'fast-check';
-import { encodeConfiguration } from '../../src/consensus/configuration.ts';
-import type { Entry, EntryKind } from '../../src/consensus/core.ts';
-import type { PaxosMessage } from '../../src/consensus/multi-paxos/messages.ts';
-import type { ReplicationMessage } from '../../src/consensus/primary-replica/messages.ts';
-import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
-import type { ZabMessage } from '../../src/consensus/three-phase-commit/messages.ts';
-import { commandTable } from '../../src/redis/command-table.ts';
-import { Key } from '../../src/store/key.ts';
-import type { Batch, Operation } from '../../src/store/operation.ts';
+import { encodeConfiguration } from '../../src/replication/consensus/configuration.ts';
+import type { Entry, EntryKind } from '../../src/replication/consensus/core.ts';
+import type { PaxosMessage } from '../../src/replication/consensus/multi-paxos/messages.ts';
+import type { ReplicationMessage } from '../../src/replication/consensus/primary-replica/messages.ts';
+import type { RaftMessage } from '../../src/replication/consensus/raft/messages.ts';
+import type { ZabMessage } from '../../src/replication/consensus/three-phase-commit/messages.ts';
+import { commandTable } from '../../src/interfaces/redis/command-table.ts';
+import { Key } from '../../src/storage/keyspace/keys/key.ts';
+import type { Batch, Operation } from '../../src/storage/keyspace/commands/operation.ts';
 import { anyCommand } from './commands.ts';
 import { configurationOf, idOf } from './raft-member.ts';
 

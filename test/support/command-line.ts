@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Writable } from 'node:stream';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { quorateProgram } from '../../src/cli/commands.ts';
-import type { ProgramName } from '../../src/cli/commands.ts';
-import { runCommandLine } from '../../src/cli/run.ts';
+import { quorateProgram } from '../../src/tools/cli/commands.ts';
+import type { ProgramName } from '../../src/tools/cli/commands.ts';
+import { runCommandLine } from '../../src/tools/cli/run.ts';
 import type { CommandContext, ExitCode } from '../../src/system/command.ts';
 import { devProgram } from '../../src/devcluster/commands.ts';
 

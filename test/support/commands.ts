@@ -1,7 +1,7 @@
 /** Commands in the form in which client sessions pass them on: validated, and with their keys. */
-import { Command } from '../../src/store/command.ts';
-import type { CommandDefinition } from '../../src/store/command.ts';
-import { prepareCommand } from '../../src/redis/command-table.ts';
+import { Command } from '../../src/storage/keyspace/commands/command.ts';
+import type { CommandDefinition } from '../../src/storage/keyspace/commands/command.ts';
+import { prepareCommand } from '../../src/interfaces/redis/command-table.ts';
 
 /** Each character of a string becomes one byte, so that tests can write any byte. */
 export function wordsOf(words: readonly (string | Uint8Array)[]): Buffer[] {

@@ -2,7 +2,7 @@
  * Checks a group from the outside, with the same rules for every protocol. It sees every effect, every disk and every message, and throws
  * if a property from figure 3 of the Raft paper or the durability rule is violated. It shares no code with the core that it checks.
  */
-import { comparePositions } from '../../src/consensus/core.ts';
+import { comparePositions } from '../../src/replication/consensus/core.ts';
 import type {
   CoreStatus,
   DurableState,
@@ -12,7 +12,7 @@ import type {
   LogPosition,
   Protocol,
   ReplicationCore,
-} from '../../src/consensus/core.ts';
+} from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { promisedBy } from './promises.ts';
 import type { AnyMessage } from './promises.ts';

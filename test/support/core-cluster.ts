@@ -2,10 +2,18 @@
  * A group of cores in one process. The network loses, delays, reorders and duplicates messages and can be partitioned. Disks finish writes
  * late, and lose unfinished ones in a crash. The seed determines everything. CoreChecker checks every step.
  */
-import { EMPTY_CONFIGURATION, findMember, findRemoval } from '../../src/consensus/configuration.ts';
-import type { Configuration, Effects, Event, Member, Persist, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
-import { RAFT } from '../../src/consensus/raft/raft.ts';
-import type { CoreOptions } from '../../src/consensus/options.ts';
+import { EMPTY_CONFIGURATION, findMember, findRemoval } from '../../src/replication/consensus/configuration.ts';
+import type {
+  Configuration,
+  Effects,
+  Event,
+  Member,
+  Persist,
+  Protocol,
+  ReplicationCore,
+} from '../../src/replication/consensus/core.ts';
+import { RAFT } from '../../src/replication/consensus/raft/raft.ts';
+import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import type { Random } from '../../src/base/random.ts';

@@ -1,5 +1,5 @@
 /** One machine of a simulated group: its disk, the writes that are still pending, and its replicated state. */
-import type { DurableState, Entry, LogBase, Member, Persist, ReplicationCore } from '../../src/consensus/core.ts';
+import type { DurableState, Entry, LogBase, Member, Persist, ReplicationCore } from '../../src/replication/consensus/core.ts';
 import { hold } from './core-checker.ts';
 import type { Observed } from './core-checker.ts';
 import type { AnyMessage } from './promises.ts';

@@ -3,8 +3,8 @@
  * runs.
  */
 import { startDevcluster } from '../../src/devcluster/devcluster.ts';
-import { PODS } from '../../src/kubernetes/resources.ts';
-import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { PODS } from '../../src/system/kubernetes/resources.ts';
+import { KubernetesClient } from '../../src/system/kubernetes/client.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { systemRandom } from '../../src/system/random.ts';
 

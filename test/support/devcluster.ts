@@ -9,7 +9,7 @@ import { Agent, request, WebSocket } from 'undici';
 import { apiVersionOf } from '../../src/api/api-version.ts';
 import { startDevcluster } from '../../src/devcluster/devcluster.ts';
 import type { Devcluster, DevclusterOptions } from '../../src/devcluster/devcluster.ts';
-import { kubeConfigCredentials } from '../../src/kubernetes/credentials.ts';
+import { kubeConfigCredentials } from '../../src/system/kubernetes/credentials.ts';
 import { systemClock } from '../../src/system/clock.ts';
 import { field, ModelFixture } from './model-api.ts';
 import { eventually } from './system.ts';

@@ -1,7 +1,7 @@
 import { ByteWriter } from '../../src/base/bytes.ts';
-import type { MessageCodec } from '../../src/consensus/core.ts';
-import type { PeerFrame } from '../../src/net/peer/frame.ts';
-import type { OutgoingFrame } from '../../src/net/peer/peer-network.ts';
+import type { MessageCodec } from '../../src/replication/consensus/core.ts';
+import type { PeerFrame } from '../../src/replication/peers/frame.ts';
+import type { OutgoingFrame } from '../../src/replication/peers/peer-network.ts';
 
 /** A message of a protocol in one buffer, as its receiver gets it. */
 export function encodeMessage<Message>(codec: Pick<MessageCodec<Message>, 'write'>, message: Message): Buffer {

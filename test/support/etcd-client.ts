@@ -2,9 +2,9 @@
 import { connect } from 'node:http2';
 import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2';
 import type { ConnectionOptions } from 'node:tls';
-import * as api from '../../src/etcd/messages/messages.ts';
-import { decode, encode } from '../../src/etcd/messages/protobuf.ts';
-import type { Draft, MessageType } from '../../src/etcd/messages/schema.ts';
+import * as api from '../../src/interfaces/etcd/messages/messages.ts';
+import { decode, encode } from '../../src/interfaces/etcd/messages/protobuf.ts';
+import type { Draft, MessageType } from '../../src/interfaces/etcd/messages/schema.ts';
 import { ReceivedBytes } from './received-bytes.ts';
 
 export class GrpcCall<Request extends object, Response extends object> {

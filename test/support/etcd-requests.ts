@@ -1,5 +1,5 @@
 /** Random requests for the etcd API, on so few keys that they often overlap. */
-import * as api from '../../src/etcd/messages/messages.ts';
+import * as api from '../../src/interfaces/etcd/messages/messages.ts';
 import type { Random } from '../../src/base/random.ts';
 
 /** Some contain zero bytes or are prefixes of others, because the store appends revisions to keys. */

@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { TlsFiles } from '../../src/net/tls/files.ts';
+import type { TlsFiles } from '../../src/system/tls/files.ts';
 
 export const ROLE = 'arn:aws:iam::123456789012:role/backups';
 

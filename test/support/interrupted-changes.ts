@@ -2,8 +2,8 @@
  * Short random histories in which every leader changes the members and is then replaced, while members lack single slots. Whole-cluster
  * simulations hardly ever reach these states of Multi-Paxos. The group checks the safety rules after each step.
  */
-import type { Configuration } from '../../src/consensus/core.ts';
-import { isQuorum } from '../../src/consensus/quorum.ts';
+import type { Configuration } from '../../src/replication/consensus/core.ts';
+import { isQuorum } from '../../src/replication/consensus/quorum.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import type { InFlight } from '../transcripts/group.ts';
 import { Stage } from '../transcripts/verbs.ts';

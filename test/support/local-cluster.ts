@@ -18,7 +18,7 @@ import { assert, present } from '../../src/base/assert.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
-import type { TlsFiles } from '../../src/net/tls/files.ts';
+import type { TlsFiles } from '../../src/system/tls/files.ts';
 import { writeTlsFiles } from './tls.ts';
 import { MEMBER_FLAGS } from '../../src/system/v8-flags.ts';
 

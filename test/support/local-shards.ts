@@ -1,8 +1,8 @@
 /** Does for the shards of a LocalCluster what the operator does: observes them, and makes the calls that the planner asks for. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../src/api/admin-calls.ts';
-import { planShards } from '../../src/operator/plan/slot-moves.ts';
-import type { ShardObservation, ShardPlan } from '../../src/operator/plan/slot-moves.ts';
+import { planShards } from '../../src/operator/plan/shards/slot-moves.ts';
+import type { ShardObservation, ShardPlan } from '../../src/operator/plan/shards/slot-moves.ts';
 import type { LocalCluster, LocalMember } from './local-cluster.ts';
 
 const PATHS = {

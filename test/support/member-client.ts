@@ -1,7 +1,7 @@
 /** A client of one member of a NodeGroup, through a real session. */
 import { present } from '../../src/base/assert.ts';
-import { ClientRegistry } from '../../src/redis/sessions/client-state.ts';
-import { ClientSession } from '../../src/redis/sessions/session.ts';
+import { ClientRegistry } from '../../src/interfaces/redis/sessions/client-state.ts';
+import { ClientSession } from '../../src/interfaces/redis/sessions/session.ts';
 import type { GroupMember, NodeGroup } from './node-group.ts';
 import { encodeCommand } from './resp-client.ts';
 

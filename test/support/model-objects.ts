@@ -3,12 +3,12 @@ import { ModelTransport } from '../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../src/devcluster/model/request.ts';
 import type { JsonObject } from '../../src/base/json.ts';
 import { SeededRandom } from '../../src/base/random.ts';
-import type { KubernetesApi, Resource } from '../../src/kubernetes/api.ts';
-import { KubernetesClient } from '../../src/kubernetes/client.ts';
-import { KubernetesApiError } from '../../src/kubernetes/errors.ts';
-import type { KubernetesApiErrorKind } from '../../src/kubernetes/errors.ts';
-import type { KubernetesObject, StoredMetadata } from '../../src/kubernetes/objects.ts';
-import { PODS } from '../../src/kubernetes/resources.ts';
+import type { KubernetesApi, Resource } from '../../src/system/kubernetes/api.ts';
+import { KubernetesClient } from '../../src/system/kubernetes/client.ts';
+import { KubernetesApiError } from '../../src/system/kubernetes/errors.ts';
+import type { KubernetesApiErrorKind } from '../../src/system/kubernetes/errors.ts';
+import type { KubernetesObject, StoredMetadata } from '../../src/system/kubernetes/objects.ts';
+import { PODS } from '../../src/system/kubernetes/resources.ts';
 import { ModelFixture } from './model-api.ts';
 
 export type Stored = KubernetesObject & { readonly metadata: StoredMetadata };

@@ -2,11 +2,11 @@
  * Runs the real storage nodes in one process, on virtual time, each with a simulated disk. Tests can observe and cut the network between
  * them. The other parts of a node's process (sockets, HTTP) are left out.
  */
-import { openDataFolder } from '../../src/disk/data-folder.ts';
+import { openDataFolder } from '../../src/replication/log/data-folder.ts';
 import type { CommandService, Outcome } from '../../src/member/calls/command-service.ts';
 import { dataBytesMaxOfMemory } from '../../src/api/sizing.ts';
-import { defaultLimits } from '../../src/member/limits.ts';
-import type { LogEvent, LogFields } from '../../src/member/log.ts';
+import { defaultLimits } from '../../src/member/settings/limits.ts';
+import type { LogEvent, LogFields } from '../../src/member/status/log.ts';
 import type { NodeLimits } from '../../src/api/node-settings.ts';
 import { NodeService } from '../../src/member/calls/node-service.ts';
 import type { PeerAddress, PeerHandler, PeerNetwork } from '../../src/member/ports.ts';
@@ -19,19 +19,19 @@ import { FIRST_GENERATION, parseClusterId } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import type { Reply } from '../../src/base/reply.ts';
-import { decodeFrame, encodeFrame } from '../../src/net/peer/frame.ts';
-import type { Lane, PeerFrame } from '../../src/net/peer/frame.ts';
+import { decodeFrame, encodeFrame } from '../../src/replication/peers/frame.ts';
+import type { Lane, PeerFrame } from '../../src/replication/peers/frame.ts';
 import { SimulatedDisk } from './simulated-disk.ts';
 import type { SimulatedDiskOptions } from './simulated-disk.ts';
 import type { Clock } from '../../src/base/clock.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import { VirtualTime } from './virtual-time.ts';
 import { commandOf } from './commands.ts';
-import type { OutgoingFrame } from '../../src/net/peer/peer-network.ts';
+import type { OutgoingFrame } from '../../src/replication/peers/peer-network.ts';
 import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../src/base/build.ts';
-import type { Replica } from '../../src/member/replica.ts';
+import type { Replica } from '../../src/member/replica/replica.ts';
 import { CATALOG } from '../../src/catalog.ts';
-import { RoutedCalls } from '../../src/redis/shards/routed-calls.ts';
+import { RoutedCalls } from '../../src/interfaces/redis/shards/routed-calls.ts';
 import { wholeFrame } from './encoded-message.ts';
 import { SMALL_CACHE_BYTES } from './memory-pages.ts';
 

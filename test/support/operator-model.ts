@@ -14,7 +14,7 @@ import { SimulatedRuntime } from '../../src/devcluster/model/kubelet/simulated-r
 import type { SimulatedProgram } from '../../src/devcluster/model/kubelet/simulated-runtime.ts';
 import { Operator } from '../../src/operator/main.ts';
 import type { OperatorParts } from '../../src/operator/main.ts';
-import type { KubernetesTransport } from '../../src/kubernetes/api.ts';
+import type { KubernetesTransport } from '../../src/system/kubernetes/api.ts';
 import type { NodeClient } from '../../src/operator/observe/node-client.ts';
 import type { RenderSettings } from '../../src/operator/render/settings.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';

@@ -4,7 +4,7 @@
  * protocols have their own tests.
  */
 import { ACTIVE_LEVEL_MIN } from '../../src/base/build.ts';
-import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../src/replication/consensus/protocols.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
 import type { ChangeConfigurationRequest, BootstrapRequest, JoinRequest } from '../../src/api/admin-calls.ts';
 import type { NodeMember, NodeStatus } from '../../src/api/node-status.ts';

@@ -1,5 +1,5 @@
 /** Observations for tests of the planner. Each test takes a healthy cluster and changes only what it is about. */
-import { RAFT } from '../../src/consensus/raft/raft.ts';
+import { RAFT } from '../../src/replication/consensus/raft/raft.ts';
 import { API_VERSION, defaultSpec, KIND } from '../../src/api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterSpecInput, StorageClusterStatus } from '../../src/api/storage-cluster.ts';
 import type { NodeMember, NodeReplication, NodeStatus } from '../../src/api/node-status.ts';
@@ -19,10 +19,10 @@ import type { Step } from '../../src/operator/plan/step.ts';
 import { firstShard, furtherShard } from '../../src/operator/shard.ts';
 import { stepText } from '../../src/operator/plan/step-text.ts';
 import type { Shard } from '../../src/operator/shard.ts';
-import { NO_SHARED_OBJECTS } from '../../src/operator/plan/shared-observation.ts';
-import type { SharedObjects } from '../../src/operator/plan/shared-observation.ts';
-import { planShared, withShared } from '../../src/operator/plan/shared.ts';
-import type { PlannedShared } from '../../src/operator/plan/shared.ts';
+import { NO_SHARED_OBJECTS } from '../../src/operator/plan/shared/shared-observation.ts';
+import type { SharedObjects } from '../../src/operator/plan/shared/shared-observation.ts';
+import { planShared, withShared } from '../../src/operator/plan/shared/shared.ts';
+import type { PlannedShared } from '../../src/operator/plan/shared/shared.ts';
 
 export const NOW_MS = Date.parse('2026-01-01T12:00:00Z');
 export const CLUSTER_ID = 'uid-of-orders' as ClusterId;

@@ -1,6 +1,6 @@
 /** The slots of simulated groups (operator-nodes.ts). A move takes two rounds: it is sealed, then the target takes over. */
 import type { DirectoryRequest, ShardReport } from '../../src/api/shards.ts';
-import type { ShardCall } from '../../src/operator/plan/slot-moves.ts';
+import type { ShardCall } from '../../src/operator/plan/shards/slot-moves.ts';
 import { ALL_SLOTS, countSlots, joinRanges, slotsWithout } from '../../src/base/slots.ts';
 import type { SlotRange } from '../../src/base/slots.ts';
 

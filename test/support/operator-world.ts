@@ -8,9 +8,9 @@ import { API_VERSION, KIND } from '../../src/api/storage-cluster.ts';
 import type { StorageClusterSpecInput, StorageClusterStatus } from '../../src/api/storage-cluster.ts';
 import type { Clock } from '../../src/base/clock.ts';
 import { LOCAL_PROVISIONER, DEFAULT_CLASS } from '../../src/devcluster/model/cluster.ts';
-import type { KubernetesObject } from '../../src/kubernetes/objects.ts';
-import type { ObjectCache } from '../../src/kubernetes/object-store.ts';
-import type { Resource } from '../../src/kubernetes/api.ts';
+import type { KubernetesObject } from '../../src/system/kubernetes/objects.ts';
+import type { ObjectCache } from '../../src/system/kubernetes/object-store.ts';
+import type { Resource } from '../../src/system/kubernetes/api.ts';
 import {
   CLAIMS,
   NODES,
@@ -20,7 +20,7 @@ import {
   STORAGE_CLUSTERS,
   STORAGE_SHARDS,
   VOLUMES,
-} from '../../src/kubernetes/resources.ts';
+} from '../../src/system/kubernetes/resources.ts';
 import { ReconcileCounters } from '../../src/operator/reconcile-counters.ts';
 import { createReconciler } from '../../src/operator/reconcile.ts';
 import type { Reconciler } from '../../src/operator/reconcile.ts';

@@ -1,8 +1,8 @@
 /** What a message promises, for any protocol. This is all that the checkers need to know about messages. */
-import type { PaxosMessage } from '../../src/consensus/multi-paxos/messages.ts';
-import type { ReplicationMessage } from '../../src/consensus/primary-replica/messages.ts';
-import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
-import type { ZabMessage } from '../../src/consensus/three-phase-commit/messages.ts';
+import type { PaxosMessage } from '../../src/replication/consensus/multi-paxos/messages.ts';
+import type { ReplicationMessage } from '../../src/replication/consensus/primary-replica/messages.ts';
+import type { RaftMessage } from '../../src/replication/consensus/raft/messages.ts';
+import type { ZabMessage } from '../../src/replication/consensus/three-phase-commit/messages.ts';
 
 export type AnyMessage = RaftMessage | PaxosMessage | ZabMessage | ReplicationMessage;
 

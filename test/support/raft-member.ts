@@ -12,10 +12,10 @@ import type {
   HardState,
   LogBase,
   Member,
-} from '../../src/consensus/core.ts';
-import type { RaftMessage } from '../../src/consensus/raft/messages.ts';
-import { RAFT } from '../../src/consensus/raft/raft.ts';
-import type { CoreOptions } from '../../src/consensus/options.ts';
+} from '../../src/replication/consensus/core.ts';
+import type { RaftMessage } from '../../src/replication/consensus/raft/messages.ts';
+import { RAFT } from '../../src/replication/consensus/raft/raft.ts';
+import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import type { MemberId } from '../../src/base/ids.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 

@@ -5,7 +5,7 @@
  */
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
-import { startTls } from '../../src/net/tls/connect.ts';
+import { startTls } from '../../src/system/tls/connect.ts';
 import { ReceivedBytes } from './received-bytes.ts';
 
 /** Longer replies are treated as invalid. */

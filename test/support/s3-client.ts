@@ -2,9 +2,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { AwsClient } from 'aws4fetch';
-import { passwordHash } from '../../src/users/users-file.ts';
+import { passwordHash } from '../../src/api/users/users-file.ts';
 import { PASSWORD } from './local-cluster.ts';
-import { errnoOf } from '../../src/disk/errno.ts';
+import { errnoOf } from '../../src/replication/log/errno.ts';
 import type { LocalMember } from './local-cluster.ts';
 
 export const S3_KEYS = { accessKeyId: 'default', secretAccessKey: passwordHash(PASSWORD) };

@@ -1,5 +1,5 @@
 /**
- * A disk in memory that loses data in a crash as described in `src/disk/disk.ts`. Besides what a process sees, it tracks what is durable:
+ * A disk in memory that loses data in a crash as described in `src/replication/log/disk.ts`. Besides what a process sees, it tracks what is durable:
  * the synced bytes of files and the synced names in folders.
  * `afterCrash` returns the disk after a power failure. Unsynced writes may be there, missing, or torn in units of 512 bytes, and unsynced
  * names may be there or not. `fork` returns the disk after a process was killed, with everything that the process saw. Both return a new
@@ -9,10 +9,10 @@
 import { crc32 } from 'node:zlib';
 import { assert, present } from '../../src/base/assert.ts';
 import type { Random } from '../../src/base/random.ts';
-import { DiskError } from '../../src/disk/disk.ts';
-import type { Disk, DiskFile, NamedPageFile, OpenPageFile } from '../../src/disk/disk.ts';
-import { PAGE_BYTES } from '../../src/pages/layout.ts';
-import { MemoryPageFile } from '../../src/disk/memory-page-file.ts';
+import { DiskError } from '../../src/replication/log/disk.ts';
+import type { Disk, DiskFile, NamedPageFile, OpenPageFile } from '../../src/replication/log/disk.ts';
+import { PAGE_BYTES } from '../../src/storage/pages/layout.ts';
+import { MemoryPageFile } from '../../src/replication/log/memory-page-file.ts';
 import { Holes } from './holes.ts';
 
 export const TEAR_UNIT_BYTES = 512;
@@ -672,10 +672,10 @@ function listFolder(folder: FolderNode, prefix: string): { readonly path: string
   });
 }
 
-/** The innermost stack frame in src/disk, as `file function:line`. */
+/** The innermost stack frame in src/replication/log, as `file function:line`. */
 function callSite(): string {
   for (const line of (new Error('site').stack ?? '').split('\n')) {
-    const match = /at (?:async )?(?:(\S+) )?.*\/src\/disk\/([a-z-]+)\.ts:(\d+):(\d+)/.exec(line);
+    const match = /at (?:async )?(?:(\S+) )?.*\/src\/replication\/log\/([a-z-]+)\.ts:(\d+):(\d+)/.exec(line);
     if (match) return `${match[2] ?? ''} ${match[1] ?? ''} ${match[3] ?? ''}:${match[4] ?? ''}`;
   }
   return 'elsewhere';

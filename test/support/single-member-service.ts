@@ -2,13 +2,13 @@
  * The real keyspace behind the interface that client sessions use, without a log or peers. Commands are applied in the next turn of the
  * event loop.
  */
-import { BLOCKED, mayWait, waitOf } from '../../src/store/command.ts';
-import type { Command } from '../../src/store/command.ts';
-import type { Key } from '../../src/store/key.ts';
-import { REPLY_BYTES_MAX } from '../../src/store/limits.ts';
-import type { Operation } from '../../src/store/operation.ts';
-import { Keyspace } from '../../src/store/keyspace.ts';
-import { StateMachine } from '../../src/store/state-machine.ts';
+import { BLOCKED, mayWait, waitOf } from '../../src/storage/keyspace/commands/command.ts';
+import type { Command } from '../../src/storage/keyspace/commands/command.ts';
+import type { Key } from '../../src/storage/keyspace/keys/key.ts';
+import { REPLY_BYTES_MAX } from '../../src/storage/keyspace/limits.ts';
+import type { Operation } from '../../src/storage/keyspace/commands/operation.ts';
+import { Keyspace } from '../../src/storage/keyspace/keyspace.ts';
+import { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import { answerCall } from '../../src/member/channels/channel-call.ts';
 import type { ChannelCall } from '../../src/member/channels/channel-call.ts';
 import type { ChannelCallback } from '../../src/member/channels/channel-part.ts';
@@ -29,7 +29,7 @@ import type { Reply } from '../../src/base/reply.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { memoryPages } from './memory-pages.ts';
 import { withoutRun } from '../../src/member/runs/sent-run.ts';
-import { Run } from '../../src/store/run.ts';
+import { Run } from '../../src/storage/keyspace/commands/run.ts';
 
 type Call = () => void;
 

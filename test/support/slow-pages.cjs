@@ -11,7 +11,7 @@ for (const name of ['read', 'readSync', 'writeSync']) {
   const slowCall = (...words) => {
     const [, , , , position, callback] = words;
     const ms = typeof position === 'number' && fs.existsSync(delayFile) ? Number(fs.readFileSync(delayFile, 'utf8')) : 0;
-    // A caller that ignores the result waits for its buffer with the thread blocked (src/disk/parallel-reads.ts).
+    // A caller that ignores the result waits for its buffer with the thread blocked (src/replication/log/parallel-reads.ts).
     if (ms > 0 && callback?.length > 0) return void setTimeout(() => call(...words), ms);
     if (ms > 0) Atomics.wait(sleeper, 0, 0, ms);
     return call(...words);

@@ -4,7 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from '@jest/globals';
 import { Redis } from 'ioredis';
-import { slotOf } from '../../src/store/key.ts';
+import { slotOf } from '../../src/storage/keyspace/keys/key.ts';
 import { groupsOf } from '../simulation/volumes/writes.ts';
 import { LocalCluster, PASSWORD } from './local-cluster.ts';
 import type { LocalMember } from './local-cluster.ts';

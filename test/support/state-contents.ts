@@ -1,8 +1,8 @@
 /** All that clients can see of a state, in a form that tests can compare. Unlike a snapshot, it doesn't depend on the revisions of keys. */
 import { createHash } from 'node:crypto';
-import { dumpOf } from '../../src/redis/rdb/write-value.ts';
-import { StateMachineRestorer } from '../../src/store/state-machine.ts';
-import type { StateMachine } from '../../src/store/state-machine.ts';
+import { dumpOf } from '../../src/interfaces/redis/rdb/write-value.ts';
+import { StateMachineRestorer } from '../../src/storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 import { CATALOG } from '../../src/catalog.ts';
 import { memoryPages } from './memory-pages.ts';
 

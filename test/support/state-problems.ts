@@ -1,8 +1,8 @@
-import { readOwned } from '../../src/pages/ownership.ts';
-import type { Pages } from '../../src/pages/pages.ts';
-import type { Reading } from '../../src/pages/walk.ts';
-import { walkContent } from '../../src/store/content/walk.ts';
-import type { StateMachine } from '../../src/store/state-machine.ts';
+import { readOwned } from '../../src/storage/pages/ownership.ts';
+import type { Pages } from '../../src/storage/pages/pages.ts';
+import type { Reading } from '../../src/storage/pages/walk.ts';
+import { walkContent } from '../../src/storage/keyspace/content/walk.ts';
+import type { StateMachine } from '../../src/storage/keyspace/state-machine.ts';
 
 /** What a walk finds, and pages or pins that were leaked. The store must have no other version with pages of its own. */
 export function pageProblems(

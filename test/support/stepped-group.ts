@@ -1,7 +1,7 @@
 /** Three cores that move one tick at a time. Messages arrive and disks sync at once, unless a test holds them back. */
-import type { Answer, CoreStatus, Event, Member, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
-import { CORE_OPTIONS_DEFAULT } from '../../src/consensus/options.ts';
-import type { CoreOptions } from '../../src/consensus/options.ts';
+import type { Answer, CoreStatus, Event, Member, Protocol, ReplicationCore } from '../../src/replication/consensus/core.ts';
+import { CORE_OPTIONS_DEFAULT } from '../../src/replication/consensus/options.ts';
+import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { writeToDisk } from './core-machine.ts';

@@ -1,7 +1,7 @@
 /** Runs the program's command line in a simulated terminal, within the test's process. */
 import { PassThrough } from 'node:stream';
-import { quorateProgram } from '../../src/cli/commands.ts';
-import { runCommandLine } from '../../src/cli/run.ts';
+import { quorateProgram } from '../../src/tools/cli/commands.ts';
+import { runCommandLine } from '../../src/tools/cli/run.ts';
 import { Collected } from './command-line.ts';
 import { eventually } from './system.ts';
 

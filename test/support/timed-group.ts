@@ -1,10 +1,10 @@
 /**
- * Cores on continuous virtual time, with constant delays and random failures, as the models in src/advisor assume. There are no other
+ * Cores on continuous virtual time, with constant delays and random failures, as the models in src/tools/advisor assume. There are no other
  * faults: test/support/core-cluster.ts has those.
  */
-import type { Effects, Entry, Event, Member, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
-import { CORE_OPTIONS_DEFAULT } from '../../src/consensus/options.ts';
-import type { CoreOptions } from '../../src/consensus/options.ts';
+import type { Effects, Entry, Event, Member, Protocol, ReplicationCore } from '../../src/replication/consensus/core.ts';
+import { CORE_OPTIONS_DEFAULT } from '../../src/replication/consensus/options.ts';
+import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import type { Random } from '../../src/base/random.ts';
 import { memberOf } from './core-cluster.ts';

@@ -2,9 +2,9 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TlsModes } from '../../src/api/tls.ts';
-import { TLS_FILE_NAMES } from '../../src/net/tls/files.ts';
-import type { TlsFiles } from '../../src/net/tls/files.ts';
-import { issueAuthority, issueCertificate } from '../../src/net/tls/issue.ts';
+import { TLS_FILE_NAMES } from '../../src/system/tls/files.ts';
+import type { TlsFiles } from '../../src/system/tls/files.ts';
+import { issueAuthority, issueCertificate } from '../../src/system/tls/issue.ts';
 
 /** A new certificate, by default for members on loopback and from a new authority. */
 export function newTlsFiles(

@@ -1,5 +1,5 @@
-import { parseUsersFile } from '../../src/users/users-file.ts';
-import type { DeclaredUser } from '../../src/users/users-file.ts';
+import { parseUsersFile } from '../../src/api/users/users-file.ts';
+import type { DeclaredUser } from '../../src/api/users/users-file.ts';
 
 /** @param lines of a users file, without the word `user` */
 export function declaredUsers(...lines: readonly string[]): readonly DeclaredUser[] {

@@ -8,7 +8,9 @@ const listed = readFileSync('.ci/long-tests', 'utf8').match(/^test\/.*/gm) ?? []
 
 test('the list of CI names files that exist, among them all crash tests of the engine', () => {
   const files = execFileSync('find', ['test', '-name', '*.long.test.ts'], { encoding: 'utf8' }).split('\n');
-  const engine = files.filter((file) => /^test\/unit\/(pages|disk)\/|power-loss|durability|cli\/kills/.test(file));
+  const engine = files.filter((file) =>
+    /^test\/unit\/(storage\/pages|replication\/log)\/|power-loss|durability|cli\/kills/.test(file),
+  );
   expect(engine.length).toBeGreaterThan(5);
   expect(listed).toEqual(expect.arrayContaining(engine));
   expect(listed.filter((file) => !existsSync(file))).toEqual([]);

@@ -24,7 +24,7 @@ test('files are named in kebab-case', () => {
 });
 
 test('only the entry points read the environment', () => {
-  const others = shipped.filter(({ path }) => !['src/cli/start.ts', 'src/cli/member-restart.ts'].includes(path));
+  const others = shipped.filter(({ path }) => !['src/tools/cli/start.ts', 'src/tools/cli/member-restart.ts'].includes(path));
   expect(linesWith(others, /\bprocess\s*\.\s*env\b|\bimport\s*\{[^}]*\benv\b[^}]*\}\s*from\s*'(node:)?process'/)).toEqual([]);
 });
 

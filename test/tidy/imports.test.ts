@@ -5,25 +5,32 @@ import { expect, test } from '@jest/globals';
 import { filesUnder } from './source-files.ts';
 import type { SourceFile } from './source-files.ts';
 
-/** A folder may import only from the rows below its own. */
-const LAYERS = [
-  'main.ts devcluster',
-  'cli',
-  'console import standalone',
-  'inspect',
-  'operator server',
-  'backup',
-  'catalog.ts',
-  'old-data',
-  'redis s3 etcd',
-  'member',
-  'users',
-  'store disk net advisor',
-  'layers',
-  'consensus lua kubernetes pages',
-  'api system',
-  'base',
-].map((row) => row.split(' '));
+/** A folder may import only from the rows below its own. The second list orders the folders inside of one. */
+const [FOLDERS, PARTS] = [
+  [
+    'main.ts devcluster',
+    'tools',
+    'operator server',
+    'backup',
+    'catalog.ts',
+    'old-data',
+    'interfaces',
+    'member',
+    'replication',
+    'storage',
+    'system',
+    'api',
+    'base',
+  ],
+  [
+    'tools/cli',
+    'tools/console tools/import tools/standalone',
+    'tools/inspect',
+    'tools/advisor interfaces/redis interfaces/s3 interfaces/etcd replication/log replication/peers storage/keyspace',
+    'replication/consensus storage/layers',
+    'storage/pages storage/lua',
+  ],
+].map((rows) => rows.map((row) => row.split(' ')));
 
 /** What the linter keeps free of I/O, clocks and random numbers. */
 const PURE_FILES = [...readFileSync('.oxlintrc.json', 'utf8').matchAll(/"(src\/[^"*]*)\**"/g)].map(([, prefix = '']) => prefix);
@@ -69,9 +76,14 @@ function targetOf({ from, specifier }: Import): string | null {
 function breachOf(imported: Import): string | null {
   const target = targetOf(imported);
   if (target === null) return null;
-  const [from = '', to = ''] = [imported.from.path, target].map((path) => path.split('/')[1]);
-  const rowOf = (folder: string): number => LAYERS.findIndex((row) => row.includes(folder));
-  return from === to || (rowOf(from) >= 0 && rowOf(to) > rowOf(from)) ? null : `${imported.from.path} imports ${target}`;
+  const pointsDown = (layers: string[][] = [], depth = 2): boolean => {
+    const [from = '', to = ''] = [imported.from.path, target].map((path) => path.split('/').slice(1, depth).join('/'));
+    const rowOf = (folder: string): number => layers.findIndex((row) => row.includes(folder));
+    return from === to || (rowOf(from) >= 0 && rowOf(to) > rowOf(from));
+  };
+  const [, folder = ''] = imported.from.path.split('/');
+  const isAmongParts = target.startsWith(`src/${folder}/`) && PARTS?.flat().some((part) => part.startsWith(`${folder}/`));
+  return (isAmongParts ? pointsDown(PARTS, 3) : pointsDown(FOLDERS)) ? null : `${imported.from.path} imports ${target}`;
 }
 
 const sources = filesUnder('src', ['.ts', '.tsx']);
@@ -84,8 +96,8 @@ test('imports point down', () => {
 
 test.each([
   ['src/operator/reconcile.ts', '../server/run-node.ts'],
-  ['src/member/replica.ts', '../redis/interface.ts'],
-  ['src/s3/interface.ts', '../redis/interface.ts'],
+  ['src/member/storage-node.ts', '../interfaces/redis/interface.ts'],
+  ['src/interfaces/s3/interface.ts', '../redis/interface.ts'],
   ['src/unknown/file.ts', '../base/assert.ts'],
 ])('%s may not import %s', (path, specifier) => {
   expect(breachOf({ from: { path, text: '' }, specifier, names: [] })).not.toBeNull();

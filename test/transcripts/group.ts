@@ -2,10 +2,17 @@
  * A group of protocol cores that a script controls: time passes, messages arrive and writes become durable only when the script
  * says so. The cores are the production code, messages are encoded and decoded, and CoreChecker checks every step.
  */
-import { EMPTY_CONFIGURATION } from '../../src/consensus/configuration.ts';
-import type { Configuration, CoreStatus, Effects, Event, Protocol, ReplicationCore } from '../../src/consensus/core.ts';
+import { EMPTY_CONFIGURATION } from '../../src/replication/consensus/configuration.ts';
+import type {
+  Configuration,
+  CoreStatus,
+  Effects,
+  Event,
+  Protocol,
+  ReplicationCore,
+} from '../../src/replication/consensus/core.ts';
 import type { MemberId } from '../../src/base/ids.ts';
-import type { CoreOptions } from '../../src/consensus/options.ts';
+import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import { SeededRandom } from '../../src/base/random.ts';
 import { durableView, hold, CoreChecker } from '../support/core-checker.ts';
 import type { DurableView } from '../support/core-checker.ts';

@@ -2,7 +2,7 @@
  * The events in a group, as data. `words.ts` prints them as lines, and `diagram.ts` draws them. Members are identified by their
  * ordinal.
  */
-import type { Answer, Entry, LogBase, Persist, Role } from '../../src/consensus/core.ts';
+import type { Answer, Entry, LogBase, Persist, Role } from '../../src/replication/consensus/core.ts';
 import type { AnyMessage } from '../support/promises.ts';
 
 /** A message between members, or a snapshot that the hosts stream. */

@@ -24,9 +24,9 @@
  *     log [members] | status [members] | in-flight
  *     quietly …                              runs a command without recording its events
  */
-import type { ConfigurationChange, CoreStatus, Protocol } from '../../src/consensus/core.ts';
+import type { ConfigurationChange, CoreStatus, Protocol } from '../../src/replication/consensus/core.ts';
 import type { ProtocolName } from '../../src/base/protocol-name.ts';
-import { PROTOCOLS } from '../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../src/replication/consensus/protocols.ts';
 import { present } from '../../src/base/assert.ts';
 import type { AnyMessage } from '../support/promises.ts';
 import { configurationOf, idOf, OPTIONS } from '../support/raft-member.ts';

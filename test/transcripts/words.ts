@@ -1,8 +1,8 @@
 /**
  * Formats events as text. `3@2` is the entry at index 3 of term 2, and `#2` is the second disk write since the member started.
  */
-import { decodeConfiguration } from '../../src/consensus/configuration.ts';
-import type { Answer, Configuration, Entry, LogPosition, Persist } from '../../src/consensus/core.ts';
+import { decodeConfiguration } from '../../src/replication/consensus/configuration.ts';
+import type { Answer, Configuration, Entry, LogPosition, Persist } from '../../src/replication/consensus/core.ts';
 import { assertNever, present } from '../../src/base/assert.ts';
 import type { AnyMessage } from '../support/promises.ts';
 import type { Happening, Parcel, Recorded } from './happenings.ts';

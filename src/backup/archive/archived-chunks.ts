@@ -4,9 +4,9 @@
  * chunk, the repaired one is in `<key ID>r<n>`. Releases up to 0.6.0 take that for another key, and so read it, too.
  */
 import { deflateRawSync } from 'node:zlib';
-import { ChunkError, nameOf } from '../../s3/chunks/blocks.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
+import { ChunkError, nameOf } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { verifyChunk } from '../../interfaces/s3/chunks/whole-chunk.ts';
 import { ChunkNames } from './chunk-names.ts';
 import { ArchiveDamagedError, KeyMissingError, pagesOf, putUnlessTaken, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';

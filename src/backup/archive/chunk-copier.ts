@@ -1,8 +1,8 @@
 /** Copies the content of objects from the members to the archive, a few chunks at a time. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { chunksOf, nameOf } from '../../s3/chunks/blocks.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import type { Blob } from '../../s3/objects/records.ts';
+import { chunksOf, nameOf } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Blob } from '../../interfaces/s3/objects/records.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';

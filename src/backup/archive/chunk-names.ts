@@ -1,10 +1,10 @@
 /** The names of archived chunks. There may be millions, so they are kept in the scratch space, behind a small cache. */
 import { tmpdir } from 'node:os';
 import { errorMessage } from '../../base/error-message.ts';
-import { ScratchFile } from '../../disk/scratch-pages.ts';
-import { PageStore } from '../../pages/page-store.ts';
-import { Pages } from '../../pages/pages.ts';
-import { Tree } from '../../pages/tree.ts';
+import { ScratchFile } from '../../replication/log/scratch-pages.ts';
+import { PageStore } from '../../storage/pages/page-store.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import { Tree } from '../../storage/pages/tree.ts';
 
 const CACHE_BYTES = 2 * 1024 * 1024;
 const STAMP_BYTES = 6;

@@ -2,10 +2,10 @@
  * Keeps the archived content of existing objects intact. A new backup replaces an old snapshot, but it shares the old chunks. So this
  * copies chunks again that have disappeared, are damaged or have an earlier key, while the members still have them.
  */
-import { chunksOf } from '../../s3/chunks/blocks.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import { blobsAfter } from '../../s3/objects/contents.ts';
-import type { Blob } from '../../s3/objects/records.ts';
+import { chunksOf } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { blobsAfter } from '../../interfaces/s3/objects/contents.ts';
+import type { Blob } from '../../interfaces/s3/objects/records.ts';
 import type { SnapshotName } from './archive.ts';
 import { ChunkLostError } from './chunk-copier.ts';
 import type { CopierParts } from './chunk-copier.ts';

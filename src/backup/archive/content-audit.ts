@@ -5,10 +5,10 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import type { SpaceView } from '../../base/space.ts';
-import { chunksOf } from '../../s3/chunks/blocks.ts';
-import { blobText } from '../../s3/objects/contents.ts';
-import { locatedBlobs } from '../../s3/objects/relocation.ts';
-import type { LocatedBlob } from '../../s3/objects/relocation.ts';
+import { chunksOf } from '../../interfaces/s3/chunks/blocks.ts';
+import { blobText } from '../../interfaces/s3/objects/contents.ts';
+import { locatedBlobs } from '../../interfaces/s3/objects/relocation.ts';
+import type { LocatedBlob } from '../../interfaces/s3/objects/relocation.ts';
 import type { Archive } from './archive.ts';
 import { historiesOf } from './cut.ts';
 import { followBlobs, isInUse } from './past-blobs.ts';

@@ -1,9 +1,9 @@
 /** Compares a state that was rebuilt from the archive with the members' content (rule S33). */
 import { MalformedBytesError } from '../../base/bytes.ts';
-import { CachedWalk } from '../../pages/cached-walk.ts';
-import { checkNoteIn } from '../../store/content/check-note.ts';
-import { walkContent, walkRange } from '../../store/content/walk.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import { CachedWalk } from '../../storage/pages/cached-walk.ts';
+import { checkNoteIn } from '../../storage/keyspace/content/check-note.ts';
+import { walkContent, walkRange } from '../../storage/keyspace/content/walk.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 
 export class ContentDigests {
   readonly #state: StateMachine;

@@ -1,7 +1,7 @@
 /** Restores one shard of a running cluster from its archive. It only takes slots that no other shard serves (rule S25). */
 import { ALL_SLOTS, otherSlots, slotsText, slotsWithout, withLostSlots } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
-import { ShardState } from '../../store/shard/shard-state.ts';
+import { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
 import type { Archive } from './archive.ts';
 import { firstForEachSlot, historiesOf, holdingsOf, joinPieces, pieceOf } from './cut.ts';
 import type { PlacedHolding } from './cut.ts';

@@ -7,12 +7,12 @@ import { ADMIN_PATHS, adminRefusal, DIGEST_TRAILER, logPage, SNAPSHOT_HEADERS } 
 import type { LogPage, RestoreChunkRequest, RestoreStateRequest } from '../../api/admin-calls.ts';
 import type { ReplayBytesRequest } from '../../api/replay-calls.ts';
 import { FOLLOW_BYTES_TYPE } from '../../api/site-calls.ts';
-import { allBlocks, storedBytes } from '../../s3/chunks/blocks.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import { verifyChunk } from '../../s3/chunks/whole-chunk.ts';
+import { allBlocks, storedBytes } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { verifyChunk } from '../../interfaces/s3/chunks/whole-chunk.ts';
 import type { Address, ResolveAddress } from '../../base/address-book.ts';
 import { errorMessage } from '../../base/error-message.ts';
-import { expectingHost } from '../../net/tls/connect.ts';
+import { expectingHost } from '../../system/tls/connect.ts';
 
 /** How long a member may be silent. After a failover, the others keep the entries only for a while. */
 const LOG_CALL_MS = 3000;

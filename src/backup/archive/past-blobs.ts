@@ -1,8 +1,8 @@
 /** Follows the blobs that shard 0 had at an earlier time through its archive. It needs memory for one copy of the data. */
 import type { SpaceView } from '../../base/space.ts';
-import { locationOfBlob } from '../../s3/objects/locations.ts';
-import { locatedBlobs } from '../../s3/objects/relocation.ts';
-import type { LocatedBlob } from '../../s3/objects/relocation.ts';
+import { locationOfBlob } from '../../interfaces/s3/objects/locations.ts';
+import { locatedBlobs } from '../../interfaces/s3/objects/relocation.ts';
+import type { LocatedBlob } from '../../interfaces/s3/objects/relocation.ts';
 import type { Archive } from './archive.ts';
 import { covers } from './periods.ts';
 import { Replay } from './replay.ts';

@@ -1,7 +1,7 @@
 /** Reads a backup and the log after it, in order. Subclasses decide what happens with them. */
 import { MalformedBytesError } from '../../base/bytes.ts';
 import { freeMemory } from '../../base/free-memory.ts';
-import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
+import { readSavedSnapshot } from '../../replication/log/saved-snapshot.ts';
 import { partName, segmentName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import { HAS_LITTLE_MEMORY } from './little-memory.ts';

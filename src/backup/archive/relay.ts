@@ -7,8 +7,8 @@ import { errorMessage } from '../../base/error-message.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import { CATALOG } from '../../catalog.ts';
-import { StateMachineRestorer } from '../../store/state-machine.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { manifestName } from './archive.ts';
 import type { Archive, ArchivedEntry } from './archive.ts';
 import { ByteSender } from './byte-sender.ts';
@@ -20,7 +20,7 @@ import { checkFeatureLevel } from './state-checks.ts';
 import { ArchiveDamagedError } from './store.ts';
 import { folderOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 
 /** The member has no room for a replay. The archiver then has to build the state. */
 export class CannotReplayError extends Error {

@@ -1,10 +1,10 @@
 /** Data that is rebuilt from the archive alone, in this process. */
 import { createHash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { StateMachineRestorer } from '../../store/state-machine.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import { storedBlob } from '../../s3/objects/machine.ts';
-import type { Blob } from '../../s3/objects/records.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { storedBlob } from '../../interfaces/s3/objects/machine.ts';
+import type { Blob } from '../../interfaces/s3/objects/records.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { SpaceView } from '../../base/space.ts';
 import { CATALOG } from '../../catalog.ts';
@@ -15,7 +15,7 @@ import { Playback, reportingDamage, stateChunksOf } from './playback.ts';
 import type { Snapshot } from './playback.ts';
 import type { LoadBackup, StateBuilder } from './source.ts';
 import { checkFeatureLevel, checkState } from './state-checks.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 import { ContentDigests } from './content-digests.ts';
 import { scratchCooler } from '../scratch-cooler.ts';
 

@@ -6,9 +6,9 @@ import type { CheckRequest, CheckResult } from '../../api/archiver-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { mapConcurrently } from '../../base/semaphore.ts';
-import { chunksOf } from '../../s3/chunks/blocks.ts';
-import { blobPages } from '../../s3/objects/contents.ts';
-import type { Blob } from '../../s3/objects/records.ts';
+import { chunksOf } from '../../interfaces/s3/chunks/blocks.ts';
+import { blobPages } from '../../interfaces/s3/objects/contents.ts';
+import type { Blob } from '../../interfaces/s3/objects/records.ts';
 import { keysOfAllInterfaces } from '../offline-spaces.ts';
 import type { Archive } from './archive.ts';
 import { CHUNKS_IN_TRANSIT_MAX } from './chunk-copier.ts';
@@ -20,8 +20,8 @@ import { ArchiveDamagedError } from './store.ts';
 import { timeText } from './timeline.ts';
 import { dataBytesOf } from './transfer.ts';
 import type { Part, ShardData } from './transfer.ts';
-import { keepsLimit } from '../../member/capacity.ts';
-import { storedBytesOf } from '../../member/compressed-limit.ts';
+import { keepsLimit } from '../../member/volume/capacity.ts';
+import { storedBytesOf } from '../../member/volume/compressed-limit.ts';
 
 export interface CheckerParts {
   readonly archive: Archive;

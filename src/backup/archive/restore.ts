@@ -8,12 +8,12 @@ import { countSlots, joinRanges } from '../../base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
 import type { SpaceWriter } from '../../base/space.ts';
 import { CATALOG } from '../../catalog.ts';
-import { locatedBlobs, placeBlobs } from '../../s3/objects/relocation.ts';
-import type { Keyspace } from '../../store/keyspace.ts';
-import { ShardState } from '../../store/shard/shard-state.ts';
-import { keyspaceChunks } from '../../store/snapshot/writer.ts';
-import { KeyspaceReader } from '../../store/snapshot/reader.ts';
-import { StateMachine } from '../../store/state-machine.ts';
+import { locatedBlobs, placeBlobs } from '../../interfaces/s3/objects/relocation.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
+import { keyspaceChunks } from '../../storage/keyspace/snapshot/writer.ts';
+import { KeyspaceReader } from '../../storage/keyspace/snapshot/reader.ts';
+import { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { Archive } from './archive.ts';
 import type { RestoreTarget } from './choose-backup.ts';
 import type { Piece } from './cut.ts';
@@ -25,7 +25,7 @@ import { commonSlots } from './shard-summary.ts';
 import type { LoadBackup, RestoreProgress } from './source.ts';
 import type { Manifest } from './timeline.ts';
 import type { Part, ShardData } from './transfer.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 import { scratchCooler } from '../scratch-cooler.ts';
 
 /** Which shard of the new cluster gets the data, and how many there are. */

@@ -1,6 +1,6 @@
 /** Restores an archive into the first member of a new cluster or shard, and retries until that succeeds. */
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
-import { ownerText } from '../../s3/objects/contents.ts';
+import { ownerText } from '../../interfaces/s3/objects/contents.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';

@@ -1,8 +1,8 @@
 /** The archives of the shards of one cluster. Each is listed when it is first needed. */
 import { ALL_SLOTS, slotsText, slotsWithout } from '../../base/slots.ts';
-import { nameOf } from '../../s3/chunks/blocks.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import { hasContentElsewhere } from '../../s3/objects/locations.ts';
+import { nameOf } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { hasContentElsewhere } from '../../interfaces/s3/objects/locations.ts';
 import type { Archive } from './archive.ts';
 import type { Piece } from './cut.ts';
 import { covers } from './periods.ts';

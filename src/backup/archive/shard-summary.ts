@@ -7,7 +7,7 @@ import { backupRequest } from '../../api/archiver-calls.ts';
 import type { DeepReadonly } from '../../api/schema.ts';
 import { joinRanges, slotsWithout } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
-import type { ShardState } from '../../store/shard/shard-state.ts';
+import type { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
 
 const period = z.object({ fromMs: z.int(), toMs: z.int() });
 

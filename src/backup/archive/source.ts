@@ -1,6 +1,6 @@
 /** The files that lead to one state of one shard, and how a restore reads them. */
 import type { SlotRange } from '../../base/slots.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { Archive } from './archive.ts';
 import type { Playback } from './playback.ts';
 import { ArchiveDamagedError } from './store.ts';

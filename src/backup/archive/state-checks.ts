@@ -1,7 +1,7 @@
 /** What is checked after a backup and after each entry, wherever they are replayed. */
 import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 
 export class FeatureLevelError extends Error {
   override readonly name = 'FeatureLevelError';

@@ -1,9 +1,9 @@
 /** Where an archive keeps its objects. Names are paths with `/`. An object appears completely or not at all. */
 import { opendir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { isTemporary, TEMPORARY_SUFFIX, writeDurably } from '../../disk/durable-file.ts';
-import { errnoOf } from '../../disk/errno.ts';
-import { openNodeDisk } from '../../disk/node-disk.ts';
+import { isTemporary, TEMPORARY_SUFFIX, writeDurably } from '../../replication/log/durable-file.ts';
+import { errnoOf } from '../../replication/log/errno.ts';
+import { openNodeDisk } from '../../replication/log/node-disk.ts';
 
 export const PAGE_NAMES = 1000;
 

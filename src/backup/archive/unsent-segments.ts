@@ -1,8 +1,8 @@
 /** Segments that wait for their upload. During an outage of the storage, the log piles up here, and then on the members' disks. */
 import { tmpdir } from 'node:os';
-import { DiskError } from '../../disk/disk.ts';
-import { ScratchFile } from '../../disk/scratch-pages.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import { ScratchFile } from '../../replication/log/scratch-pages.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
 import type { Span } from './timeline.ts';
 
 /** Further segments wait in the scratch space. */

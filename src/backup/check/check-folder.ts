@@ -1,15 +1,15 @@
 /** `quorate check FOLDER`: walks through the data of a stopped member, and finds its damage and where its space goes. It changes nothing. */
 import { MalformedBytesError } from '../../base/bytes.ts';
-import { PAGES_FILE, SNAPSHOTS_FOLDER, WAL_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { readOwned } from '../../pages/ownership.ts';
-import { PageDamagedError } from '../../pages/page-file.ts';
-import { cutOut } from '../../store/content/salvage.ts';
-import { describeGap, keyHeadOf, shownKey, walkContent } from '../../store/content/walk.ts';
-import type { ContentGap } from '../../store/content/walk.ts';
-import { KeyRecord } from '../../store/entry.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import { PAGES_FILE, SNAPSHOTS_FOLDER, WAL_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { readOwned } from '../../storage/pages/ownership.ts';
+import { PageDamagedError } from '../../storage/pages/page-file.ts';
+import { cutOut } from '../../storage/keyspace/content/salvage.ts';
+import { describeGap, keyHeadOf, shownKey, walkContent } from '../../storage/keyspace/content/walk.ts';
+import type { ContentGap } from '../../storage/keyspace/content/walk.ts';
+import { KeyRecord } from '../../storage/keyspace/keys/entry.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { FolderReport } from '../recovery/folder-report.ts';
 import { folderStateOfFormat1 } from '../../old-data/format-1/replay.ts';
 import { CATALOG } from '../../catalog.ts';

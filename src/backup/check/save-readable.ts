@@ -1,9 +1,9 @@
 /** Writes what a check could read as the file of `quorate snapshot save`. */
 import { BUILD_VERSION } from '../../base/build.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { publish } from '../../disk/durable-file.ts';
-import { encodeOrigin } from '../../disk/saved-snapshot.ts';
-import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { publish } from '../../replication/log/durable-file.ts';
+import { encodeOrigin } from '../../replication/log/saved-snapshot.ts';
+import { encodeSnapshot } from '../../replication/log/snapshot-codec.ts';
 import type { CheckedFolder } from './check-folder.ts';
 
 /** The file only gets its name once it is durable. @throws if nothing is readable, DiskError */

@@ -1,19 +1,19 @@
 /** Saves the state with which a new member starts: as pages with a checkpoint. */
 import type { Random } from '../../base/random.ts';
-import type { LogBase } from '../../consensus/core.ts';
-import type { MemberFolders } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { CHECKPOINT_SUFFIX } from '../../disk/saved-states.ts';
-import { scratchCacheBytes } from '../../disk/scratch-pages.ts';
-import { SnapshotFiles } from '../../disk/snapshot-files.ts';
-import type { SnapshotHeader } from '../../disk/types.ts';
-import { PageStore } from '../../pages/page-store.ts';
-import { Pages } from '../../pages/pages.ts';
-import { StateMachineRestorer } from '../../store/state-machine.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { LogBase } from '../../replication/consensus/core.ts';
+import type { MemberFolders } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { CHECKPOINT_SUFFIX } from '../../replication/log/saved-states.ts';
+import { scratchCacheBytes } from '../../replication/log/scratch-pages.ts';
+import { SnapshotFiles } from '../../replication/log/snapshot-files.ts';
+import type { SnapshotHeader } from '../../replication/log/types.ts';
+import { PageStore } from '../../storage/pages/page-store.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
-import { deflateInPool } from '../../disk/node-deflate.ts';
-import { LoadCooler } from '../../store/load-cooler.ts';
+import { deflateInPool } from '../../replication/log/node-deflate.ts';
+import { LoadCooler } from '../../storage/keyspace/keys/load-cooler.ts';
 
 /** In between, the process answers its probes. */
 const CHUNKS_PER_TURN = 64;

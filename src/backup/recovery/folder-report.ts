@@ -2,10 +2,10 @@
  * The report about a data folder that is inspected without being opened. inspect-folder.ts creates it; judge.ts and
  * report-text.ts read it.
  */
-import type { Configuration, HardState, LogPosition } from '../../consensus/core.ts';
+import type { Configuration, HardState, LogPosition } from '../../replication/consensus/core.ts';
 import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
 import type { ProtocolName } from '../../base/protocol-name.ts';
-import type { PeerRecord } from '../../disk/types.ts';
+import type { PeerRecord } from '../../replication/log/types.ts';
 
 /** A log that could be read to its end. */
 export interface LogFacts {

@@ -1,24 +1,24 @@
 /** Reads a data folder without changing, locking or repairing anything. */
-import { decodeConfiguration, findMember } from '../../consensus/configuration.ts';
-import type { Configuration, Entry, LogBase } from '../../consensus/core.ts';
-import { PROTOCOLS } from '../../consensus/protocols.ts';
+import { decodeConfiguration, findMember } from '../../replication/consensus/configuration.ts';
+import type { Configuration, Entry, LogBase } from '../../replication/consensus/core.ts';
+import { PROTOCOLS } from '../../replication/consensus/protocols.ts';
 import { present } from '../../base/assert.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { ProtocolName } from '../../base/protocol-name.ts';
-import { readIdentity, WAL_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { recoverLog } from '../../disk/recovery.ts';
-import type { RecoveryParts } from '../../disk/recovery.ts';
-import { salvageLog } from '../../disk/salvage.ts';
-import type { SnapshotFiles } from '../../disk/snapshot-files.ts';
-import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
-import type { Identity, LogDamage, Membership } from '../../disk/types.ts';
+import { readIdentity, WAL_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { recoverLog } from '../../replication/log/recovery.ts';
+import type { RecoveryParts } from '../../replication/log/recovery.ts';
+import { salvageLog } from '../../replication/log/salvage.ts';
+import type { SnapshotFiles } from '../../replication/log/snapshot-files.ts';
+import type { StoredSnapshot } from '../../replication/log/snapshot-files.ts';
+import type { Identity, LogDamage, Membership } from '../../replication/log/types.ts';
 import { emptyFolder } from './folder-report.ts';
 import type { FolderReport, LogFacts, LogReading } from './folder-report.ts';
-import { initialBase } from '../../disk/first-log.ts';
-import { SavedStates } from '../../disk/saved-states.ts';
+import { initialBase } from '../../replication/log/first-log.ts';
+import { SavedStates } from '../../replication/log/saved-states.ts';
 
 /** The content of a folder from which a new generation can start. */
 export interface FolderContent {

@@ -5,17 +5,17 @@
  * Raft, it contains every entry that any survivor knows to be committed. Everything in it is kept, even entries that were never
  * acknowledged. Everything else is lost; how much that is, is known only if another member recorded it.
  */
-import { findMember } from '../../consensus/configuration.ts';
-import { comparePositions } from '../../consensus/core.ts';
-import type { Configuration, LogPosition, Member } from '../../consensus/core.ts';
-import { isQuorum, quorumSize, voterIds } from '../../consensus/quorum.ts';
-import { PROTOCOLS } from '../../consensus/protocols.ts';
+import { findMember } from '../../replication/consensus/configuration.ts';
+import { comparePositions } from '../../replication/consensus/core.ts';
+import type { Configuration, LogPosition, Member } from '../../replication/consensus/core.ts';
+import { isQuorum, quorumSize, voterIds } from '../../replication/consensus/quorum.ts';
+import { PROTOCOLS } from '../../replication/consensus/protocols.ts';
 import { sameGeneration } from '../../base/ids.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { FolderReport, LogFacts, MemberFolder } from './folder-report.ts';
-import { fenceReasonOf } from '../../disk/fence.ts';
+import { fenceReasonOf } from '../../replication/log/fence.ts';
 
 /** A folder from which the cluster can be recovered. */
 export interface Candidate {

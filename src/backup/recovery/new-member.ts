@@ -3,17 +3,17 @@
  * a log that starts after it. The configuration gets the position that its entry would have: after the last entry, in the next
  * term.
  */
-import { REMOVALS_MAX } from '../../consensus/core.ts';
-import type { Configuration, LogBase, LogPosition } from '../../consensus/core.ts';
-import type { SpaceOperation } from '../../store/operation.ts';
+import { REMOVALS_MAX } from '../../replication/consensus/core.ts';
+import type { Configuration, LogBase, LogPosition } from '../../replication/consensus/core.ts';
+import type { SpaceOperation } from '../../storage/keyspace/commands/operation.ts';
 import { revisionJumpOperations } from '../offline-spaces.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { assert } from '../../base/assert.ts';
 import type { Generation, MemberId } from '../../base/ids.ts';
 import type { Random } from '../../base/random.ts';
-import { installFolder, NEXT_FOLDER } from '../../disk/data-folder.ts';
-import type { Identity } from '../../disk/types.ts';
-import { writeFirstLog } from '../../disk/first-log.ts';
+import { installFolder, NEXT_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Identity } from '../../replication/log/types.ts';
+import { writeFirstLog } from '../../replication/log/first-log.ts';
 import { beginVotersWait } from '../../member/writes/voters-wait.ts';
 import { writeFirstState } from './first-state.ts';
 import type { FirstStateParts } from './first-state.ts';

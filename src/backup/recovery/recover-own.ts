@@ -2,10 +2,10 @@
  * Recovers a running member. `quorate recover --data` does the same with the folder of a stopped
  * member.
  */
-import { allBlocks } from '../../s3/chunks/blocks.ts';
-import type { Block, Chunk } from '../../s3/chunks/blocks.ts';
-import type { ChunkClient, Peer } from '../../s3/chunks/chunk-client.ts';
-import { comparePositions } from '../../consensus/core.ts';
+import { allBlocks } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Block, Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import type { ChunkClient, Peer } from '../../interfaces/s3/chunks/chunk-client.ts';
+import { comparePositions } from '../../replication/consensus/core.ts';
 import { refuse } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { inspectFolder } from './inspect-folder.ts';

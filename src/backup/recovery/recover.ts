@@ -1,6 +1,6 @@
 /** `quorate recover`: starts a new generation from the best of the inspected folders. */
-import type { LogPosition } from '../../consensus/core.ts';
-import { StateMachineRestorer, StateMachine } from '../../store/state-machine.ts';
+import type { LogPosition } from '../../replication/consensus/core.ts';
+import { StateMachineRestorer, StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -8,11 +8,11 @@ import type { Generation, MemberId } from '../../base/ids.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { Random } from '../../base/random.ts';
-import { generateMemberId, inheritPages, SNAPSHOTS_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { FORMER_IDS_MAX } from '../../disk/identity-file.ts';
-import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
-import type { Identity } from '../../disk/types.ts';
+import { generateMemberId, inheritPages, SNAPSHOTS_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { FORMER_IDS_MAX } from '../../replication/log/identity-file.ts';
+import { SnapshotDamagedError } from '../../replication/log/snapshot-files.ts';
+import type { Identity } from '../../replication/log/types.ts';
 import { folderStateOfFormat1 } from '../../old-data/format-1/replay.ts';
 import type { FolderContent } from './inspect-folder.ts';
 import type { RecoveryChoice } from './judge.ts';
@@ -20,14 +20,14 @@ import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts'
 import { collectChunks } from './surviving-chunks.ts';
 import type { ChunkSource, RecoveredObjects } from './surviving-chunks.ts';
 import { CATALOG } from '../../catalog.ts';
-import { overlay, scratchCacheBytes } from '../../disk/scratch-pages.ts';
-import { PAGES_FILE } from '../../disk/data-folder.ts';
-import { PageStore } from '../../pages/page-store.ts';
-import { Pages } from '../../pages/pages.ts';
-import { openCheckpoint } from '../../store/checkpoint.ts';
+import { overlay, scratchCacheBytes } from '../../replication/log/scratch-pages.ts';
+import { PAGES_FILE } from '../../replication/log/data-folder.ts';
+import { PageStore } from '../../storage/pages/page-store.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import { openCheckpoint } from '../../storage/keyspace/checkpoint.ts';
 import { present } from '../../base/assert.ts';
 import type { NewMemberParts } from './new-member.ts';
-import { dataSizeOf } from '../../member/compressed-limit.ts';
+import { dataSizeOf } from '../../member/volume/compressed-limit.ts';
 
 /** Additional free space that is required, since the old folder is kept beside the new one. */
 const FREE_SPACE_RESERVE_BYTES = 64 * 1024 * 1024;

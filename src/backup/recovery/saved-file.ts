@@ -1,7 +1,7 @@
 /** Saved snapshot files: verified completely before use, and restored into a new cluster. */
-import { StateMachineRestorer } from '../../store/state-machine.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
 import { objectsWithChunks, removalOperations } from '../offline-spaces.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { present } from '../../base/assert.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -10,17 +10,17 @@ import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
 import type { Random } from '../../base/random.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { generateMemberId, NEXT_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk, DiskFile } from '../../disk/disk.ts';
-import { LOCK_FILE } from '../../disk/folder-lock.ts';
-import { UnknownSnapshotFormatError } from '../../disk/snapshot-codec.ts';
-import type { SavedOrigin } from '../../disk/saved-snapshot.ts';
-import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
-import type { Identity, SnapshotHeader } from '../../disk/types.ts';
+import { generateMemberId, NEXT_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk, DiskFile } from '../../replication/log/disk.ts';
+import { LOCK_FILE } from '../../replication/log/folder-lock.ts';
+import { UnknownSnapshotFormatError } from '../../replication/log/snapshot-codec.ts';
+import type { SavedOrigin } from '../../replication/log/saved-snapshot.ts';
+import { readSavedSnapshot } from '../../replication/log/saved-snapshot.ts';
+import type { Identity, SnapshotHeader } from '../../replication/log/types.ts';
 import { savedStateOfFormat1 } from '../../old-data/format-1/replay.ts';
 import { nextGeneration, soleMemberBase, writeNewMember } from './new-member.ts';
 import { CATALOG } from '../../catalog.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 import { scratchCooler } from '../scratch-cooler.ts';
 
 /** An intact saved snapshot, and its state. */

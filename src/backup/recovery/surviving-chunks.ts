@@ -2,18 +2,18 @@
  * The content of objects in a recovery. The member with the best log may lack chunks that another survivor has, so it collects them before
  * the others are replaced. Its own files stay where they are: the new member inherits and verifies them (rule S26).
  */
-import { allBlocks, ChunkError, chunksOf } from '../../s3/chunks/blocks.ts';
-import type { Block, Chunk } from '../../s3/chunks/blocks.ts';
-import { ChunkStore, COLLECTED_FOLDER } from '../../s3/chunks/chunk-store.ts';
-import type { ReadOnlyChunkStore } from '../../s3/chunks/chunk-store.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import { holdersOf } from '../../s3/objects/blobs.ts';
-import { blobPages, ownersOf, ownerText } from '../../s3/objects/contents.ts';
+import { allBlocks, ChunkError, chunksOf } from '../../interfaces/s3/chunks/blocks.ts';
+import type { Block, Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { ChunkStore, COLLECTED_FOLDER } from '../../interfaces/s3/chunks/chunk-store.ts';
+import type { ReadOnlyChunkStore } from '../../interfaces/s3/chunks/chunk-store.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { holdersOf } from '../../interfaces/s3/objects/blobs.ts';
+import { blobPages, ownersOf, ownerText } from '../../interfaces/s3/objects/contents.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { SpaceView } from '../../base/space.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { writeDurably } from '../../disk/durable-file.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { writeDurably } from '../../replication/log/durable-file.ts';
 
 /** A file in the data folder that lists all lost objects, one per line. */
 export const LOST_OBJECTS_FILE = 'lost-objects.txt';

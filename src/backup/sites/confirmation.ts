@@ -2,7 +2,7 @@
 import { CONFIRMATION_UNUSED_MS_MAX } from '../../api/constants.ts';
 import type { LinkOrders, SiteState } from '../../api/site-calls.ts';
 import type { Random } from '../../base/random.ts';
-import { historyName } from '../../store/site-history.ts';
+import { historyName } from '../../storage/keyspace/changes/site-history.ts';
 import type { Orders } from './decide.ts';
 
 const INCIDENT_DIGITS = 8;

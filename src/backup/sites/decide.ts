@@ -1,7 +1,7 @@
 /** Decides the next step of a link from what it has just read (rule S28). No I/O, no clock. */
 import type { Greeting, LinkReport, Page, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { PrimarySite } from '../../base/primary-site.ts';
-import { continues, historyName } from '../../store/site-history.ts';
+import { continues, historyName } from '../../storage/keyspace/changes/site-history.ts';
 import { isHandedOver, isPrimary, isSource, roleOf } from './roles.ts';
 import { fencingEpoch, followedShards, isDispensable, isSiteEmpty, mismatchIn, statesIn, usedShards } from './shard-states.ts';
 import type { ShardStates } from './shard-states.ts';

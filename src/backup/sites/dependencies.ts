@@ -7,9 +7,9 @@ import { countSlots, SlotMap, slotsWithout } from '../../base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../base/slots.ts';
 import type { WatchedRow } from '../../base/space.ts';
 import type { EntryEffects } from '../../member/snapshots/entry-notes.ts';
-import { shardKey } from '../../s3/objects/records.ts';
-import type { Blob, Rows } from '../../s3/objects/records.ts';
-import type { Outgoing, ShardState } from '../../store/shard/shard-state.ts';
+import { shardKey } from '../../interfaces/s3/objects/records.ts';
+import type { Blob, Rows } from '../../interfaces/s3/objects/records.ts';
+import type { Outgoing, ShardState } from '../../storage/keyspace/shard/shard-state.ts';
 
 class Found implements Dependencies {
   readonly events: ShardEvent[] = [];

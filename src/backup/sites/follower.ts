@@ -2,7 +2,7 @@
 import type { Completeness, Page, Position, SiteAnswer, SiteState } from '../../api/site-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
-import { copyEntries } from '../../store/changes/copy.ts';
+import { copyEntries } from '../../storage/keyspace/changes/copy.ts';
 import { countStreamed } from '../../system/garbage.ts';
 import { chunkBatches } from './content-transfer.ts';
 import type { ContentTransfer } from './content-transfer.ts';

@@ -1,12 +1,12 @@
 /** The newest entries of a site, from which its standby is served. If the standby needs an older one, it copies all data. */
 import { PAGE_BYTES } from '../../api/site-calls.ts';
 import type { Dependencies, Page, Position, ShardEvent } from '../../api/site-calls.ts';
-import type { Blob } from '../../s3/objects/records.ts';
+import type { Blob } from '../../interfaces/s3/objects/records.ts';
 import type { ArchivedEntry } from '../archive/archive.ts';
 import { isSameEvent } from './dependencies.ts';
 import { tmpdir } from 'node:os';
-import type { OpenPageFile } from '../../disk/disk.ts';
-import { ScratchFile } from '../../disk/scratch-pages.ts';
+import type { OpenPageFile } from '../../replication/log/disk.ts';
+import { ScratchFile } from '../../replication/log/scratch-pages.ts';
 import { SpilledEntries } from './spilled-entries.ts';
 
 /** Each entry takes four bytes of memory. */

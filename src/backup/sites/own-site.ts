@@ -5,7 +5,7 @@ import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { ShardPosition } from '../../base/primary-site.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
 import type { PageLimits } from './log-buffer.ts';
 import { OwnShard } from './own-shard.ts';
 import type { SiteMember } from './own-shard.ts';

@@ -2,14 +2,14 @@
 import type { LinkAnswer, LinkRequest, SiteState } from '../../api/site-calls.ts';
 import type { ShardPosition } from '../../base/primary-site.ts';
 import { CATALOG } from '../../catalog.ts';
-import { readSavedSnapshot } from '../../disk/saved-snapshot.ts';
-import type { Chunk } from '../../s3/chunks/blocks.ts';
-import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
-import { StateMachineRestorer } from '../../store/state-machine.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import { readSavedSnapshot } from '../../replication/log/saved-snapshot.ts';
+import type { Chunk } from '../../interfaces/s3/chunks/blocks.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../../storage/keyspace/limits.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { countStreamed } from '../../system/garbage.ts';
 import { describeSite, layoutOf } from './site-state.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 import { scratchCooler } from '../scratch-cooler.ts';
 
 export interface SiteCopy {

@@ -2,7 +2,7 @@
 import type { Greeting, SiteState } from '../../api/site-calls.ts';
 import type { PrimarySite, ShardPosition } from '../../base/primary-site.ts';
 import type { Random } from '../../base/random.ts';
-import { historyName } from '../../store/site-history.ts';
+import { historyName } from '../../storage/keyspace/changes/site-history.ts';
 import { isHandedOver, isPrimary, roleOf } from './roles.ts';
 import type { Role } from './roles.ts';
 

@@ -2,9 +2,9 @@
 import { createHash } from 'node:crypto';
 import type { SiteState } from '../../api/site-calls.ts';
 import type { Generation } from '../../base/ids.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import { keepsLimit } from '../../member/capacity.ts';
-import { dataSizeOf } from '../../member/compressed-limit.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { keepsLimit } from '../../member/volume/capacity.ts';
+import { dataSizeOf } from '../../member/volume/compressed-limit.ts';
 
 const NEEDS_MORE = 'which need spec.sites.peer.address';
 

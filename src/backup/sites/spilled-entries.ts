@@ -2,9 +2,9 @@
 import { deserialize, serialize } from 'node:v8';
 import { crc32 } from 'node:zlib';
 import { freeMemory } from '../../base/free-memory.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { OpenPageFile } from '../../disk/disk.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { OpenPageFile } from '../../replication/log/disk.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
 
 const BLOCK_ENTRIES = 1024;
 const BLOCK_BYTES = 1024 * 1024;

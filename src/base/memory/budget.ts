@@ -59,7 +59,7 @@ export class MemoryBudget implements MemoryShares {
   cacheBytes = 0;
   /** The least that another member could spare for a write. It has to apply each one, too. */
   othersSpareBytes = Infinity;
-  /** The cache has shrunk to its least size, for a write that needs the memory (member/memory-keeper.ts). */
+  /** The cache has shrunk to its least size, for a write that needs the memory (member/memory/memory-keeper.ts). */
   isCacheBorrowed = false;
   /** Whether the caches of the other members do the same for its entry. */
   doOthersLend = false;

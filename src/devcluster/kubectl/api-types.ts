@@ -3,9 +3,9 @@
  * `storageclusters.quorate.io`.
  */
 import { apiVersionOf } from '../../api/api-version.ts';
-import type { ApiServer } from '../../inspect/api-server.ts';
+import type { ApiServer } from '../../tools/inspect/api-server.ts';
 import { KubectlError, refusalOf } from './refusal.ts';
-import { pathOf as resourcePath } from '../../kubernetes/http-transport.ts';
+import { pathOf as resourcePath } from '../../system/kubernetes/http-transport.ts';
 
 export interface ApiType {
   readonly group: string;

@@ -1,6 +1,6 @@
 /** Formats errors of the API server like kubectl. */
 import { CommandError, EXIT_FAILED } from '../../system/command.ts';
-import type { RawResponse } from '../../inspect/api-server.ts';
+import type { RawResponse } from '../../tools/inspect/api-server.ts';
 
 /** An error whose message is printed exactly as kubectl prints it. */
 export class KubectlError extends CommandError {

@@ -1,6 +1,6 @@
 /** Provides the API server, the namespace and the streams to the built-in commands of `quorate-dev kubectl`. */
 import type { Writable } from 'node:stream';
-import type { ApiServer, RawResponse, RawRequest } from '../../inspect/api-server.ts';
+import type { ApiServer, RawResponse, RawRequest } from '../../tools/inspect/api-server.ts';
 import { pathOf, shownName, unreachable } from './api-types.ts';
 import type { ApiType, Place, ApiTypes } from './api-types.ts';
 import { KubectlError, refusalOf } from './refusal.ts';

@@ -4,7 +4,7 @@ import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { load } from 'js-yaml';
 import { errorMessage } from '../../base/error-message.ts';
 import { pause } from '../../base/timing.ts';
-import { wholeNumber, withEqualSign } from '../../cli/option-values.ts';
+import { wholeNumber, withEqualSign } from '../../tools/cli/option-values.ts';
 import { shownType } from './api-types.ts';
 import type { Place } from './api-types.ts';
 import { objectsIn } from './files.ts';

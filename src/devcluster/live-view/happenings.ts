@@ -1,9 +1,9 @@
 /** Lists the changes between two scenes, one line each. This is the output of `quorate-dev` without a terminal. */
-import type { MemberRow } from '../../inspect/view/members-table.ts';
-import { summary } from '../../inspect/view/explain-text.ts';
-import type { Meaning, Paint } from '../../inspect/view/paint.ts';
-import { columns } from '../../inspect/view/layout.ts';
-import { countText, shortTime } from '../../inspect/view/time.ts';
+import type { MemberRow } from '../../tools/inspect/view/members-table.ts';
+import { summary } from '../../tools/inspect/view/explain-text.ts';
+import type { Meaning, Paint } from '../../tools/inspect/view/paint.ts';
+import { columns } from '../../tools/inspect/view/layout.ts';
+import { countText, shortTime } from '../../tools/inspect/view/time.ts';
 import { secondsText } from './sections.ts';
 import type { Scene } from './scene.ts';
 

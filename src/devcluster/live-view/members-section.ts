@@ -1,9 +1,9 @@
 /** Shows the table of members. If the table is too wide, the least important columns are removed first. */
-import { grid, widthOf } from '../../inspect/view/layout.ts';
-import type { Cell, Line } from '../../inspect/view/layout.ts';
-import { bytesText } from '../../inspect/view/bytes.ts';
-import type { MemberRow } from '../../inspect/view/members-table.ts';
-import { meaningOfRole } from '../../inspect/view/status-tree.ts';
+import { grid, widthOf } from '../../tools/inspect/view/layout.ts';
+import type { Cell, Line } from '../../tools/inspect/view/layout.ts';
+import { bytesText } from '../../tools/inspect/view/bytes.ts';
+import type { MemberRow } from '../../tools/inspect/view/members-table.ts';
+import { meaningOfRole } from '../../tools/inspect/view/status-tree.ts';
 import type { Scene } from './scene.ts';
 
 interface Row extends MemberRow {

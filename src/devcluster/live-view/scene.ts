@@ -2,10 +2,10 @@
  * Describes the content of the live view of `quorate-dev` at one moment, as plain values. Both outputs (the screen, and the
  * lines that describe changes) are computed from scenes alone.
  */
-import type { ClusterView } from '../../inspect/view/cluster-view.ts';
-import type { EventRow } from '../../inspect/view/events-table.ts';
-import type { ExplainView } from '../../inspect/view/explain-text.ts';
-import type { MemberRow } from '../../inspect/view/members-table.ts';
+import type { ClusterView } from '../../tools/inspect/view/cluster-view.ts';
+import type { EventRow } from '../../tools/inspect/view/events-table.ts';
+import type { ExplainView } from '../../tools/inspect/view/explain-text.ts';
+import type { MemberRow } from '../../tools/inspect/view/members-table.ts';
 
 export interface StartStep {
   readonly name: string;

@@ -2,9 +2,9 @@
  * Fits the live view into a terminal of any size. If there is not enough room, the most important parts are kept: first the
  * headline and the members, then writes, plan, conditions, suggestions and events.
  */
-import { clipped, widthOf } from '../../inspect/view/layout.ts';
-import type { Line } from '../../inspect/view/layout.ts';
-import { duration } from '../../inspect/view/time.ts';
+import { clipped, widthOf } from '../../tools/inspect/view/layout.ts';
+import type { Line } from '../../tools/inspect/view/layout.ts';
+import { duration } from '../../tools/inspect/view/time.ts';
 import { memberLines } from './members-section.ts';
 import type { Scene } from './scene.ts';
 import {

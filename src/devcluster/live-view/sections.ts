@@ -1,13 +1,13 @@
 /** Formats the sections of the live view. A small terminal shows only the first lines of each section. */
 import { assertNever } from '../../base/assert.ts';
-import type { ConditionView } from '../../inspect/view/cluster-view.ts';
-import { summary } from '../../inspect/view/explain-text.ts';
-import type { EventRow } from '../../inspect/view/events-table.ts';
-import { grid, widthOf } from '../../inspect/view/layout.ts';
-import type { Cell, Line } from '../../inspect/view/layout.ts';
-import type { Meaning } from '../../inspect/view/paint.ts';
-import { meaningOfCondition, meaningOfPhase } from '../../inspect/view/status-tree.ts';
-import { countText, shortTime, since } from '../../inspect/view/time.ts';
+import type { ConditionView } from '../../tools/inspect/view/cluster-view.ts';
+import { summary } from '../../tools/inspect/view/explain-text.ts';
+import type { EventRow } from '../../tools/inspect/view/events-table.ts';
+import { grid, widthOf } from '../../tools/inspect/view/layout.ts';
+import type { Cell, Line } from '../../tools/inspect/view/layout.ts';
+import type { Meaning } from '../../tools/inspect/view/paint.ts';
+import { meaningOfCondition, meaningOfPhase } from '../../tools/inspect/view/status-tree.ts';
+import { countText, shortTime, since } from '../../tools/inspect/view/time.ts';
 import { GAP_MS } from './scene.ts';
 import type { Scene, StartStep, WritesView } from './scene.ts';
 

@@ -15,7 +15,7 @@ import type { ApiResponse, User } from './request.ts';
 import { isFree, newObject, asServed } from './writes.ts';
 import type { Writes } from './writes.ts';
 import type { World } from './world.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 

@@ -9,7 +9,7 @@ import { isTerminating } from './objects.ts';
 import type { ObjectKey, StoredObject } from './objects.ts';
 import { labelSelectorOf, selects } from '../../api/label-selector.ts';
 import type { Store } from './store.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 const BUDGETS = 'policy/poddisruptionbudgets';
 const POD = { group: '', plural: 'pods' };

@@ -5,7 +5,7 @@ import { ApiFailure } from './failure.ts';
 import { listAt, numberAt, stringAt } from '../../base/json.ts';
 import type { KindWorld } from './resource-type.ts';
 import type { Store } from './store.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 /** Kubernetes' alphabet for generated names. It has no vowels, so that names do not contain real words. */
 const SUFFIX_LETTERS = 'bcdfghjklmnpqrstvwxz2456789';

@@ -2,7 +2,7 @@
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { microTime } from '../../kubernetes/time.ts';
+import { microTime } from '../../system/kubernetes/time.ts';
 import type { LoggedLine } from '../http/pods/pod-access.ts';
 
 export const LOG_LIMITS = {

@@ -2,15 +2,15 @@
 import { pause } from '../../base/timing.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
-import type { Access } from '../../inspect/access.ts';
+import type { Access } from '../../tools/inspect/access.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { ChangeEvent } from '../live-view/happenings.ts';
 import type { WritesView } from '../live-view/scene.ts';
-import { counted, countText, shortTime } from '../../inspect/view/time.ts';
+import { counted, countText, shortTime } from '../../tools/inspect/view/time.ts';
 import type { ClusterSnapshot } from './look.ts';
 import { killPod, setNodePower } from './faults.ts';
 import { assertNever } from '../../base/assert.ts';
-import type { MemberRow } from '../../inspect/view/members-table.ts';
+import type { MemberRow } from '../../tools/inspect/view/members-table.ts';
 
 export interface ChaosOptions {
   readonly intervalMs: number;

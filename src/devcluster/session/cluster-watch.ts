@@ -2,7 +2,7 @@
 import { pause } from '../../base/timing.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Access } from '../../inspect/access.ts';
+import type { Access } from '../../tools/inspect/access.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Scene } from '../live-view/scene.ts';
 import { readSnapshot } from './look.ts';

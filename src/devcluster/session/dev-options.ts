@@ -9,7 +9,7 @@ import { systemClock } from '../../system/clock.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { UsageError } from '../../system/command.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { portNumber, wholeNumber } from '../../cli/option-values.ts';
+import { portNumber, wholeNumber } from '../../tools/cli/option-values.ts';
 import { exampleOf, IMAGE_REPOSITORY } from './example.ts';
 import type { DevSessionOptions } from './dev-session.ts';
 import { PROGRAM_FILES } from './programs.ts';

@@ -1,13 +1,13 @@
 /** Displays scenes, either as a live view on a terminal, or as one line of text or JSON for each change. */
 import { assertNever } from '../../base/assert.ts';
 import type { CommandContext } from '../../system/command.ts';
-import { paintedLine } from '../../inspect/view/layout.ts';
+import { paintedLine } from '../../tools/inspect/view/layout.ts';
 import { happeningLine, sceneChanges } from '../live-view/happenings.ts';
 import type { SceneChange } from '../live-view/happenings.ts';
 import { ENTER_SCREEN, LEAVE_SCREEN, redraw } from '../live-view/redraw.ts';
 import { screen } from '../live-view/screen.ts';
 import type { Scene } from '../live-view/scene.ts';
-import { paintFor } from '../../inspect/view/paint.ts';
+import { paintFor } from '../../tools/inspect/view/paint.ts';
 
 export type DisplayMode = 'screen' | 'lines' | 'json';
 

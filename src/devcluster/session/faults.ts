@@ -1,8 +1,8 @@
 /** Injects faults into the development cluster: it kills processes and cuts the power of nodes, without a graceful shutdown. */
 import { signalGroup } from '../supervision/process-identity.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import { NODES, PODS } from '../../kubernetes/resources.ts';
-import type { Access } from '../../inspect/access.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import { NODES, PODS } from '../../system/kubernetes/resources.ts';
+import type { Access } from '../../tools/inspect/access.ts';
 import type { ModelCluster } from '../model/cluster.ts';
 
 /** Containers of the development cluster are local processes, and their container ids contain the process id. */

@@ -1,24 +1,24 @@
 /** Reads the state of a cluster for the live view, the writer and the client port. */
 import { parseSpec, parseStatus, parseStorageCluster } from '../../api/storage-cluster.ts';
-import type { Pod, StoredStorageCluster } from '../../kubernetes/objects.ts';
-import { EVENTS, NODES, STORAGE_CLUSTERS } from '../../kubernetes/resources.ts';
-import type { Access } from '../../inspect/access.ts';
-import { observeFirstShard } from '../../inspect/look.ts';
-import { openMemberPort } from '../../inspect/tunnel.ts';
-import type { RedisServer } from '../../redis/client/server.ts';
-import { clusterView } from '../../inspect/view/cluster-view.ts';
-import type { ClusterView } from '../../inspect/view/cluster-view.ts';
-import { eventRows } from '../../inspect/view/events-table.ts';
-import type { EventRow } from '../../inspect/view/events-table.ts';
-import { plannedView } from '../../inspect/view/explain-text.ts';
-import type { ExplainView } from '../../inspect/view/explain-text.ts';
-import { memberRow } from '../../inspect/view/members-table.ts';
-import type { MemberRow } from '../../inspect/view/members-table.ts';
+import type { Pod, StoredStorageCluster } from '../../system/kubernetes/objects.ts';
+import { EVENTS, NODES, STORAGE_CLUSTERS } from '../../system/kubernetes/resources.ts';
+import type { Access } from '../../tools/inspect/access.ts';
+import { observeFirstShard } from '../../tools/inspect/look.ts';
+import { openMemberPort } from '../../tools/inspect/tunnel.ts';
+import type { RedisServer } from '../../interfaces/redis/client/server.ts';
+import { clusterView } from '../../tools/inspect/view/cluster-view.ts';
+import type { ClusterView } from '../../tools/inspect/view/cluster-view.ts';
+import { eventRows } from '../../tools/inspect/view/events-table.ts';
+import type { EventRow } from '../../tools/inspect/view/events-table.ts';
+import { plannedView } from '../../tools/inspect/view/explain-text.ts';
+import type { ExplainView } from '../../tools/inspect/view/explain-text.ts';
+import { memberRow } from '../../tools/inspect/view/members-table.ts';
+import type { MemberRow } from '../../tools/inspect/view/members-table.ts';
 import type { NodeView } from '../live-view/scene.ts';
 import type { WriteTarget } from './writer.ts';
 import { hasShards } from '../../operator/render/shards.ts';
-import { explain } from '../../inspect/explain.ts';
-import { membersOf } from '../../inspect/look.ts';
+import { explain } from '../../tools/inspect/explain.ts';
+import { membersOf } from '../../tools/inspect/look.ts';
 
 /** Number of events to keep, which is more than a terminal can show. */
 const EVENTS_KEPT = 50;

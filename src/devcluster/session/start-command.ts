@@ -6,7 +6,7 @@ import { nearest } from '../../base/nearest.ts';
 import { pause } from '../../base/timing.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { programInPath } from '../../system/program-path.ts';
-import { countText, shortTime } from '../../inspect/view/time.ts';
+import { countText, shortTime } from '../../tools/inspect/view/time.ts';
 import type { ChangeEvent } from '../live-view/happenings.ts';
 import { sessionOptionsOf, withClusterOptions } from './dev-options.ts';
 import { DevSession } from './dev-session.ts';

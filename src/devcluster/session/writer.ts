@@ -6,10 +6,10 @@ import type { Duplex } from 'node:stream';
 import type { Clock } from '../../base/clock.ts';
 import { pause } from '../../base/timing.ts';
 import { CommandError } from '../../system/command.ts';
-import { ConnectionLostError } from '../../redis/client/connection.ts';
-import type { RespConnection } from '../../redis/client/connection.ts';
-import { connectAndAuthenticate } from '../../redis/client/server.ts';
-import type { RedisServer } from '../../redis/client/server.ts';
+import { ConnectionLostError } from '../../interfaces/redis/client/connection.ts';
+import type { RespConnection } from '../../interfaces/redis/client/connection.ts';
+import { connectAndAuthenticate } from '../../interfaces/redis/client/server.ts';
+import type { RedisServer } from '../../interfaces/redis/client/server.ts';
 import type { WriteTally } from './write-tally.ts';
 
 export const WRITER_LIMITS = {

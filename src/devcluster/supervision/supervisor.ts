@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { killIfSame, startTimeOf } from './process-identity.ts';
 import type { ProcessIdentity } from './process-identity.ts';
-import { findLockHolder, LOCK_FILE } from '../../disk/folder-lock.ts';
+import { findLockHolder, LOCK_FILE } from '../../replication/log/folder-lock.ts';
 import { ClusterFolders } from '../runtime/folders.ts';
 
 /** `$1` is the file that records the processes. `$2` is a folder to remove if the devcluster is killed, or empty. */

@@ -12,11 +12,11 @@
  * A write that the leader has rejected for the length of its reply is held in the same way, until this member has room for that (rule S17).
  */
 import type { Halt } from '../../api/node-status.ts';
-import { mayWait } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
-import { UNBLOCKED } from '../../store/errors.ts';
-import type { Key } from '../../store/key.ts';
-import type { SpaceOperation } from '../../store/operation.ts';
+import { mayWait } from '../../storage/keyspace/commands/command.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { UNBLOCKED } from '../../storage/keyspace/commands/errors.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import type { SpaceOperation } from '../../storage/keyspace/commands/operation.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
@@ -37,11 +37,11 @@ import type {
   Ticket,
   Write,
 } from './command-service.ts';
-import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../limits.ts';
+import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../settings/limits.ts';
 import { isReadCall } from '../reads/read-handler.ts';
 import type { ReadCall } from '../reads/read-handler.ts';
 import type { WriteGaps } from './write-gaps.ts';
-import { Run } from '../../store/run.ts';
+import { Run } from '../../storage/keyspace/commands/run.ts';
 
 export type ClientRequest = Write | ReadAfterWrite | OrderedRun | SpaceOperation | ReadCall;
 

@@ -6,15 +6,15 @@ import type { Halt } from '../../api/node-status.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
-import type { PageKeeper } from '../page-keeper.ts';
+import type { PageKeeper } from '../cache/page-keeper.ts';
 import type { ClusterClient } from '../shards/topology.ts';
-import type { Command } from '../../store/command.ts';
-import { REPLY_TOO_LONG } from '../../store/errors.ts';
-import type { Key } from '../../store/key.ts';
-import { REPLY_BYTES_MAX } from '../../store/limits.ts';
-import type { Operation, TransactionOperation } from '../../store/operation.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { REPLY_TOO_LONG } from '../../storage/keyspace/commands/errors.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import { REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
+import type { Operation, TransactionOperation } from '../../storage/keyspace/commands/operation.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Run } from '../../store/run.ts';
+import type { Run } from '../../storage/keyspace/commands/run.ts';
 
 /** The command is repeated once its reply has room, so clients never get this code: see `ShardService.read` and `Ticket`. */
 export const CROWDED = 'CROWDED';

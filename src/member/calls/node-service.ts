@@ -2,8 +2,8 @@
 import type { Halt } from '../../api/node-status.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import type { Clock } from '../../base/clock.ts';
-import { quorumSize } from '../../consensus/quorum.ts';
-import { mayWait } from '../../store/command.ts';
+import { quorumSize } from '../../replication/consensus/quorum.ts';
+import { mayWait } from '../../storage/keyspace/commands/command.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { ChannelCallback } from '../channels/channel-part.ts';
@@ -26,7 +26,7 @@ import type {
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
-import type { Catalog } from '../../store/catalog.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { isReadCall } from '../reads/read-handler.ts';
 

@@ -1,6 +1,6 @@
 /** Converts an outcome to a reply. Errors start with a code, and the text says whether the command is safe to retry (S14). */
 import type { Halt } from '../../api/node-status.ts';
-import { BLOCKED } from '../../store/command.ts';
+import { BLOCKED } from '../../storage/keyspace/commands/command.ts';
 import { assertNever } from '../../base/assert.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';

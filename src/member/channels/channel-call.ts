@@ -1,6 +1,6 @@
 /** Calls that a member sends to all members to publish a message, or to reach their subscriptions, clients or scripts, and their results. */
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
-import type { Watchdog } from '../watchdog.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import { readPosition, writePosition } from './message-streams.ts';
 import type { Position } from './message-streams.ts';
 import type { Subscriptions } from './subscriptions.ts';

@@ -6,17 +6,17 @@
  * Messages that a transaction or a script publishes, and keyspace notifications, come with the log entry that causes them. Calls
  * name the newest such entry, and wait for it (`HeldCalls`).
  */
-import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
-import { isQuorum } from '../../consensus/quorum.ts';
+import type { CoreStatus, Entry, Member } from '../../replication/consensus/core.ts';
+import { isQuorum } from '../../replication/consensus/quorum.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
-import { FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
-import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../net/peer/frame.ts';
-import { CHANNEL_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../limits.ts';
+import { FRAME_BYTES_MAX } from '../../replication/peers/frame.ts';
+import type { ChannelAnswerFrame, ChannelCallsFrame } from '../../replication/peers/frame.ts';
+import { CHANNEL_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
-import type { Watchdog } from '../watchdog.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import {
   answerCall,

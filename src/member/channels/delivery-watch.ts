@@ -6,13 +6,13 @@
  * Two failures can hide a loss, so a member that notices them announces one. The leader of a term passes the messages in its entries to
  * the other shards, and may fail before it has reported that. And the numbers are only in memory, so they are gone if a majority restarts.
  */
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import { isQuorum } from '../../consensus/quorum.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
+import { isQuorum } from '../../replication/consensus/quorum.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
-import { DELIVERY_LEVEL, MESSAGE_LATE_MS, TICK_MS } from '../limits.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import { DELIVERY_LEVEL, MESSAGE_LATE_MS, TICK_MS } from '../settings/limits.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { Relay } from '../shards/relay.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import { encodeCalls, UNANSWERED } from './channel-call.ts';

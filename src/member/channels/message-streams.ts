@@ -3,7 +3,7 @@
  * numbers that they know. So a loss shows even if it was the sender's last message, and the sender has failed since.
  */
 import type { ByteReader, ByteWriter } from '../../base/bytes.ts';
-import { MESSAGE_LATE_MS, TICK_MS } from '../limits.ts';
+import { MESSAGE_LATE_MS, TICK_MS } from '../settings/limits.ts';
 
 /** The streams with the oldest last messages are forgotten first. */
 const STREAMS_MAX = 1024;

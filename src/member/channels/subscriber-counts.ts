@@ -5,16 +5,16 @@
  * A member gets one frame at a time, with the counts that have changed since its last answer. The counts are absolute, so a frame
  * without an answer can be repeated. While there are subscribers, frames without counts show that this member is alive.
  */
-import type { Member } from '../../consensus/core.ts';
+import type { Member } from '../../replication/consensus/core.ts';
 import { Glob, globBytes } from '../../base/glob.ts';
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { SubscribersAnswer, SubscribersFrame } from '../../net/peer/frame.ts';
-import { CHANNEL_TIMEOUT_MS, TICK_MS } from '../limits.ts';
+import type { SubscribersAnswer, SubscribersFrame } from '../../replication/peers/frame.ts';
+import { CHANNEL_TIMEOUT_MS, TICK_MS } from '../settings/limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
-import type { Watchdog } from '../watchdog.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 import { isPatternId, nameOfId, topicId } from './subscriptions.ts';
 import type { Subscriptions, SubscriptionsObserver, TopicId } from './subscriptions.ts';

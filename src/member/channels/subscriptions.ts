@@ -3,7 +3,7 @@ import { ownCopy } from '../../base/bytes.ts';
 import { Glob, globBytes } from '../../base/glob.ts';
 import { bulkReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { KeyChanges } from '../key-changes.ts';
+import { KeyChanges } from './key-changes.ts';
 import type { ChannelResult, ClientsCall } from './channel-call.ts';
 import type { DeliveryWatch } from './delivery-watch.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';

@@ -5,14 +5,14 @@
 import type { DamageReport } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
-import { isQuorum, voterIds } from '../../consensus/quorum.ts';
-import type { HealthFrame } from '../../net/peer/frame.ts';
-import { CONTENT_START } from '../../store/content/walk.ts';
-import type { ContentMark } from '../../store/content/walk.ts';
-import type { MemberPages } from '../member-pages.ts';
+import { isQuorum, voterIds } from '../../replication/consensus/quorum.ts';
+import type { HealthFrame } from '../../replication/peers/frame.ts';
+import { CONTENT_START } from '../../storage/keyspace/content/walk.ts';
+import type { ContentMark } from '../../storage/keyspace/content/walk.ts';
+import type { MemberPages } from '../cache/member-pages.ts';
 import type { AdminHandler } from '../membership/admin-handler.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { Damage } from './damage.ts';
 import type { RangeWalker } from './range-walker.ts';
 

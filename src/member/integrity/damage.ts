@@ -1,15 +1,15 @@
 /** What a member knows about its damaged pages (rule S32). It outlasts opening the data again, and a file keeps it for the next process. */
 import { z } from 'zod';
-import type { Disk } from '../../disk/disk.ts';
-import { NO_PAGE, PAGE_BYTES } from '../../pages/layout.ts';
-import type { Reference } from '../../pages/layout.ts';
-import type { PageDamagedError } from '../../pages/page-file.ts';
-import { describeGap, withoutKey } from '../../store/content/walk.ts';
-import type { ContentGap } from '../../store/content/walk.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import type { Log } from '../log.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { NO_PAGE, PAGE_BYTES } from '../../storage/pages/layout.ts';
+import type { Reference } from '../../storage/pages/layout.ts';
+import type { PageDamagedError } from '../../storage/pages/page-file.ts';
+import { describeGap, withoutKey } from '../../storage/keyspace/content/walk.ts';
+import type { ContentGap } from '../../storage/keyspace/content/walk.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { Log } from '../status/log.ts';
 import { NoteFile } from './note-file.ts';
-import { contentParts } from '../../store/content/parts.ts';
+import { contentParts } from '../../storage/keyspace/content/parts.ts';
 
 const FILE = 'pages-damaged';
 const PAGES_MAX = 64;

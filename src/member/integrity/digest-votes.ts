@@ -1,10 +1,10 @@
 /** Compares the members' digests of a range, and finds out which keys differ (rule S33). A missing digest is no difference. */
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
-import { findMember } from '../../consensus/configuration.ts';
-import { voterIds } from '../../consensus/quorum.ts';
-import type { DigestFrame } from '../../net/peer/frame.ts';
-import type { Replica } from '../replica.ts';
+import { findMember } from '../../replication/consensus/configuration.ts';
+import { voterIds } from '../../replication/consensus/quorum.ts';
+import type { DigestFrame } from '../../replication/peers/frame.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { WalkedRange } from './range-walker.ts';
 import { majorityAmong } from './state-hashes.ts';
 import type { Divergence, StateHashEvents } from './state-hashes.ts';

@@ -1,7 +1,7 @@
 /** Writes the details of a divergence (rule S15) to the volume for later analysis. No code reads this file. */
 import { BUILD_VERSION } from '../../base/build.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { writeDurably } from '../../disk/durable-file.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { writeDurably } from '../../replication/log/durable-file.ts';
 import type { Divergence } from './state-hashes.ts';
 
 export const EVIDENCE_FILE = 'divergence.json';

@@ -1,12 +1,12 @@
 /** A small JSON file in the member's folder that only saves work. If it is lost or damaged, or the disk is full, nothing else fails. */
 import type { z } from 'zod';
 import { Semaphore } from '../../base/semaphore.ts';
-import { CURRENT_FOLDER } from '../../disk/data-folder.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { pathIn, readWholeFile, writeDurably } from '../../disk/durable-file.ts';
-import { parsedJson } from '../../store/content/check-note.ts';
-import type { Log } from '../log.ts';
+import { CURRENT_FOLDER } from '../../replication/log/data-folder.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { pathIn, readWholeFile, writeDurably } from '../../replication/log/durable-file.ts';
+import { parsedJson } from '../../storage/keyspace/content/check-note.ts';
+import type { Log } from '../status/log.ts';
 
 export class NoteFile<Note> {
   readonly #disk: Disk;

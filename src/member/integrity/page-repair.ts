@@ -6,24 +6,24 @@
  * A member that has discarded its outdated data to make room for a snapshot (rule S17) gets that in the same way.
  */
 import { ACTIVE_LEVEL_MIN, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
-import type { LogBase, Member } from '../../consensus/core.ts';
-import { PAGES_FILE } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { SavedStates } from '../../disk/saved-states.ts';
-import type { Identity, Membership } from '../../disk/types.ts';
-import type { Log } from '../log.ts';
+import type { LogBase, Member } from '../../replication/consensus/core.ts';
+import { PAGES_FILE } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { SavedStates } from '../../replication/log/saved-states.ts';
+import type { Identity, Membership } from '../../replication/log/types.ts';
+import type { Log } from '../status/log.ts';
 import type { NodePorts, PeerHandler, PeerNetwork } from '../ports.ts';
 import { SnapshotReceiver } from '../snapshots/receiver.ts';
 import type { MemberId } from '../../base/ids.ts';
-import { EMPTY_CONFIGURATION } from '../../consensus/configuration.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import { MemberPages } from '../member-pages.ts';
-import type { MemberPagesParts } from '../member-pages.ts';
-import type { NodeConfig } from '../node-config.ts';
+import { EMPTY_CONFIGURATION } from '../../replication/consensus/configuration.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import { MemberPages } from '../cache/member-pages.ts';
+import type { MemberPagesParts } from '../cache/member-pages.ts';
+import type { NodeConfig } from '../settings/node-config.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
 import { IncomingSnapshot, trySnapshot } from '../snapshots/incoming.ts';
 import type { IncomingParts } from '../snapshots/incoming.ts';
-import type { SnapshotOffer } from '../../net/peer/frame.ts';
+import type { SnapshotOffer } from '../../replication/peers/frame.ts';
 import { deflateOf } from '../ports.ts';
 
 /** The answer to a request that no offer follows. No transfer has this number. */

@@ -6,8 +6,8 @@ import { errorMessage } from '../../base/error-message.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { pathIn, readWholeFile, writeDurably } from '../../disk/durable-file.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { pathIn, readWholeFile, writeDurably } from '../../replication/log/durable-file.ts';
 
 export const POISON_STARTS_MAX = 3;
 

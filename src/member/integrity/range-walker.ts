@@ -2,13 +2,13 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Holders } from '../../base/memory/holders.ts';
 import { Semaphore } from '../../base/semaphore.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import { readSlowly } from '../../pages/walk-reads.ts';
-import { keyHeadOf, shownKey, walkRange } from '../../store/content/walk.ts';
-import type { ContentGap, ContentMark, WalkedContent } from '../../store/content/walk.ts';
-import type { Keyspace } from '../../store/keyspace.ts';
-import type { Replica } from '../replica.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
+import { readSlowly } from '../../storage/pages/walk-reads.ts';
+import { keyHeadOf, shownKey, walkRange } from '../../storage/keyspace/content/walk.ts';
+import type { ContentGap, ContentMark, WalkedContent } from '../../storage/keyspace/content/walk.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import type { Replica } from '../replica/replica.ts';
 
 /** It makes one call at a time, and works for this share of the time. So on average, it takes at most that share of any disk's operations. */
 const WORKING_SHARE = 1 / 10;

@@ -5,13 +5,13 @@
  */
 import type { Clock } from '../../base/clock.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { scrubSegment, whileNeeded } from '../../disk/scrub.ts';
-import type { SavedStates } from '../../disk/saved-states.ts';
-import type { WriteAheadLog } from '../../disk/types.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { scrubSegment, whileNeeded } from '../../replication/log/scrub.ts';
+import type { SavedStates } from '../../replication/log/saved-states.ts';
+import type { WriteAheadLog } from '../../replication/log/types.ts';
 import { ByteRate } from '../byte-rate.ts';
-import type { Log } from '../log.ts';
+import type { Log } from '../status/log.ts';
 import type { Damage } from './damage.ts';
 
 /** Delay of the first pass after the start. */

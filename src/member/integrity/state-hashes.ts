@@ -3,13 +3,13 @@
  * STATE_HASH_INTERVAL-th index to the others. A member that differs from a majority of the voters is wrong and must stop serving.
  * If no majority agrees, the correct state is unknown, and the divergence is reported to the operators of the cluster.
  */
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import { quorumSize, voterIds } from '../../consensus/quorum.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
+import { quorumSize, voterIds } from '../../replication/consensus/quorum.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { StateHashReport } from '../../net/peer/frame.ts';
+import type { StateHashReport } from '../../replication/peers/frame.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 export const STATE_HASH_INTERVAL = 256;
 /** Reports are kept for this many of the newest indexes. */

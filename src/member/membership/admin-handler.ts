@@ -1,10 +1,18 @@
 /** Admin requests to the leader: changes of the configuration, transfers of leadership, and confirmations of leadership. */
-import type { Answer, ConfigurationChange, CoreStatus, Entry, Event, LogBase, RefusalReason } from '../../consensus/core.ts';
+import type {
+  Answer,
+  ConfigurationChange,
+  CoreStatus,
+  Entry,
+  Event,
+  LogBase,
+  RefusalReason,
+} from '../../replication/consensus/core.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 
 /** `unknown`: this member lost leadership or stopped before it knew the outcome. */

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import { FULL_DISK_TRANSFER_INTERVAL_MS_MIN } from '../limits.ts';
-import type { Replica } from '../replica.ts';
+import { FULL_DISK_TRANSFER_INTERVAL_MS_MIN } from '../settings/limits.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { AdminHandler } from './admin-handler.ts';
 
 /**

@@ -4,12 +4,12 @@
  * been replaced while it was down, and a learner that was removed early has no peers at all. That is why the operator also tells
  * it the address of the leader.
  */
-import { findMember, findRemoval } from '../../consensus/configuration.ts';
+import { findMember, findRemoval } from '../../replication/consensus/configuration.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { MembershipAnswer } from '../../net/peer/frame.ts';
+import type { MembershipAnswer } from '../../replication/peers/frame.ts';
 import type { AdminHandler } from './admin-handler.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 
 /** A member asks only after this long without a leader. */
 export const LEADERLESS_MS_MIN = 2000;

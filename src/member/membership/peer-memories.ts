@@ -3,11 +3,11 @@
  * saved with the next write of the log, whenever that happens. They need not be exact: a disk that has lost any remembered
  * position is detected.
  */
-import { comparePositions } from '../../consensus/core.ts';
-import type { CoreStatus, LogPosition } from '../../consensus/core.ts';
+import { comparePositions } from '../../replication/consensus/core.ts';
+import type { CoreStatus, LogPosition } from '../../replication/consensus/core.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { PeerRecord } from '../../disk/types.ts';
-import type { AcknowledgedPosition } from '../../net/peer/handshake.ts';
+import type { PeerRecord } from '../../replication/log/types.ts';
+import type { AcknowledgedPosition } from '../../replication/peers/handshake.ts';
 
 /** Maximum number of members to remember; beyond it, the least recently updated is dropped. */
 export const MEMORIES_MAX = 64;

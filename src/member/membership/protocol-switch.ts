@@ -5,15 +5,15 @@
  * A member that missed the switch can no longer follow the log. It notices that the others use another protocol, and asks the others for
  * a snapshot.
  */
-import type { CoreStatus, DurableState, Member, ProtocolChoice, SnapshotToSend } from '../../consensus/core.ts';
+import type { CoreStatus, DurableState, Member, ProtocolChoice, SnapshotToSend } from '../../replication/consensus/core.ts';
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { CoreInForce } from '../core-host.ts';
-import { MISSED_SWITCH_MS, SWITCH_LINGER_MS } from '../limits.ts';
-import type { Log } from '../log.ts';
+import type { CoreInForce } from '../replica/core-host.ts';
+import { MISSED_SWITCH_MS, SWITCH_LINGER_MS } from '../settings/limits.ts';
+import type { Log } from '../status/log.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 export type CreateCore = (choice: ProtocolChoice, state: DurableState, formerLeader: Member | null) => CoreInForce;
 

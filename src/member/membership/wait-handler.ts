@@ -2,15 +2,15 @@
  * WAIT: counts the other voters that have a client's writes on disk. An acknowledged write is on a majority, but only the leader
  * knows which other members have it, so any other member asks the leader.
  */
-import type { CoreStatus } from '../../consensus/core.ts';
-import { voterIds } from '../../consensus/quorum.ts';
+import type { CoreStatus } from '../../replication/consensus/core.ts';
+import { voterIds } from '../../replication/consensus/quorum.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { ReplicasAnswer, ReplicasRequest } from '../../net/peer/frame.ts';
-import { TICK_MS } from '../limits.ts';
+import type { ReplicasAnswer, ReplicasRequest } from '../../replication/peers/frame.ts';
+import { TICK_MS } from '../settings/limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
 
 interface Wait {

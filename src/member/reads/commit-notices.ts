@@ -2,12 +2,12 @@
  * Followers usually learn that an entry is committed with the next entry, or on the next tick. That's too late if one of their clients
  * waits for it: in a blocked command, or as a subscriber. So the leader tells these members at once.
  */
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
 import { assertNever } from '../../base/assert.ts';
-import type { Announcement } from '../../store/announcement.ts';
+import type { Announcement } from '../../storage/keyspace/listeners/announcement.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 export class CommitNotices implements ReplicaComponent {
   readonly #replica: Replica;

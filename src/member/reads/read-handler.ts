@@ -11,38 +11,38 @@
  * With an asynchronous protocol, every member confirms reads itself, based on the last message from the leader. Only a connection that
  * has just written asks the leader, so that it sees its own writes.
  */
-import type { Answer, CoreStatus, Member } from '../../consensus/core.ts';
-import { isQuorum } from '../../consensus/quorum.ts';
-import { mayWait } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
-import type { Key } from '../../store/key.ts';
-import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import type { Answer, CoreStatus, Member } from '../../replication/consensus/core.ts';
+import { isQuorum } from '../../replication/consensus/quorum.ts';
+import { mayWait } from '../../storage/keyspace/commands/command.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import { REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { arrayReply, integerReply } from '../../base/reply.ts';
 import { replyBytes } from '../../base/reply-size.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { ReadIndexAnswer, ReadIndexRequest } from '../../net/peer/frame.ts';
+import type { ReadIndexAnswer, ReadIndexRequest } from '../../replication/peers/frame.ts';
 import { forPart, outcomeOfRead } from '../calls/command-service.ts';
 import type { Outcome, OutcomeCallback, ReadRun, Ticket } from '../calls/command-service.ts';
-import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS, WORK_PER_TURN } from '../limits.ts';
+import { HOLD_MS, READ_INDEX_RETRY_MS, READ_TIMEOUT_MS, WORK_PER_TURN } from '../settings/limits.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { RequestNumbers } from '../writes/request-numbers.ts';
-import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
-import type { Watchdog } from '../watchdog.ts';
+import { SCRIPT_TIMED_OUT } from '../../storage/keyspace/budgets/budget.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import type { Leader, LeaderParts } from '../writes/leader.ts';
-import { DIRECT_BYTES_MAX } from '../../store/direct.ts';
-import type { Run } from '../../store/run.ts';
+import { DIRECT_BYTES_MAX } from '../../storage/keyspace/commands/direct.ts';
+import type { Run } from '../../storage/keyspace/commands/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { CommandHandler } from '../writes/command-handler.ts';
 import { HANDING_OVER } from '../writes/rounds.ts';
 import type { Reply } from '../../base/reply.ts';
-import { Attempts } from '../../pages/attempts.ts';
-import { ColdRequests } from '../cold-requests.ts';
-import { COLD } from '../../store/read-ahead.ts';
+import { Attempts } from '../../storage/pages/attempts.ts';
+import { ColdRequests } from '../cache/cold-requests.ts';
+import { COLD } from '../../storage/keyspace/keys/read-ahead.ts';
 
 export type ReadCall = (
   | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }

@@ -3,7 +3,7 @@
  * are in use. A lost frame only makes those keys look idle.
  */
 import { asBuffer } from '../../base/bytes.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 
 const ID_BYTES = 4;
 

@@ -3,23 +3,23 @@
  * applied entry has changed one of the streams. On the leader, that state may not be committed yet, so each reply waits for it
  * (rule S27).
  */
-import type { Entry } from '../../consensus/core.ts';
-import type { Command } from '../../store/command.ts';
-import { readWaitOf } from '../../store/command.ts';
-import { REPLY_TOO_LONG, TOO_MANY_WAIT, UNBLOCKED } from '../../store/errors.ts';
-import { Key } from '../../store/key.ts';
-import { keyId, WaitingByKey } from '../../store/waiting-by-key.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { readWaitOf } from '../../storage/keyspace/commands/command.ts';
+import { REPLY_TOO_LONG, TOO_MANY_WAIT, UNBLOCKED } from '../../storage/keyspace/commands/errors.ts';
+import { Key } from '../../storage/keyspace/keys/key.ts';
+import { keyId, WaitingByKey } from '../../storage/keyspace/listeners/waiting-by-key.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
-import { DELAY_MS_MAX, TICK_MS } from '../limits.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import { DELAY_MS_MAX, TICK_MS } from '../settings/limits.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { StopWaiting } from '../writes/blocked-part.ts';
 import type { ReadCall, ReadHandler } from './read-handler.ts';
-import { REPLY_BYTES_MAX } from '../../store/limits.ts';
+import { REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
 import type { Leader } from '../writes/leader.ts';
 import { WakeAllowance } from '../../base/wake-allowance.ts';
 import { replyBytes } from '../../base/reply-size.ts';

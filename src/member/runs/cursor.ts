@@ -4,10 +4,10 @@
  */
 import { replyBytes } from '../../base/reply-size.ts';
 import { Words } from '../../base/words.ts';
-import type { Command } from '../../store/command.ts';
-import { DirectCall } from '../../store/direct.ts';
-import type { Run, RunCommand, RunOutput } from '../../store/run.ts';
-import { isNotServed } from '../../store/shard/refusals.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { DirectCall } from '../../storage/keyspace/commands/direct.ts';
+import type { Run, RunCommand, RunOutput } from '../../storage/keyspace/commands/run.ts';
+import { isNotServed } from '../../storage/keyspace/shard/refusals.ts';
 import type { Outcome } from '../calls/command-service.ts';
 
 /** Less than a lazy reply counts. */

@@ -5,9 +5,9 @@ import { DATABASES_MAX } from '../../base/databases.ts';
 import { arrayReply, integerReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { Words } from '../../base/words.ts';
-import type { Command } from '../../store/command.ts';
-import { Run, RUN_COMMANDS_MAX, runCommand } from '../../store/run.ts';
-import type { RunCommand, RunSyntax } from '../../store/run.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { Run, RUN_COMMANDS_MAX, runCommand } from '../../storage/keyspace/commands/run.ts';
+import type { RunCommand, RunSyntax } from '../../storage/keyspace/commands/run.ts';
 import type { ReadAfterWrite } from '../calls/command-service.ts';
 
 export function writeRun(writer: ByteWriter, { source, commands, bytes, first, last }: Run): void {

@@ -5,12 +5,12 @@
  * open requests have an outcome. The held ones are then sent in order, in a new round. Requests for different shards run concurrently.
  * A run is divided by shard, and into single commands if it is held.
  */
-import { CROSS_SLOT, NO_SLOT, SEVERAL_SLOTS } from '../../store/shard/refusals.ts';
-import { UNBLOCKED } from '../../store/errors.ts';
+import { CROSS_SLOT, NO_SLOT, SEVERAL_SLOTS } from '../../storage/keyspace/shard/refusals.ts';
+import { UNBLOCKED } from '../../storage/keyspace/commands/errors.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import type { Arrival, Executed, Outcome, OutcomeCallback, ShardService } from '../calls/command-service.ts';
-import { DELAY_MS_MAX, HOLD_CHECK_MS, HOLD_MS } from '../limits.ts';
+import { DELAY_MS_MAX, HOLD_CHECK_MS, HOLD_MS } from '../settings/limits.ts';
 import { operationBytes } from '../writes/operations.ts';
 import { Gate } from './gate.ts';
 import { MOVING_HOLD_MS } from './limits.ts';
@@ -19,9 +19,9 @@ import { DEFERRED, isBlocking, runOf, slotOfRequest, waitMsOf } from './requests
 import type { ShardOutcome, ShardRequest, Stream } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
-import { slotAt } from '../../store/key.ts';
-import { Run } from '../../store/run.ts';
-import type { RunCommand } from '../../store/run.ts';
+import { slotAt } from '../../storage/keyspace/keys/key.ts';
+import { Run } from '../../storage/keyspace/commands/run.ts';
+import type { RunCommand } from '../../storage/keyspace/commands/run.ts';
 
 /** Lets the owner of a dispatcher decide about a request right before it is sent. */
 export interface DispatchRules {

@@ -2,8 +2,8 @@
  * Where requests enter their shard, from a client of this member or from a member of another shard. The gate lets them in only if the shard
  * is known to serve their slot. The state machine checks that again, because the slot may be sealed before they are applied (rule S25).
  */
-import type { Command } from '../../store/command.ts';
-import { isNotServed, NO_SLOT } from '../../store/shard/refusals.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { isNotServed, NO_SLOT } from '../../storage/keyspace/shard/refusals.ts';
 import { arrayReply, bulkReply, integerReply, OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { ALL_SLOTS, otherSlots, slotsWithout } from '../../base/slots.ts';
@@ -14,7 +14,7 @@ import { NOT_OPEN } from '../calls/outcome-reply.ts';
 import { DEFERRED, runOf, slotOfRequest } from './requests.ts';
 import type { ShardCallback, ShardRequest, Stream } from './requests.ts';
 import type { LocalNode } from './local-node.ts';
-import { slotAt } from '../../store/key.ts';
+import { slotAt } from '../../storage/keyspace/keys/key.ts';
 
 export class Gate implements Stream {
   readonly #node: LocalNode;

@@ -3,14 +3,14 @@ import { MalformedBytesError } from '../../base/bytes.ts';
 import type { BytePart } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import { RequestMap } from '../../base/request-map.ts';
-import { keepReceived } from '../../net/peer/length-prefix.ts';
-import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
+import { keepReceived } from '../../replication/peers/length-prefix.ts';
+import type { ShardLink, ShardLinkEvents } from '../../replication/peers/shard-link.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { CONNECT_MS, PING_MS, SILENCE_MS } from './limits.ts';
 import { decodeMessage, DEFERRED, isBlocking, isRepeatable, messageParts, runOf } from './requests.ts';
 import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest, Stream } from './requests.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import type { KeyChanges } from '../key-changes.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import type { KeyChanges } from '../channels/key-changes.ts';
 import { Unanswered, WHOLE } from '../runs/sent-run.ts';
 
 export interface LinkParts {

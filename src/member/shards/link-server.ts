@@ -1,8 +1,8 @@
 /** Serves a member of another shard. Each of its clients has a stream, which works like a connection of a local client. */
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { SlotMap } from '../../base/slots.ts';
-import { keepReceived } from '../../net/peer/length-prefix.ts';
-import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
+import { keepReceived } from '../../replication/peers/length-prefix.ts';
+import type { ShardLink, ShardLinkEvents } from '../../replication/peers/shard-link.ts';
 import { outcomeBytes } from '../writes/forwarding.ts';
 import { OpenProbes } from '../writes/open-probes.ts';
 import type { ProbeCallback } from '../writes/open-probes.ts';
@@ -13,8 +13,8 @@ import { decodeMessage, isBlocking, messageParts, runOf } from './requests.ts';
 import type { Message, ShardCallback, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
-import type { KeyNames } from '../../store/changed-keys.ts';
-import type { ChangeListener } from '../key-changes.ts';
+import type { KeyNames } from '../../storage/keyspace/listeners/changed-keys.ts';
+import type { ChangeListener } from '../channels/key-changes.ts';
 import { spanOf } from '../runs/sent-run.ts';
 
 /** Limit for the unsent bytes of a link, and for the replies of one pipeline. Further reads are rejected, and the sender repeats them. */

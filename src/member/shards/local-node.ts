@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { ClientLink, ShardService } from '../calls/command-service.ts';
 import type { Admission } from '../writes/admission.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { Catalog } from '../../store/catalog.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 
 /** What routing needs from the storage node. */

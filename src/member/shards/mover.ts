@@ -2,25 +2,25 @@
  * Completes the move that the source's log has started (rule S25). It runs on the leader, and keeps nothing on disk: after any failure, the
  * leader of that time starts to copy again, or learns from the target that it has decided.
  */
-import { Keyspace } from '../../store/keyspace.ts';
-import { changeChunks, CHUNK_BYTES } from '../../store/shard/changes.ts';
-import type { Outgoing } from '../../store/shard/shard-state.ts';
-import { TARGET_FULL } from '../../store/shard/steps.ts';
-import type { ShardStep } from '../../store/shard/steps.ts';
+import { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { changeChunks, CHUNK_BYTES } from '../../storage/keyspace/shard/changes.ts';
+import type { Outgoing } from '../../storage/keyspace/shard/shard-state.ts';
+import { TARGET_FULL } from '../../storage/keyspace/shard/steps.ts';
+import type { ShardStep } from '../../storage/keyspace/shard/steps.ts';
 import { asBuffer, ByteWriter, parseJson } from '../../base/bytes.ts';
 import type { Reply } from '../../base/reply.ts';
 import { slotsText } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
 import type { Outcome } from '../calls/command-service.ts';
-import type { Log } from '../log.ts';
-import type { Replica } from '../replica.ts';
+import type { Log } from '../status/log.ts';
+import type { Replica } from '../replica/replica.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { MOVE_RETRY_MS } from './limits.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import { Pages } from '../../pages/pages.ts';
-import { longScan } from '../../pages/long-scan.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import { longScan } from '../../storage/pages/long-scan.ts';
 import type { Clock } from '../../base/clock.ts';
 
 /** The slots are sealed once a round has copied no more than this, so that the last one is short. */

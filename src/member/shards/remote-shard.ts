@@ -1,13 +1,13 @@
 /** Keeps a connection to another shard while it is needed: to its leader if possible, and otherwise to any member. */
 import type { Clock } from '../../base/clock.ts';
 import type { SlotClaim } from '../../base/slots.ts';
-import { TICK_MS } from '../limits.ts';
+import { TICK_MS } from '../settings/limits.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { IDLE_MS, OUTAGE_MS, REDIAL_MS } from './limits.ts';
 import { LinkClient } from './link-client.ts';
 import type { Notice } from './requests.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import type { KeyChanges } from '../key-changes.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import type { KeyChanges } from '../channels/key-changes.ts';
 
 export interface RemoteShardParts {
   readonly clock: Clock;

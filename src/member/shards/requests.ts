@@ -1,13 +1,13 @@
 /** What a member asks of a shard, its own or another one, and the messages for that. */
-import { decodeBatch, writeSingleBatch } from '../../store/batch-codec.ts';
-import type { KeyNames } from '../../store/changed-keys.ts';
-import { mayWait, readWaitOf, waitOf } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
-import { slotAt } from '../../store/key.ts';
-import type { Key } from '../../store/key.ts';
-import { REPLY_BYTES_MAX } from '../../store/limits.ts';
-import type { Operation, ShardOperation } from '../../store/operation.ts';
-import { NO_SLOT, slotOfKeys, slotOfOperation } from '../../store/shard/refusals.ts';
+import { decodeBatch, writeSingleBatch } from '../../storage/keyspace/commands/batch-codec.ts';
+import type { KeyNames } from '../../storage/keyspace/listeners/changed-keys.ts';
+import { mayWait, readWaitOf, waitOf } from '../../storage/keyspace/commands/command.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { slotAt } from '../../storage/keyspace/keys/key.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import { REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
+import type { Operation, ShardOperation } from '../../storage/keyspace/commands/operation.ts';
+import { NO_SLOT, slotOfKeys, slotOfOperation } from '../../storage/keyspace/shard/refusals.ts';
 import { ByteReader, MalformedBytesError, parseJson, PartsWriter } from '../../base/bytes.ts';
 import type { BytePart, ByteWriter } from '../../base/bytes.ts';
 import type { SlotClaim } from '../../base/slots.ts';
@@ -15,8 +15,8 @@ import { decodeCalls, encodeCalls } from '../channels/channel-call.ts';
 import type { ChannelCall } from '../channels/channel-call.ts';
 import type { OrderedRun, Outcome, ReadAfterWrite, ReadRun, Write } from '../calls/command-service.ts';
 import { readOutcome, writeOutcome } from '../writes/forwarding.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import type { Run } from '../../store/run.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import type { Run } from '../../storage/keyspace/commands/run.ts';
 import { readRun, writeRun } from '../runs/sent-run.ts';
 
 export type ShardRequest =

@@ -6,24 +6,24 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { ShardReport } from '../../api/shards.ts';
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import type { Command } from '../../store/command.ts';
-import type { ShardOperation } from '../../store/operation.ts';
-import { NO_SLOT } from '../../store/shard/refusals.ts';
-import type { ShardState } from '../../store/shard/shard-state.ts';
-import type { ShardStep } from '../../store/shard/steps.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import type { ShardOperation } from '../../storage/keyspace/commands/operation.ts';
+import { NO_SLOT } from '../../storage/keyspace/shard/refusals.ts';
+import type { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
+import type { ShardStep } from '../../storage/keyspace/shard/steps.ts';
 import type { Address } from '../../base/address-book.ts';
 import type { Random } from '../../base/random.ts';
 import { highestEpoch, joinRanges, rangeAround, SlotMap } from '../../base/slots.ts';
 import type { SlotClaim } from '../../base/slots.ts';
-import type { ShardLink, ShardLinkEvents } from '../../net/peer/shard-link.ts';
+import type { ShardLink, ShardLinkEvents } from '../../replication/peers/shard-link.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
-import type { Log } from '../log.ts';
-import { clusterAddressOf } from '../node-config.ts';
-import type { NodeConfig } from '../node-config.ts';
+import type { Log } from '../status/log.ts';
+import { clusterAddressOf } from '../settings/node-config.ts';
+import type { NodeConfig } from '../settings/node-config.ts';
 import type { WaitingReads } from '../reads/waiting-reads.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { CommandHandler } from '../writes/command-handler.ts';
 import { Dispatcher } from './dispatcher.ts';
 import { ASK_FOR_CLAIMS_MS, STANDBY_CLAIMS_MS, THROTTLE_PERIOD_MS } from './limits.ts';
@@ -32,8 +32,8 @@ import { Mover } from './mover.ts';
 import { RemoteShard } from './remote-shard.ts';
 import type { LocalNode } from './local-node.ts';
 import type { Subscriptions } from '../channels/subscriptions.ts';
-import type { KeyChanges } from '../key-changes.ts';
-import { unlessDamaged } from '../../pages/page-file.ts';
+import type { KeyChanges } from '../channels/key-changes.ts';
+import { unlessDamaged } from '../../storage/pages/page-file.ts';
 
 export interface ShardPartOptions {
   readonly replica: Replica;

@@ -2,7 +2,7 @@
 import type { Address } from '../../base/address-book.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import type { ShardPart } from './shard-part.ts';
-import type { Command } from '../../store/command.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
 import type { Outcome } from '../calls/command-service.ts';
 
 export interface TopologyMember extends Address {

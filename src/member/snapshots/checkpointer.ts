@@ -1,7 +1,7 @@
 /** Captures one state for a checkpoint, between two entries (rule S32). */
-import type { Checkpoint } from '../../store/checkpoint.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Checkpoint } from '../../storage/keyspace/checkpoint.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 /** A checkpoint whose last entry is applied. */
 export interface CapturedState {

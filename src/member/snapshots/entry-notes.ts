@@ -1,9 +1,9 @@
 /** What a reader needs to know about an applied entry, and the log lacks: about 30 bytes, in blocks for consecutive entries. */
 import { ByteReader, ByteWriter } from '../../base/bytes.ts';
 import type { WatchedRow } from '../../base/space.ts';
-import type { NoteBlock } from '../../disk/note-files.ts';
-import { ShardState } from '../../store/shard/shard-state.ts';
-import { StateHash } from '../../store/state-hash.ts';
+import type { NoteBlock } from '../../replication/log/note-files.ts';
+import { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
+import { StateHash } from '../../storage/keyspace/changes/state-hash.ts';
 
 const BLOCK_BYTES = 256 * 1024;
 const IS_COPYING = 1;
@@ -62,7 +62,10 @@ export class NewNotes {
 function writeEffects(writer: ByteWriter, { rows, shardBefore, shard }: EntryEffects): void {
   writer.uint32(rows.length);
   for (const { table, key, value } of rows) {
-    writer.text(table).text(key).boolean(value !== null);
+    writer
+      .text(table)
+      .text(key)
+      .boolean(value !== null);
     if (value !== null) writer.text(value);
   }
   // Only a change of the shard has an effect.
@@ -72,7 +75,9 @@ function writeEffects(writer: ByteWriter, { rows, shardBefore, shard }: EntryEff
 function readEffects(reader: ByteReader): EntryEffects {
   const row = (): WatchedRow => ({ table: reader.text(), key: reader.text(), value: reader.boolean() ? reader.text() : null });
   const rows = Array.from({ length: reader.uint32() }, row);
-  const [shardBefore = null, shard = null] = [reader.text(), reader.text()].map((text) => (text ? ShardState.fromText(text) : null));
+  const [shardBefore = null, shard = null] = [reader.text(), reader.text()].map((text) =>
+    text ? ShardState.fromText(text) : null,
+  );
   return { rows, shardBefore, shard };
 }
 

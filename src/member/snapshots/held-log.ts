@@ -5,12 +5,12 @@
 import type { LogReader } from '../../api/admin-calls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Semaphore } from '../../base/semaphore.ts';
-import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
-import type { Entry } from '../../consensus/core.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { KeptLog } from '../../disk/kept-log.ts';
-import type { StateHash } from '../../store/state-hash.ts';
-import type { Log } from '../log.ts';
+import { ENTRY_MEMORY_BYTES } from '../../replication/consensus/core.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { KeptLog } from '../../replication/log/kept-log.ts';
+import type { StateHash } from '../../storage/keyspace/changes/state-hash.ts';
+import type { Log } from '../status/log.ts';
 import { NewNotes, notesAfter } from './entry-notes.ts';
 import type { EntryNote, ReadNote } from './entry-notes.ts';
 
@@ -113,7 +113,8 @@ export class HeldLog {
       if (note.payloadBytes > 0) {
         written ??= await kept.find(note.index, (each) => isNotedAs(note, each));
         const entry = written[note.index - (written[0]?.index ?? 0)];
-        if (!entry || !isNotedAs(note, entry)) return entries.length > 0 || note.index > durableIndex ? { hashBefore, entries } : null;
+        if (!entry || !isNotedAs(note, entry))
+          return entries.length > 0 || note.index > durableIndex ? { hashBefore, entries } : null;
         payload = entry.payload;
       }
       entries.push({ ...note, payload });

@@ -1,17 +1,17 @@
 /** Where the bytes of a received snapshot go. It is loaded into pages as it arrives, and becomes a checkpoint. */
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { LogBase } from '../../consensus/core.ts';
-import { DiskError } from '../../disk/disk.ts';
-import { ChecksummedReader, readChunks, readHeader } from '../../disk/snapshot-codec.ts';
-import { SnapshotDamagedError } from '../../disk/snapshot-files.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import { SNAPSHOT_CHUNK_BYTES } from '../../store/limits.ts';
-import { StateMachine } from '../../store/state-machine.ts';
-import type { MemberPages } from '../member-pages.ts';
+import type { LogBase } from '../../replication/consensus/core.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import { ChecksummedReader, readChunks, readHeader } from '../../replication/log/snapshot-codec.ts';
+import { SnapshotDamagedError } from '../../replication/log/snapshot-files.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import { SNAPSHOT_CHUNK_BYTES } from '../../storage/keyspace/limits.ts';
+import { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { MemberPages } from '../cache/member-pages.ts';
 import { restoreState } from './state.ts';
-import { Pages } from '../../pages/pages.ts';
-import type { LoadCooling } from '../../store/load-cooler.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import type { LoadCooling } from '../../storage/keyspace/keys/load-cooler.ts';
 
 /** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets it must end its state. */
 export interface DurableSnapshot {

@@ -1,10 +1,10 @@
 /** Replaces the state of a running member with a received snapshot. If the disk can't hold both, the old one goes first (rule S17). */
-import { DiskError } from '../../disk/disk.ts';
-import type { SnapshotOffer } from '../../net/peer/frame.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import type { Log } from '../log.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { SnapshotOffer } from '../../replication/peers/frame.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { Log } from '../status/log.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import { IncomingSnapshot } from './incoming.ts';
 import type { DurableSnapshot, IncomingParts } from './incoming.ts';
 import type { SnapshotTaker } from './taker.ts';

@@ -1,11 +1,11 @@
 /** Decides how much of the log stays on disk for other members, the archiver and the link (rule S17), and reads it for the core. */
 import type { NodeLimits } from '../../api/node-settings.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { EntriesToRead } from '../../consensus/core.ts';
-import { DiskError } from '../../disk/disk.ts';
-import type { WriteAheadLog } from '../../disk/types.ts';
-import type { Log } from '../log.ts';
-import type { Replica } from '../replica.ts';
+import type { EntriesToRead } from '../../replication/consensus/core.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { WriteAheadLog } from '../../replication/log/types.ts';
+import type { Log } from '../status/log.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { SnapshotSender } from './sender.ts';
 import type { BackgroundSpace } from '../volume/space.ts';
 

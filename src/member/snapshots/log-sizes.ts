@@ -1,6 +1,6 @@
 /** Estimates the size of the log after any index, from a list that stays short. It counts as the write limit does. */
-import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
-import type { Entry } from '../../consensus/core.ts';
+import { ENTRY_MEMORY_BYTES } from '../../replication/consensus/core.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
 
 const MARKS_MAX = 4096;
 

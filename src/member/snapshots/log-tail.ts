@@ -4,13 +4,13 @@
  * A slow reader never holds up writes: it misses entries instead.
  */
 import type { LogPage, LogReader } from '../../api/admin-calls.ts';
-import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
-import type { Entry } from '../../consensus/core.ts';
+import { ENTRY_MEMORY_BYTES } from '../../replication/consensus/core.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
 import { asBuffer } from '../../base/bytes.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
-import type { ShardState } from '../../store/shard/shard-state.ts';
-import type { StateHash } from '../../store/state-hash.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
+import type { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
+import type { StateHash } from '../../storage/keyspace/changes/state-hash.ts';
 import { HeldLog, NO_BYTES, PAGE_BYTES } from './held-log.ts';
 import type { AppliedEntry, AppliedPage, HeldLogParts } from './held-log.ts';
 

@@ -1,19 +1,19 @@
 /** A snapshot for another member or a backup. It is encoded from a fork as it is read. */
 import type { Random } from '../../base/random.ts';
-import type { LogBase } from '../../consensus/core.ts';
-import { DiskError } from '../../disk/disk.ts';
-import { encodeSnapshot } from '../../disk/snapshot-codec.ts';
-import type { SnapshotHeader } from '../../disk/types.ts';
-import type { SnapshotOffer } from '../../net/peer/frame.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import type { Keyspace } from '../../store/keyspace.ts';
-import { keyspaceChunks } from '../../store/snapshot/writer.ts';
-import { longScan } from '../../pages/long-scan.ts';
+import type { LogBase } from '../../replication/consensus/core.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import { encodeSnapshot } from '../../replication/log/snapshot-codec.ts';
+import type { SnapshotHeader } from '../../replication/log/types.ts';
+import type { SnapshotOffer } from '../../replication/peers/frame.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { keyspaceChunks } from '../../storage/keyspace/snapshot/writer.ts';
+import { longScan } from '../../storage/pages/long-scan.ts';
 import { PAGE_BYTES_PER_DATA_BYTE } from '../../api/sizing.ts';
-import { CachedWalk } from '../../pages/cached-walk.ts';
-import { walkContent } from '../../store/content/walk.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { scannedShareOf } from '../../layers/walks.ts';
+import { CachedWalk } from '../../storage/pages/cached-walk.ts';
+import { walkContent } from '../../storage/keyspace/content/walk.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { scannedShareOf } from '../../storage/layers/walks.ts';
 
 /** The walk for a digest runs this much faster than the stream would by `dataBytes`, so that the reader rarely waits for it in the end. */
 const DIGEST_LEAD = 3;

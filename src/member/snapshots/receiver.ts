@@ -4,11 +4,11 @@
  * continues after the bytes already written. A chunk out of order is dropped, and the sender is told
  * where to continue.
  */
-import type { LogBase } from '../../consensus/core.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { LogBase } from '../../replication/consensus/core.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { SnapshotChunk, SnapshotOffer, SnapshotReceipt } from '../../net/peer/frame.ts';
+import type { SnapshotChunk, SnapshotOffer, SnapshotReceipt } from '../../replication/peers/frame.ts';
 import type { PeerAddress } from '../ports.ts';
 import { PARTIAL_AGE_MS_MAX, TRANSFER_STALL_MS } from './sender.ts';
 import { freeMemory } from '../../base/free-memory.ts';

@@ -8,11 +8,11 @@ import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { DiskError } from '../../disk/disk.ts';
-import { encodeOrigin } from '../../disk/saved-snapshot.ts';
-import type { Membership } from '../../disk/types.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import { encodeOrigin } from '../../replication/log/saved-snapshot.ts';
+import type { Membership } from '../../replication/log/types.ts';
 import type { AdminHandler } from '../membership/admin-handler.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { SnapshotTaker } from './taker.ts';
 import type { OutgoingSnapshot } from './outgoing.ts';
 

@@ -6,8 +6,8 @@
 import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
 import type { MemberId } from '../../base/ids.ts';
-import type { SnapshotToSend } from '../../consensus/core.ts';
-import type { SnapshotReceipt } from '../../net/peer/frame.ts';
+import type { SnapshotToSend } from '../../replication/consensus/core.ts';
+import type { SnapshotReceipt } from '../../replication/peers/frame.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { PeerAddress, PeerNetwork } from '../ports.ts';
 import { isUnreadable } from './outgoing.ts';

@@ -1,11 +1,11 @@
-import type { StateMachine } from '../../store/state-machine.ts';
-import { StateMachineRestorer } from '../../store/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { StateMachineRestorer } from '../../storage/keyspace/state-machine.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import type { PageStore } from '../../pages/page-store.ts';
-import { Pages } from '../../pages/pages.ts';
-import { LoadCooler } from '../../store/load-cooler.ts';
-import type { LoadCooling } from '../../store/load-cooler.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import type { PageStore } from '../../storage/pages/page-store.ts';
+import { Pages } from '../../storage/pages/pages.ts';
+import { LoadCooler } from '../../storage/keyspace/keys/load-cooler.ts';
+import type { LoadCooling } from '../../storage/keyspace/keys/load-cooler.ts';
 
 /** Until V8 has compiled the code, one chunk can take 100 ms. So it is decoded in pieces, and other work runs after this time. */
 const TURN_MS_MAX = 10;

@@ -2,22 +2,22 @@
  * Decides when the state is saved as a checkpoint. Commands continue meanwhile. When it is durable, the log up to it is only kept for
  * others (log-keeper.ts). The newest entries also stay in memory.
  */
-import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import type { WriteAheadLog } from '../../disk/types.ts';
+import { ENTRY_MEMORY_BYTES } from '../../replication/consensus/core.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
+import type { WriteAheadLog } from '../../replication/log/types.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
-import type { Log } from '../log.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Log } from '../status/log.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import { LogWindow, TrailingLog } from './trailing-log.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
-import type { LogBase } from '../../consensus/core.ts';
-import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
+import type { LogBase } from '../../replication/consensus/core.ts';
+import type { StoredSnapshot } from '../../replication/log/snapshot-files.ts';
 import type { Checkpointer } from './checkpointer.ts';
 import type { Random } from '../../base/random.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import type { MemberPages } from '../member-pages.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import type { MemberPages } from '../cache/member-pages.ts';
 import { outgoingStream } from './outgoing.ts';
 import type { OutgoingSnapshot } from './outgoing.ts';
 

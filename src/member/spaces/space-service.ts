@@ -1,15 +1,15 @@
 /** Lets the server of an interface read and write its space (src/base/space.ts). Only `objects` also has data outside of shard 0. */
-import type { CoreStatus, Member, Entry } from '../../consensus/core.ts';
+import type { CoreStatus, Member, Entry } from '../../replication/consensus/core.ts';
 import { asBuffer } from '../../base/bytes.ts';
 import type { SpaceName, SpaceView } from '../../base/space.ts';
 import { ClientCalls, HeldCallsTimer } from '../calls/client-calls.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import { NodeService } from '../calls/node-service.ts';
 import type { StorageNode } from '../storage-node.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
-import { Attempts, readPatiently } from '../../pages/attempts.ts';
-import { PageDamagedError, unlessDamaged } from '../../pages/page-file.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
+import { Attempts, readPatiently } from '../../storage/pages/attempts.ts';
+import { PageDamagedError, unlessDamaged } from '../../storage/pages/page-file.ts';
 
 /** The call had no effect, so it is safe to retry. `OOM`: the leader's disk is full. `READONLY`: the cluster takes no writes now. */
 export interface SpaceRefusal {

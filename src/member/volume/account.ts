@@ -4,12 +4,12 @@
  *
  * If the file system keeps what is overwritten, each page that is written takes new space, and a free page is no room until the file has shrunk.
  */
-import type { BallastNeeds } from '../../disk/ballast.ts';
-import type { Disk } from '../../disk/disk.ts';
-import type { WriteAheadLog } from '../../disk/types.ts';
-import { FILE_BYTES_MAX, PAGE_BYTES } from '../../pages/layout.ts';
-import type { MemberPages } from '../member-pages.ts';
-import type { Replica } from '../replica.ts';
+import type { BallastNeeds } from '../../replication/log/ballast.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import type { WriteAheadLog } from '../../replication/log/types.ts';
+import { FILE_BYTES_MAX, PAGE_BYTES } from '../../storage/pages/layout.ts';
+import type { MemberPages } from '../cache/member-pages.ts';
+import type { Replica } from '../replica/replica.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

@@ -1,20 +1,20 @@
-/** Runs the hand (layers/hand.ts) for a member's data in the background, and slows or holds up the changes that outrun it (rule S17). */
+/** Runs the hand (storage/layers/hand.ts) for a member's data in the background, and slows or holds up the changes that outrun it (rule S17). */
 import type { WriteLimit } from '../../api/node-status.ts';
-import type { Room } from '../../layers/policy.ts';
-import type { Replica } from '../replica.ts';
+import type { Room } from '../../storage/layers/policy.ts';
+import type { Replica } from '../replica/replica.ts';
 import { deflateOf } from '../ports.ts';
-import { Warmth } from '../../layers/warmth.ts';
+import { Warmth } from '../../storage/layers/warmth.ts';
 import type { Leader } from '../writes/leader.ts';
 import type { VolumeKeeper } from './volume-keeper.ts';
 import type { NodePorts } from '../ports.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import { nextWork, warmBytesMaxOf } from '../../layers/policy.ts';
-import { Hand } from '../../layers/hand.ts';
-import type { HandParts } from '../../layers/hand.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { nextWork, warmBytesMaxOf } from '../../storage/layers/policy.ts';
+import { Hand } from '../../storage/layers/hand.ts';
+import type { HandParts } from '../../storage/layers/hand.ts';
 import type { VolumeAccount } from './account.ts';
-import { BLOCK_BYTES } from '../../layers/block.ts';
-import { isPageError } from '../../pages/page-file.ts';
+import { BLOCK_BYTES } from '../../storage/layers/block.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
 
 /** From this multiple of the top's limit on, writes are slowed, and at the second one they reach their lowest rate. */
 const SLOWED_FILL = 1.1;

@@ -2,9 +2,9 @@
  * A cache evicts before a disk is full, whatever its limit says (rule S17). That limit counts uncompressed bytes, and can't follow at once
  * when new values compress worse than the evicted ones, or when objects take the space.
  */
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { storedBytesOf } from '../compressed-limit.ts';
-import type { Replica } from '../replica.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { storedBytesOf } from './compressed-limit.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { VolumeAccount } from './account.ts';
 import type { PeerVolumes } from './peer-volumes.ts';
 

@@ -1,8 +1,8 @@
 /** Members tell each other how much disk space they have left. A follower can't refuse an entry, and its pages differ from the leader's (rule S17). */
 import type { MemberId } from '../../base/ids.ts';
-import type { VolumeFrame } from '../../net/peer/frame.ts';
-import { REPORT_AGE_MS_MAX, REPORT_MS } from '../limits.ts';
-import type { Replica } from '../replica.ts';
+import type { VolumeFrame } from '../../replication/peers/frame.ts';
+import { REPORT_AGE_MS_MAX, REPORT_MS } from '../settings/limits.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { VolumeAccount } from './account.ts';
 import type { Fullness } from './fullness.ts';
 

@@ -3,21 +3,21 @@
  * needs room first, and all that is left is what a start keeps for a segment of the log. So this runs before the log is opened. Each step
  * ends with a checkpoint of the same content, and after a crash, the next start continues.
  */
-import { DiskError } from '../../disk/disk.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { removeTemporaries } from '../../disk/durable-file.ts';
-import type { StoredSnapshot } from '../../disk/snapshot-files.ts';
-import type { Deflate } from '../../layers/block.ts';
-import { Hand } from '../../layers/hand.ts';
-import { nextWork } from '../../layers/policy.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import { tidy } from '../../pages/tidy.ts';
-import type { Bookmark } from '../../pages/tidy.ts';
-import { weighElement } from '../../store/element-tree.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import type { Log } from '../log.ts';
-import type { MemberPages } from '../member-pages.ts';
+import { DiskError } from '../../replication/log/disk.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { removeTemporaries } from '../../replication/log/durable-file.ts';
+import type { StoredSnapshot } from '../../replication/log/snapshot-files.ts';
+import type { Deflate } from '../../storage/layers/block.ts';
+import { Hand } from '../../storage/layers/hand.ts';
+import { nextWork } from '../../storage/layers/policy.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
+import { tidy } from '../../storage/pages/tidy.ts';
+import type { Bookmark } from '../../storage/pages/tidy.ts';
+import { weighElement } from '../../storage/keyspace/values/element-tree.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { Log } from '../status/log.ts';
+import type { MemberPages } from '../cache/member-pages.ts';
 
 /** If the file of pages takes less of the file system, other files are the cause. */
 const FILE_SHARE_MIN = 0.8;

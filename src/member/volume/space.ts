@@ -2,7 +2,7 @@
  * What the rest of a member may ask about its disk space (rule S17). The answers combine the account of the volume, the limit for data, the
  * reports of the other members and the cooling of data. volume-keeper.ts gives them.
  */
-import type { EntryStart } from '../../store/drafts.ts';
+import type { EntryStart } from '../../storage/keyspace/changes/drafts.ts';
 import type { Fullness } from './fullness.ts';
 
 /** What to free for an operation that didn't fit: the old log and pages, or also what copies hold. */

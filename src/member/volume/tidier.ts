@@ -1,14 +1,14 @@
-/** Gives space back without a command: it decides when a pass through all pages is worthwhile, and runs its steps (pages/tidy.ts). */
+/** Gives space back without a command: it decides when a pass through all pages is worthwhile, and runs its steps (storage/pages/tidy.ts). */
 import type { Clock } from '../../base/clock.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import { isPageError } from '../../pages/page-file.ts';
-import { missingForTidying, tidy } from '../../pages/tidy.ts';
-import type { Bookmark, TidyStep } from '../../pages/tidy.ts';
-import { weighElement } from '../../store/element-tree.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import { TICK_MS } from '../limits.ts';
-import type { Log } from '../log.ts';
-import type { Replica } from '../replica.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { isPageError } from '../../storage/pages/page-file.ts';
+import { missingForTidying, tidy } from '../../storage/pages/tidy.ts';
+import type { Bookmark, TidyStep } from '../../storage/pages/tidy.ts';
+import { weighElement } from '../../storage/keyspace/values/element-tree.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { TICK_MS } from '../settings/limits.ts';
+import type { Log } from '../status/log.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { Leader } from '../writes/leader.ts';
 import { PAGES_SHARE } from './account.ts';
 import type { VolumeAccount } from './account.ts';

@@ -4,12 +4,12 @@
  */
 import { assertNever } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
-import { PAGE_BYTES } from '../../pages/layout.ts';
-import type { WriteAheadLog } from '../../disk/types.ts';
-import type { EntryRoom } from '../../store/entry-space.ts';
-import type { Capacity } from '../capacity.ts';
-import type { Log } from '../log.ts';
-import type { Replica } from '../replica.ts';
+import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import type { WriteAheadLog } from '../../replication/log/types.ts';
+import type { EntryRoom } from '../../storage/keyspace/budgets/entry-space.ts';
+import type { Capacity } from './capacity.ts';
+import type { Log } from '../status/log.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { SnapshotTaker } from '../snapshots/taker.ts';
 import { PAGES_SHARE } from './account.ts';
 import type { VolumeAccount } from './account.ts';

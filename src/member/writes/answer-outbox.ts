@@ -4,11 +4,11 @@
  * (rule S14).
  */
 import type { MemberId } from '../../base/ids.ts';
-import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
+import type { ForwardAnswerFrame } from '../../replication/peers/frame.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import { answerFrames, groupAnswers, outcomeBytes } from './forwarding.ts';
 import type { ForwardedAnswer } from './forwarding.ts';
-import { FORWARD_TIMEOUT_MS } from '../limits.ts';
+import { FORWARD_TIMEOUT_MS } from '../settings/limits.ts';
 import type { PeerAddress } from '../ports.ts';
 import { WHOLE } from '../runs/sent-run.ts';
 

@@ -3,21 +3,21 @@
  * member learns the result by applying the log, so the reply comes from this member's own state. That's why a change of the
  * leader doesn't affect a blocked client. If this member fails, the leader removes its commands (waiter-probes.ts).
  */
-import type { CoreStatus, Entry } from '../../consensus/core.ts';
-import type { WaiterId } from '../../store/announcement.ts';
-import { waitOf } from '../../store/command.ts';
-import type { Command } from '../../store/command.ts';
-import { UNBLOCKED } from '../../store/errors.ts';
-import type { StopWaitingOperation } from '../../store/operation.ts';
+import type { CoreStatus, Entry } from '../../replication/consensus/core.ts';
+import type { WaiterId } from '../../storage/keyspace/listeners/announcement.ts';
+import { waitOf } from '../../storage/keyspace/commands/command.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { UNBLOCKED } from '../../storage/keyspace/commands/errors.ts';
+import type { StopWaitingOperation } from '../../storage/keyspace/commands/operation.ts';
 import type { Random } from '../../base/random.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
 import { isBlockedReply } from '../calls/outcome-reply.ts';
 import type { Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
-import type { WaiterProbe } from '../../net/peer/frame.ts';
+import type { WaiterProbe } from '../../replication/peers/frame.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { CommandHandler } from './command-handler.ts';
 import type { ProbeCallback } from './open-probes.ts';
 

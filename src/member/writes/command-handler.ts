@@ -5,31 +5,31 @@
  * They wait longer only for space, in the log or at the leader (each follower has a share of its memory), for their pages, and for a slow script.
  * If the term changes, those that were not sent are rejected. Their connection still has them and knows their order (client-calls.ts).
  */
-import type { CoreStatus, Member } from '../../consensus/core.ts';
-import type { Operation } from '../../store/operation.ts';
-import { reportVisits } from '../../store/queued-commands.ts';
-import type { Watchdog } from '../watchdog.ts';
+import type { CoreStatus, Member } from '../../replication/consensus/core.ts';
+import type { Operation } from '../../storage/keyspace/commands/operation.ts';
+import { reportVisits } from '../../storage/keyspace/commands/queued-commands.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Arrival, Executed, Outcome, OutcomeCallback, Ticket } from '../calls/command-service.ts';
 import { earlyDeadlineError } from './early-deadlines.ts';
 import { FROZEN, isClientWrite } from './freeze.ts';
 import type { Freeze } from './freeze.ts';
 import type { VotersWait } from './voters-wait.ts';
-import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../limits.ts';
+import { FORWARDED_WAIT_MS, RUN_MS_PER_TURN } from '../settings/limits.ts';
 import { addsData, connectionOf, workOf, waitingPart } from './operations.ts';
 import type { OrderedOperation, WaitingOperation } from './operations.ts';
 import type { PeerAddress } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { Leader, LeaderParts } from './leader.ts';
-import type { TimeAhead } from '../../store/early-deadlines.ts';
+import type { TimeAhead } from '../../storage/keyspace/expiry/early-deadlines.ts';
 import { withoutRun } from '../runs/sent-run.ts';
 import { shortFirst } from './short-first.ts';
 import type { DataSpace } from '../volume/space.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { Reply } from '../../base/reply.ts';
 import { errorReply } from '../../base/reply.ts';
-import { ColdRequests } from '../cold-requests.ts';
+import { ColdRequests } from '../cache/cold-requests.ts';
 import { ForwardedWrites } from './forwarded-writes.ts';
 import { Forwarder } from './forwarder.ts';
 import { UpkeepTicks } from './upkeep-ticks.ts';

@@ -1,7 +1,7 @@
-import type { Answer, CoreStatus, Entry } from '../../consensus/core.ts';
+import type { Answer, CoreStatus, Entry } from '../../replication/consensus/core.ts';
 import type { Clock } from '../../base/clock.ts';
 import { Durations } from '../../base/durations.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 /** Measures how long the entries of this leader take until they are committed and applied. */
 export class CommitTimes implements ReplicaComponent {

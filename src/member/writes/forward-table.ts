@@ -9,7 +9,7 @@ import { operationBytes } from './operations.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { ForwardedRequest } from './forwarding.ts';
-import { FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../limits.ts';
+import { FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { loggedPart, Unanswered, WHOLE } from '../runs/sent-run.ts';
 

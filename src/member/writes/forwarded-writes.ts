@@ -1,15 +1,15 @@
 /** The leader's side of forwarding: it admits the writes of other members, and sends them the answers. */
-import { FORWARDED_WAIT_MS } from '../limits.ts';
-import { NO_MEMORY_FOR_COMMAND } from '../../store/errors.ts';
-import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
-import { reportVisits } from '../../store/queued-commands.ts';
+import { FORWARDED_WAIT_MS } from '../settings/limits.ts';
+import { NO_MEMORY_FOR_COMMAND } from '../../storage/keyspace/commands/errors.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../storage/keyspace/limits.ts';
+import { reportVisits } from '../../storage/keyspace/commands/queued-commands.ts';
 import { receiveForwardRequests } from './forwarding.ts';
 import { AnswerOutbox } from './answer-outbox.ts';
 import { COPIES_PER_REQUEST } from '../../base/memory/budget.ts';
 import type { WaitingOperation } from './operations.ts';
 import { spanOf } from '../runs/sent-run.ts';
-import type { CoreStatus } from '../../consensus/core.ts';
-import type { PeerAddress } from '../../net/peer/peer-network.ts';
+import type { CoreStatus } from '../../replication/consensus/core.ts';
+import type { PeerAddress } from '../../replication/peers/peer-network.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { LeaderParts } from './leader.ts';
 import type { MemberId } from '../../base/ids.ts';

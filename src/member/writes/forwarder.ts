@@ -2,17 +2,17 @@
 import { AnswerAssembler, forwardRequestFrame } from './forwarding.ts';
 import { isShort, shortFirst } from './short-first.ts';
 import type { WaitingOperation } from './operations.ts';
-import type { CoreStatus, Entry, Member } from '../../consensus/core.ts';
+import type { CoreStatus, Entry, Member } from '../../replication/consensus/core.ts';
 import type { LeaderParts } from './leader.ts';
 import type { ForwardedRequest } from './forwarding.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import { ForwardTable } from './forward-table.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { operationBytes } from './operations.ts';
-import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
+import type { ForwardAnswerFrame } from '../../replication/peers/frame.ts';
 import type { Clock } from '../../base/clock.ts';
 import { forwardedBytesMax } from './forwarded-writes.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
 
 /** While fewer requests are open, short writes don't wait for the share that long ones have used up. They then take 1 MiB at most. */
 const SHORT_REQUESTS_MAX = 1024;

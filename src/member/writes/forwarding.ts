@@ -3,20 +3,20 @@
  * meant for, and a leader of another term rejects them. So a frame that was delayed in a buffer during an election can't take
  * effect after later writes.
  */
-import { batchDecoder, writeSingleBatch } from '../../store/batch-codec.ts';
+import { batchDecoder, writeSingleBatch } from '../../storage/keyspace/commands/batch-codec.ts';
 import { present } from '../../base/assert.ts';
 import { asBuffer, ByteReader, joinParts, MalformedBytesError, partsLength, PartsWriter } from '../../base/bytes.ts';
 import type { BytePart, ByteWriter } from '../../base/bytes.ts';
-import { LONG_FRAME_BYTES_MAX } from '../../net/peer/frame.ts';
-import type { ForwardAnswerFrame } from '../../net/peer/frame.ts';
+import { LONG_FRAME_BYTES_MAX } from '../../replication/peers/frame.ts';
+import type { ForwardAnswerFrame } from '../../replication/peers/frame.ts';
 import { readReply, writeReply } from '../../base/reply-codec.ts';
-import { keepReceived } from '../../net/peer/length-prefix.ts';
-import type { OutgoingFrame } from '../../net/peer/peer-network.ts';
+import { keepReceived } from '../../replication/peers/length-prefix.ts';
+import type { OutgoingFrame } from '../../replication/peers/peer-network.ts';
 import type { OrderedOperation } from './operations.ts';
 import { NO_ROOM } from '../calls/command-service.ts';
 import type { Outcome, Ticket } from '../calls/command-service.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
-import type { Catalog } from '../../store/catalog.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import { releaseReply } from '../../base/reply.ts';
 import { readRun, WHOLE, writeRun } from '../runs/sent-run.ts';
 

@@ -3,9 +3,9 @@
  * (rule S29). A file keeps the member frozen across restarts.
  */
 import { errorReply } from '../../base/reply.ts';
-import { CURRENT_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { pathIn, writeDurably } from '../../disk/durable-file.ts';
+import { CURRENT_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { pathIn, writeDurably } from '../../replication/log/durable-file.ts';
 import type { OrderedOperation } from './operations.ts';
 
 const FILE = 'frozen';

@@ -2,12 +2,12 @@
  * Runs commands on the leader as they arrive, proposes their changes, and holds their replies until those are committed (rule S27). If
  * this member stops leading first, it undoes them.
  */
-import type { Answer, CoreStatus, Entry, LogBase } from '../../consensus/core.ts';
-import { SCRIPT_TIMED_OUT } from '../../store/budget.ts';
-import type { Command } from '../../store/command.ts';
-import type { EvictionSettings } from '../../store/eviction/settings.ts';
-import { LONG_ARGUMENT_BYTES_MIN } from '../../store/limits.ts';
-import type { Operation, Origin } from '../../store/operation.ts';
+import type { Answer, CoreStatus, Entry, LogBase } from '../../replication/consensus/core.ts';
+import { SCRIPT_TIMED_OUT } from '../../storage/keyspace/budgets/budget.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import type { EvictionSettings } from '../../storage/keyspace/eviction/settings.ts';
+import { LONG_ARGUMENT_BYTES_MIN } from '../../storage/keyspace/limits.ts';
+import type { Operation, Origin } from '../../storage/keyspace/commands/operation.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { errorReply, releaseReply } from '../../base/reply.ts';
@@ -15,12 +15,12 @@ import type { Reply } from '../../base/reply.ts';
 import type { NodeLimits } from '../../api/node-settings.ts';
 import { NO_ROOM } from '../calls/command-service.ts';
 import type { Executed, Outcome, OutcomeCallback } from '../calls/command-service.ts';
-import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN, WORK_PER_TURN } from '../limits.ts';
-import type { Log } from '../log.ts';
+import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN, WORK_PER_TURN } from '../settings/limits.ts';
+import type { Log } from '../status/log.ts';
 import type { NodePorts } from '../ports.ts';
-import type { Replica } from '../replica.ts';
-import type { ReplicaComponent } from '../replica-component.ts';
-import type { Watchdog } from '../watchdog.ts';
+import type { Replica } from '../replica/replica.ts';
+import type { ReplicaComponent } from '../replica/replica-component.ts';
+import type { Watchdog } from '../replica/watchdog.ts';
 import type { Admission } from './admission.ts';
 import type { Freeze } from './freeze.ts';
 import type { VotersWait } from './voters-wait.ts';
@@ -38,17 +38,17 @@ import { present } from '../../base/assert.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
 import { encodedBytes } from '../../base/reply-size.ts';
-import { isPageError, PageDamagedError } from '../../pages/page-file.ts';
-import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED, TOO_MANY_CHANGES } from '../../store/errors.ts';
-import type { Run } from '../../store/run.ts';
+import { isPageError, PageDamagedError } from '../../storage/pages/page-file.ts';
+import { damagedDisk, REPLY_TOO_LONG, REPLY_UNWANTED, TOO_MANY_CHANGES } from '../../storage/keyspace/commands/errors.ts';
+import type { Run } from '../../storage/keyspace/commands/run.ts';
 import { RunCursor } from '../runs/cursor.ts';
 import { loggedReply } from '../runs/sent-run.ts';
-import { NoMemoryForEntry, NoSpaceForEntry } from '../../store/entry-space.ts';
+import { NoMemoryForEntry, NoSpaceForEntry } from '../../storage/keyspace/budgets/entry-space.ts';
 import type { DataSpace, EntrySpace, Relief } from '../volume/space.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
-import { WaiterMetDamage } from '../../store/executor.ts';
-import { Attempts } from '../../pages/attempts.ts';
-import { DirectCall } from '../../store/direct.ts';
+import { WaiterMetDamage } from '../../storage/keyspace/commands/executor.ts';
+import { Attempts } from '../../storage/pages/attempts.ts';
+import { DirectCall } from '../../storage/keyspace/commands/direct.ts';
 
 export interface LeaderParts {
   readonly replica: Replica;

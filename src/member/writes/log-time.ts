@@ -4,7 +4,7 @@
  * our monotonic clock, so a jump of our own wall clock has no effect unless it changes the median.
  */
 import type { MemberId } from '../../base/ids.ts';
-import type { TimeAhead } from '../../store/early-deadlines.ts';
+import type { TimeAhead } from '../../storage/keyspace/expiry/early-deadlines.ts';
 
 /** After this time without a frame, a peer's clock no longer counts. */
 export const CLOCK_SAMPLE_AGE_MS_MAX = 10_000;

@@ -1,5 +1,5 @@
 /** The probes that one peer hasn't answered yet. Time counts in ticks, which stand still while this member is too busy to read answers. */
-import { TICK_MS } from '../limits.ts';
+import { TICK_MS } from '../settings/limits.ts';
 
 /** How long a probe may take, in addition to the peer's last round trip. */
 export const PROBE_TICKS = 250 / TICK_MS;

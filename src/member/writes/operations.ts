@@ -1,11 +1,11 @@
 /** What waits to be run by the leader, and how much room it needs. */
-import type { Key } from '../../store/key.ts';
-import type { Operation, Origin } from '../../store/operation.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import type { Operation, Origin } from '../../storage/keyspace/commands/operation.ts';
 import type { OrderedRun, Outcome, OutcomeCallback, ReadAfterWrite, Ticket } from '../calls/command-service.ts';
-import type { Run } from '../../store/run.ts';
+import type { Run } from '../../storage/keyspace/commands/run.ts';
 import { forPart } from '../calls/command-service.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
-import type { Attempts } from '../../pages/attempts.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { Attempts } from '../../storage/pages/attempts.ts';
 
 /** Everything that the leader executes in order of arrival. */
 export type OrderedOperation = Operation | ReadAfterWrite | OrderedRun;

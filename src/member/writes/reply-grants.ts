@@ -5,7 +5,7 @@
  */
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { SHORT_REPLY_BYTES } from '../../base/memory/reply-room.ts';
-import { FORWARD_TIMEOUT_MS } from '../limits.ts';
+import { FORWARD_TIMEOUT_MS } from '../settings/limits.ts';
 import { connectionOf } from './operations.ts';
 import type { WaitingOperation } from './operations.ts';
 

@@ -5,12 +5,12 @@
  * A member that leads again may propose at an index where it already proposed in an earlier term. This decides nothing: other
  * members may still have the older entry, and either of them can be committed (Raft paper, figure 8).
  */
-import type { Entry } from '../../consensus/core.ts';
-import type { WaiterId } from '../../store/announcement.ts';
-import type { SealedEntry } from '../../store/drafts.ts';
-import type { StateMachine } from '../../store/state-machine.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
+import type { WaiterId } from '../../storage/keyspace/listeners/announcement.ts';
+import type { SealedEntry } from '../../storage/keyspace/changes/drafts.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { Outcome } from '../calls/command-service.ts';
-import { ORPHAN_WAIT_MS } from '../limits.ts';
+import { ORPHAN_WAIT_MS } from '../settings/limits.ts';
 import type { Consent } from './waiter-probes.ts';
 
 /** Null if the replies are valid. Otherwise what the clients get instead. */

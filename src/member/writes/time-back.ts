@@ -1,8 +1,8 @@
 /** The admin call that sets log time back to the members' clocks, after most of them were ahead (rule S13). */
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { timeBackEntry } from '../../store/changes/time-back-entry.ts';
-import type { Replica } from '../replica.ts';
+import { timeBackEntry } from '../../storage/keyspace/changes/time-back-entry.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { Leader } from './leader.ts';
 
 /** How far the caller's clock may be from those of the members. */

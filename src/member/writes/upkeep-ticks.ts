@@ -1,6 +1,6 @@
 /** Proposes the ticks that do the leader's upkeep while no client writes. */
 import type { Leader, LeaderParts } from './leader.ts';
-import type { Replica } from '../replica.ts';
+import type { Replica } from '../replica/replica.ts';
 import type { CommandHandler } from './command-handler.ts';
 import type { Outcome } from '../calls/command-service.ts';
 import type { Clock } from '../../base/clock.ts';

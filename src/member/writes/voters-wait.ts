@@ -4,10 +4,10 @@
  */
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Configuration } from '../../consensus/core.ts';
-import { CURRENT_FOLDER } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { pathIn, readWholeFile, writeDurably } from '../../disk/durable-file.ts';
+import type { Configuration } from '../../replication/consensus/core.ts';
+import { CURRENT_FOLDER } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { pathIn, readWholeFile, writeDurably } from '../../replication/log/durable-file.ts';
 
 const FILE = 'voters-min';
 /** Until the operator has seen the new generation. It adds no voter before it has named the real number. */

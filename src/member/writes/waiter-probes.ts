@@ -4,13 +4,13 @@
  * removes the blocked commands of that member, and runs the operations again. A member that is still running submits its commands again
  * (blocked-part.ts).
  */
-import type { Member } from '../../consensus/core.ts';
+import type { Member } from '../../replication/consensus/core.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { WaiterProbe } from '../../net/peer/frame.ts';
-import type { WaiterId } from '../../store/announcement.ts';
-import { BLOCKED } from '../../store/command.ts';
-import { DELIVERY_LEVEL, TICK_MS } from '../limits.ts';
-import type { Replica } from '../replica.ts';
+import type { WaiterProbe } from '../../replication/peers/frame.ts';
+import type { WaiterId } from '../../storage/keyspace/listeners/announcement.ts';
+import { BLOCKED } from '../../storage/keyspace/commands/command.ts';
+import { DELIVERY_LEVEL, TICK_MS } from '../settings/limits.ts';
+import type { Replica } from '../replica/replica.ts';
 import { OpenProbes, PROBE_TICKS } from './open-probes.ts';
 import type { ProbeCallback } from './open-probes.ts';
 import type { RequestNumbers } from './request-numbers.ts';

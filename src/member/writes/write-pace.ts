@@ -1,7 +1,7 @@
 /** Enforces the rate of write-rate.ts. The leader delays the writes, and every member leaves the rest of a pipeline in its connection. */
-import { ENTRY_MEMORY_BYTES } from '../../consensus/core.ts';
+import { ENTRY_MEMORY_BYTES } from '../../replication/consensus/core.ts';
 import type { Admission } from './admission.ts';
-import { HOLD_MS, TICK_MS } from '../limits.ts';
+import { HOLD_MS, TICK_MS } from '../settings/limits.ts';
 
 /** A member takes in the writes for this long. Those of seven members then still pass within HOLD_MS. */
 const BACKLOG_MS = 250;

@@ -6,9 +6,9 @@ import type { WriteLimit } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { Claims } from '../../base/memory/claims.ts';
-import type { MemoryFrame } from '../../net/peer/frame.ts';
-import { REPORT_AGE_MS_MAX } from '../limits.ts';
-import type { Log } from '../log.ts';
+import type { MemoryFrame } from '../../replication/peers/frame.ts';
+import { REPORT_AGE_MS_MAX } from '../settings/limits.ts';
+import type { Log } from '../status/log.ts';
 
 /** Cooling comes in bursts, so the status keeps a limit for this long after its end. */
 export const SHOWN_MS = 10_000;

@@ -2,19 +2,19 @@
  * Applies log entries of data format 1 with today's commands. What differs is WATCH: it compared the index of the entry that had last
  * changed a key, its "touch". The log doesn't say which transactions were aborted, so touches are tracked exactly as they were.
  */
-import type { Command } from '../../store/command.ts';
-import { finalMix } from '../../store/key.ts';
-import type { Key } from '../../store/key.ts';
-import { Keyspace } from '../../store/keyspace.ts';
-import type { TransactionOperation } from '../../store/operation.ts';
-import { Tombstones } from '../../store/tombstones.ts';
-import { valueBytes } from '../../store/value.ts';
-import type { Value } from '../../store/value.ts';
+import type { Command } from '../../storage/keyspace/commands/command.ts';
+import { finalMix } from '../../storage/keyspace/keys/key.ts';
+import type { Key } from '../../storage/keyspace/keys/key.ts';
+import { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import type { TransactionOperation } from '../../storage/keyspace/commands/operation.ts';
+import { Tombstones } from '../../storage/keyspace/keys/tombstones.ts';
+import { valueBytes } from '../../storage/keyspace/values/value.ts';
+import type { Value } from '../../storage/keyspace/values/value.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
-import type { Entry } from '../../store/entry.ts';
+import type { Entry } from '../../storage/keyspace/keys/entry.ts';
 import { Format2Budget } from '../format-2/budget.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 
 const EXPIRIES_PER_ENTRY = 200;
 const EXPIRIES_PER_TICK = 10_000;

@@ -6,34 +6,40 @@
  * `forget-history` resets revisions, tombstones and the state hash, in the snapshot and in every migrated entry.
  */
 import { createHash } from 'node:crypto';
-import type { Entry, HardState } from '../../consensus/core.ts';
-import { encodeBatch } from '../../store/batch-codec.ts';
-import { Keyspace } from '../../store/keyspace.ts';
-import type { Operation } from '../../store/operation.ts';
-import { keyspaceChunks } from '../../store/snapshot/writer.ts';
-import { KeyspaceReader } from '../../store/snapshot/reader.ts';
-import { StateMachine } from '../../store/state-machine.ts';
-import { valueBytes } from '../../store/value.ts';
-import { ScanBudget } from '../../store/walk.ts';
+import type { Entry, HardState } from '../../replication/consensus/core.ts';
+import { encodeBatch } from '../../storage/keyspace/commands/batch-codec.ts';
+import { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import type { Operation } from '../../storage/keyspace/commands/operation.ts';
+import { keyspaceChunks } from '../../storage/keyspace/snapshot/writer.ts';
+import { KeyspaceReader } from '../../storage/keyspace/snapshot/reader.ts';
+import { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import { valueBytes } from '../../storage/keyspace/values/value.ts';
+import { ScanBudget } from '../../storage/keyspace/budgets/walk.ts';
 import { present } from '../../base/assert.ts';
 import { MalformedBytesError } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import { refuse } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { CURRENT_FOLDER, openDataFolder, rewriteFolder, SNAPSHOTS_FOLDER, WAL_FOLDER } from '../../disk/data-folder.ts';
-import type { DataFolder, MemberFolders } from '../../disk/data-folder.ts';
-import type { Disk } from '../../disk/disk.ts';
-import { recoverLog } from '../../disk/recovery.ts';
-import { openSnapshotFiles, SnapshotFiles } from '../../disk/snapshot-files.ts';
-import type { FolderDamage, Identity, PeerRecord } from '../../disk/types.ts';
-import { initialBase, writeFirstLog } from '../../disk/first-log.ts';
+import {
+  CURRENT_FOLDER,
+  openDataFolder,
+  rewriteFolder,
+  SNAPSHOTS_FOLDER,
+  WAL_FOLDER,
+} from '../../replication/log/data-folder.ts';
+import type { DataFolder, MemberFolders } from '../../replication/log/data-folder.ts';
+import type { Disk } from '../../replication/log/disk.ts';
+import { recoverLog } from '../../replication/log/recovery.ts';
+import { openSnapshotFiles, SnapshotFiles } from '../../replication/log/snapshot-files.ts';
+import type { FolderDamage, Identity, PeerRecord } from '../../replication/log/types.ts';
+import { initialBase, writeFirstLog } from '../../replication/log/first-log.ts';
 import type { Format1Keyspace } from './keyspace.ts';
 import { readBatch } from './read.ts';
 import { keyspaceBeforeLog } from './replay.ts';
 import type { FolderContent } from './replay.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import { scratchPages } from '../../disk/scratch-pages.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import { scratchPages } from '../../replication/log/scratch-pages.ts';
 
 /** Format 1 had no other. */
 const FEATURE_LEVEL = 1;

@@ -2,13 +2,13 @@
  * Decodes the states and log entries of data format 1, which release 0.1.0 wrote. It had only strings, in one database. The files
  * around them (segments and snapshots) have the same format as today.
  */
-import { Command, fitsArity } from '../../store/command.ts';
-import { commandTable } from '../../redis/command-table.ts';
-import type { Catalog } from '../../store/catalog.ts';
-import { Key } from '../../store/key.ts';
-import { KEY_BYTES_MAX } from '../../store/old-limits.ts';
+import { Command, fitsArity } from '../../storage/keyspace/commands/command.ts';
+import { commandTable } from '../../interfaces/redis/command-table.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
+import { Key } from '../../storage/keyspace/keys/key.ts';
+import { KEY_BYTES_MAX } from '../../storage/keyspace/budgets/old-limits.ts';
 import { VALUE_BYTES_MAX } from '../format-2/limits.ts';
-import type { Tombstone } from '../../store/tombstones.ts';
+import type { Tombstone } from '../../storage/keyspace/keys/tombstones.ts';
 import { ByteReader, MalformedBytesError } from '../../base/bytes.ts';
 import { Format1Keyspace } from './keyspace.ts';
 import type { Batch, Step } from './keyspace.ts';

@@ -1,8 +1,8 @@
 /** The state of a saved snapshot or a data folder in format 1. */
-import { StateMachine } from '../../store/state-machine.ts';
-import type { Entry } from '../../consensus/core.ts';
-import type { SnapshotFiles, StoredSnapshot } from '../../disk/snapshot-files.ts';
-import type { Catalog } from '../../store/catalog.ts';
+import { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { Entry } from '../../replication/consensus/core.ts';
+import type { SnapshotFiles, StoredSnapshot } from '../../replication/log/snapshot-files.ts';
+import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import { Format1Keyspace } from './keyspace.ts';
 import { readBatch, readState } from './read.ts';
 

@@ -4,17 +4,22 @@
  * A single command fails without any effect, so those of an entry can share a limit. A script or transaction would stop halfway. So each
  * has limits of its own, and doesn't start at all if the entry has done too much.
  */
-import { ScriptSeries } from '../../lua/cost.ts';
-import type { ScriptCost } from '../../lua/cost.ts';
-import type { ScriptHost } from '../../lua/engine.ts';
+import { ScriptSeries } from '../../storage/lua/cost.ts';
+import type { ScriptCost } from '../../storage/lua/cost.ts';
+import type { ScriptHost } from '../../storage/lua/engine.ts';
 import { OK } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import type { Budget, Program } from '../../store/budget.ts';
-import { REPLY_TOO_LONG } from '../../store/errors.ts';
-import type { Keyspace } from '../../store/keyspace.ts';
-import { ARGUMENT_BYTES_OVERHEAD, HEADROOM_SHARE, REPLY_BYTES_MAX } from '../../store/limits.ts';
-import { ReplyBudget } from '../../store/reply-budget.ts';
-import { ELEMENTS_PER_ENTRY_MAX, FLOAT_DIGITS_PER_ENTRY_MAX, FREE_BYTES, SCRIPT_LIMITS } from '../../store/old-limits.ts';
+import type { Budget, Program } from '../../storage/keyspace/budgets/budget.ts';
+import { REPLY_TOO_LONG } from '../../storage/keyspace/commands/errors.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { ARGUMENT_BYTES_OVERHEAD, HEADROOM_SHARE, REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
+import { ReplyBudget } from '../../storage/keyspace/budgets/reply-budget.ts';
+import {
+  ELEMENTS_PER_ENTRY_MAX,
+  FLOAT_DIGITS_PER_ENTRY_MAX,
+  FREE_BYTES,
+  SCRIPT_LIMITS,
+} from '../../storage/keyspace/budgets/old-limits.ts';
 import {
   ANNOUNCED_BYTES_EXCEEDED,
   ANNOUNCED_BYTES_PER_ENTRY_MAX,

@@ -6,18 +6,18 @@ import { crc32 } from 'node:zlib';
 import { assert } from '../../base/assert.ts';
 import { arrayReply, NULL } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { sentBytesMax } from '../../store/command.ts';
-import type { Command, CommandArguments, ReadAction, ScanAction } from '../../store/command.ts';
-import { decodeBatch, originsIn } from '../../store/batch-codec.ts';
-import type { AppliedCommands } from '../../store/catalog.ts';
-import type { Keyspace } from '../../store/keyspace.ts';
-import { ScriptCalls } from '../../store/script-calls.ts';
-import { LIMIT_ERRORS, REPLY_TOO_LONG } from '../../store/errors.ts';
-import { Executor } from '../../store/executor.ts';
-import { KEY_STEPS } from '../../store/limits.ts';
-import type { Operation } from '../../store/operation.ts';
-import { ReadView } from '../../store/read-view.ts';
-import { ScanBudget } from '../../store/walk.ts';
+import { sentBytesMax } from '../../storage/keyspace/commands/command.ts';
+import type { Command, CommandArguments, ReadAction, ScanAction } from '../../storage/keyspace/commands/command.ts';
+import { decodeBatch, originsIn } from '../../storage/keyspace/commands/batch-codec.ts';
+import type { AppliedCommands } from '../../storage/keyspace/catalog.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { ScriptCalls } from '../../storage/keyspace/commands/script-calls.ts';
+import { LIMIT_ERRORS, REPLY_TOO_LONG } from '../../storage/keyspace/commands/errors.ts';
+import { Executor } from '../../storage/keyspace/commands/executor.ts';
+import { KEY_STEPS } from '../../storage/keyspace/limits.ts';
+import type { Operation } from '../../storage/keyspace/commands/operation.ts';
+import { ReadView } from '../../storage/keyspace/commands/read-view.ts';
+import { ScanBudget } from '../../storage/keyspace/budgets/walk.ts';
 import { Format2Budget } from './budget.ts';
 import {
   BUDGET_ERRORS,
@@ -32,7 +32,7 @@ import {
   WASTED_REPLIES_MAX,
 } from './limits.ts';
 import { callError } from './sizes.ts';
-import type { QueuedCommands } from '../../store/queued-commands.ts';
+import type { QueuedCommands } from '../../storage/keyspace/commands/queued-commands.ts';
 
 /** If at least this much space is left, no single command can exceed the limit (rule S17). */
 const ROOM_FOR_ANY_COMMAND = 4 * COMMAND_BYTES_MAX;

@@ -4,7 +4,12 @@
  */
 import { errorReply } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
-import { ELEMENTS_EXCEEDED, FLOAT_DIGITS_EXCEEDED, KEY_BYTES_MAX, SCRIPT_LIMITS } from '../../store/old-limits.ts';
+import {
+  ELEMENTS_EXCEEDED,
+  FLOAT_DIGITS_EXCEEDED,
+  KEY_BYTES_MAX,
+  SCRIPT_LIMITS,
+} from '../../storage/keyspace/budgets/old-limits.ts';
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

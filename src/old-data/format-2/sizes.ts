@@ -1,11 +1,11 @@
 /** The calls that were too large or too new for a script in an entry of format 2. */
 import type { Reply } from '../../base/reply.ts';
-import { argumentAt, integerAt } from '../../store/arguments.ts';
-import { Command, commandBytes, fitsArity, isKeyAt } from '../../store/command.ts';
-import type { CommandArguments, CommandDefinition } from '../../store/command.ts';
-import { STRING_TOO_LONG } from '../../store/errors.ts';
-import { definitionOf } from '../../redis/command-table.ts';
-import { KEY_BYTES_MAX, NAME_TOO_LONG } from '../../store/old-limits.ts';
+import { argumentAt, integerAt } from '../../storage/keyspace/commands/arguments.ts';
+import { Command, commandBytes, fitsArity, isKeyAt } from '../../storage/keyspace/commands/command.ts';
+import type { CommandArguments, CommandDefinition } from '../../storage/keyspace/commands/command.ts';
+import { STRING_TOO_LONG } from '../../storage/keyspace/commands/errors.ts';
+import { definitionOf } from '../../interfaces/redis/command-table.ts';
+import { KEY_BYTES_MAX, NAME_TOO_LONG } from '../../storage/keyspace/budgets/old-limits.ts';
 import { COMMAND_BYTES_MAX, COMMAND_TOO_LONG, KEY_TOO_LONG, VALUE_BYTES_MAX, VALUE_TOO_LONG } from './limits.ts';
 
 /** The commands whose arguments tell how long the value will be. */

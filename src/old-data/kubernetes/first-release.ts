@@ -5,10 +5,10 @@
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { BUILD_VERSION } from '../../base/build.ts';
-import type { KubernetesApi, PodTemplateSpec } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
-import { STATEFUL_SETS, VOLUMES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi, PodTemplateSpec } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { Pod, StatefulSet } from '../../system/kubernetes/objects.ts';
+import { STATEFUL_SETS, VOLUMES } from '../../system/kubernetes/resources.ts';
 
 /** Only the operator of version 0.1.0 sets this variable. Its version number proves nothing, because later builds had it, too. */
 const MARKER = 'QUORATE_PEER_HOST_TEMPLATE';

@@ -3,11 +3,11 @@ import { WANTED_BACKUPS_MAX } from '../../api/archiver-calls.ts';
 import { SCHEDULE_LABEL } from '../../api/backup.ts';
 import { API_VERSION, LABELS, parseStorageCluster } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Resource } from '../../kubernetes/api.ts';
-import type { ObjectCache } from '../../kubernetes/object-store.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
-import { BACKUPS, SCHEDULED_BACKUPS } from '../../kubernetes/resources.ts';
+import type { Resource } from '../../system/kubernetes/api.ts';
+import type { ObjectCache } from '../../system/kubernetes/object-store.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { Backup, ScheduledBackup } from '../../system/kubernetes/objects.ts';
+import { BACKUPS, SCHEDULED_BACKUPS } from '../../system/kubernetes/resources.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { isRejection } from '../execute/step-failure.ts';
@@ -19,7 +19,7 @@ import { awaitsRetention, backupStatusOf, isUnfinished, planSchedule, rejectedSc
 import type { ScheduledCluster } from '../status/backups.ts';
 import { statusPatch } from '../status/difference.ts';
 import type { ReconcilerParts } from '../world.ts';
-import type { WorkOutcome } from '../../kubernetes/work-queue.ts';
+import type { WorkOutcome } from '../../system/kubernetes/work-queue.ts';
 
 export interface BackupsWorld extends Pick<ReconcilerParts, 'api' | 'caches' | 'clock' | 'events' | 'operatorName'> {
   readonly archivers: Pick<ArchiverClient, 'report'>;

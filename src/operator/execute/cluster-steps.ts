@@ -1,9 +1,9 @@
 /** The steps of plan/cluster-step.ts that change Kubernetes objects. */
 import type { StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { assertNever } from '../../base/assert.ts';
-import { NO_VERSION } from '../../kubernetes/api.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
+import { NO_VERSION } from '../../system/kubernetes/api.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../system/kubernetes/resources.ts';
 import { resourceOfChild } from '../observe/children.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import type { ClusterAction, MemberCall } from '../plan/cluster-step.ts';

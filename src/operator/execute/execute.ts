@@ -8,11 +8,11 @@ import { API_VERSION, KIND, LABELS, MEMBERS_MAX } from '../../api/storage-cluste
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
 import { assertNever, present } from '../../base/assert.ts';
 import { objectAt, valueAt } from '../../base/json.ts';
-import { NO_VERSION } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../kubernetes/api.ts';
-import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
-import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../kubernetes/resources.ts';
+import { NO_VERSION } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { AppliedObject, KubernetesApi, KubernetesObject } from '../../system/kubernetes/api.ts';
+import type { Pod, StatefulSet } from '../../system/kubernetes/objects.ts';
+import { PODS, SECRETS, STATEFUL_SETS, DISRUPTION_BUDGETS, SERVICES } from '../../system/kubernetes/resources.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 import { carryOutOnClaim, restoreClaim } from './volumes.ts';
 import { observePolicies } from '../observe/other-policies.ts';

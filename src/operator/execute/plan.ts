@@ -6,7 +6,7 @@ import type { Observed } from '../observe/observe.ts';
 import type { ClusterPlan } from '../plan/cluster.ts';
 import type { Plan } from '../plan/plan.ts';
 import type { PlannedEvent } from '../plan/proposal.ts';
-import { numberOf } from '../plan/sharding.ts';
+import { numberOf } from '../plan/shards/sharding.ts';
 import { isExclusive } from '../plan/step.ts';
 import type { Step } from '../plan/step.ts';
 import { firstShard } from '../shard.ts';

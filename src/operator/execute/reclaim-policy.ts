@@ -4,9 +4,9 @@
  */
 import { ANNOTATIONS, LABELS } from '../../api/storage-cluster.ts';
 import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import type { PersistentVolume } from '../../kubernetes/objects.ts';
-import { VOLUMES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import type { PersistentVolume } from '../../system/kubernetes/objects.ts';
+import { VOLUMES } from '../../system/kubernetes/resources.ts';
 import { unlessForbidden } from '../observe/volumes.ts';
 import { claimName } from '../render/names.ts';
 import { hasLabels, NO_VOLUME_LABELS, volumeLabels } from '../render/volume-labels.ts';

@@ -1,13 +1,13 @@
 /** Resizes a running pod (plan/resizing.ts). */
 import { ANNOTATIONS } from '../../api/constants.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import { PODS } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import { PODS } from '../../system/kubernetes/resources.ts';
 import type { Step } from '../plan/step.ts';
 import { REVISION_LABEL } from '../render/inheritance.ts';
 import { CONTAINER } from '../render/pod-template.ts';
 import type { Clock } from '../../base/clock.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 import { RESIZED_AT_ANNOTATION } from '../render/names.ts';
 
 /** For example, the class of service would change, a quota is used up, or the API server has no such subresource. */

@@ -4,16 +4,16 @@
  */
 import * as z from 'zod';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import type { StatefulSet } from '../../kubernetes/objects.ts';
-import { CONTROLLER_REVISIONS } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import type { StatefulSet } from '../../system/kubernetes/objects.ts';
+import { CONTROLLER_REVISIONS } from '../../system/kubernetes/resources.ts';
 import type { RolledBack } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { WITHHELD_ANNOTATION } from '../render/stateful-set.ts';
 import type { KeptTemplate } from '../render/stateful-set.ts';
 import { jsonOrText } from '../../base/json.ts';
-import { malformed } from '../../kubernetes/errors.ts';
+import { malformed } from '../../system/kubernetes/errors.ts';
 import type { Shard } from '../shard.ts';
 
 const noteSchema = z.object({ generation: z.int().min(0), member: z.string(), reason: z.string(), template: z.string() });

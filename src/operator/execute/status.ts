@@ -1,5 +1,5 @@
 /** Writes a status to the object that has it. */
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
 import type { StatusHolder } from '../shard.ts';
 import type { ReconcileContext } from '../world.ts';
 

@@ -3,7 +3,7 @@ import { EVENT_REASONS } from '../../api/storage-cluster.ts';
 import type { EventReason, StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { countSlots } from '../../base/slots.ts';
-import { companionFailure } from '../plan/companions.ts';
+import { companionFailure } from '../plan/backups/companions.ts';
 import type { PlannedEvent } from '../plan/proposal.ts';
 import { isDisruptive } from '../plan/step.ts';
 import type { Action, ActionType, Step } from '../plan/step.ts';

@@ -2,8 +2,8 @@
  * Why a step failed, and whether to report it. Many failures only mean that something changed meanwhile, which the next reconcile
  * handles.
  */
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { KubernetesApiError, KubernetesApiErrorKind } from '../../kubernetes/errors.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { KubernetesApiError, KubernetesApiErrorKind } from '../../system/kubernetes/errors.ts';
 import type { NodeFailure } from '../observe/node-client.ts';
 import { gate } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';

@@ -4,13 +4,13 @@
  */
 import { dump } from 'js-yaml';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Secret } from '../../kubernetes/objects.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
-import type { TlsFiles, TlsSettings } from '../../net/tls/files.ts';
-import { issueAuthority, issueCertificate } from '../../net/tls/issue.ts';
+import type { Secret } from '../../system/kubernetes/objects.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
+import type { TlsFiles, TlsSettings } from '../../system/tls/files.ts';
+import { issueAuthority, issueCertificate } from '../../system/tls/issue.ts';
 import { dueChange, PUBLISHED_ANNOTATION, readTlsSecrets, settingsIn, SOURCE_ANNOTATION, usableSource } from '../observe/tls.ts';
 import type { TlsSecrets } from '../observe/tls.ts';
-import type { TlsAction } from '../plan/tls.ts';
+import type { TlsAction } from '../plan/shared/tls.ts';
 import { childLabels, ownerReference } from '../render/names.ts';
 import { certificateHosts, tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import type { ReconcileContext } from '../world.ts';

@@ -1,6 +1,6 @@
 /** Writes the Secrets of users. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
 import { assertNever } from '../../base/assert.ts';
 import type { UserAction } from '../plan/step.ts';
 import { childLabels, ownerReference, secretName } from '../render/names.ts';

@@ -4,8 +4,8 @@ import type { RetainedVolume, StorageCluster } from '../../api/storage-cluster.t
 import { assertNever } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
 import { pause } from '../../base/timing.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { CLAIMS, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { CLAIMS, STATEFUL_SETS, STORAGE_CLUSTERS, VOLUMES } from '../../system/kubernetes/resources.ts';
 import type { Step } from '../plan/step.ts';
 import { claimName, memberOfClaim, ownerReference, shardNamed, shardOfMember, statefulSetName } from '../render/names.ts';
 import { claimLabels } from '../render/stateful-set.ts';
@@ -14,7 +14,7 @@ import { isOfMember, labelKeptVolumes, restoreReclaimPolicy, retainVolume } from
 import type { ReconcileContext } from '../world.ts';
 import type { Shard } from '../shard.ts';
 import { stringAt } from '../../base/json.ts';
-import { malformed } from '../../kubernetes/errors.ts';
+import { malformed } from '../../system/kubernetes/errors.ts';
 
 type ClaimStep = Extract<Step, { type: 'apply-claim' | 'grow-claim' | 'modify-claim' | 'delete-claim' }>;
 

@@ -1,6 +1,6 @@
 /** Reads the token for admin calls from its Secret on every use, so that it can be rotated (S19). */
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
 import { SECRET_KEYS, secretName } from '../render/names.ts';
 
 /** Null while the Secret does not exist. */

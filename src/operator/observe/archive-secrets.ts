@@ -4,9 +4,9 @@ import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { refuse } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
 
 type Report = Result<ArchiverReport, string> | undefined;
 

@@ -15,7 +15,7 @@ import { LINK_PATHS, linkReport } from '../../api/site-calls.ts';
 import type { LinkOrders, LinkReport } from '../../api/site-calls.ts';
 import { ANNOTATIONS, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Pod } from '../../kubernetes/objects.ts';
+import type { Pod } from '../../system/kubernetes/objects.ts';
 import { addressText } from '../../base/address-book.ts';
 import type { ResolveAddress } from '../../base/address-book.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -28,7 +28,7 @@ import { furtherAddresses, LINK_ANNOTATION, linkName, linkSettingsHash } from '.
 import type { Shard } from '../shard.ts';
 import { standingRequests } from '../status/restore-drill.ts';
 import { podObservation } from './objects.ts';
-import { restoredEpochOf } from '../plan/restore-in-place.ts';
+import { restoredEpochOf } from '../plan/backups/restore-in-place.ts';
 
 const CALL_MS = 2000;
 const ANSWER_BYTES_MAX = 4 * 1024 * 1024;

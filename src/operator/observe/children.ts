@@ -4,12 +4,12 @@
  */
 import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
-import type { KubernetesObject, PodTemplateSpec, StatefulSet } from '../../kubernetes/objects.ts';
-import { CERTIFICATES, DEPLOYMENTS, DISRUPTION_BUDGETS, NETWORK_POLICIES, SERVICES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi, Resource } from '../../system/kubernetes/api.ts';
+import type { KubernetesObject, PodTemplateSpec, StatefulSet } from '../../system/kubernetes/objects.ts';
+import { CERTIFICATES, DEPLOYMENTS, DISRUPTION_BUDGETS, NETWORK_POLICIES, SERVICES } from '../../system/kubernetes/resources.ts';
 import type { ChildObservation, ChildState, StatefulSetObservation } from '../plan/observation.ts';
-import { NO_SHARED_OBJECTS } from '../plan/shared-observation.ts';
-import type { SharedObjects, UserSecret } from '../plan/shared-observation.ts';
+import { NO_SHARED_OBJECTS } from '../plan/shared/shared-observation.ts';
+import type { SharedObjects, UserSecret } from '../plan/shared/shared-observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import {

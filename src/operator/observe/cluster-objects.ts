@@ -3,7 +3,7 @@
  * the result of an earlier step.
  */
 import { LABELS } from '../../api/storage-cluster.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
 import type {
   KubernetesObject,
   PersistentVolumeClaim,
@@ -11,8 +11,8 @@ import type {
   StatefulSet,
   StorageShard,
   StoredStorageCluster,
-} from '../../kubernetes/objects.ts';
-import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../kubernetes/resources.ts';
+} from '../../system/kubernetes/objects.ts';
+import { CLAIMS, PODS, STATEFUL_SETS, STORAGE_CLUSTERS, STORAGE_SHARDS } from '../../system/kubernetes/resources.ts';
 import { SHARDS_AT_ONCE } from '../concurrently.ts';
 import { memberOfClaim, shardNamed, shardOfMember, statefulSetName } from '../render/names.ts';
 import type { ReconcileContext } from '../world.ts';

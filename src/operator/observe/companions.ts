@@ -4,16 +4,16 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
 import type {
   Deployment,
   KubernetesObject,
   PersistentVolumeClaim,
   PodTemplateSpec,
   StatefulSet,
-} from '../../kubernetes/objects.ts';
-import { DEPLOYMENTS } from '../../kubernetes/resources.ts';
+} from '../../system/kubernetes/objects.ts';
+import { DEPLOYMENTS } from '../../system/kubernetes/resources.ts';
 import { mapShards } from '../concurrently.ts';
 import { templateOfRevision } from '../execute/rolled-back.ts';
 import { NO_COMPANIONS } from '../plan/cluster-observation.ts';

@@ -1,5 +1,5 @@
 /** The fields of a pod by which the scheduler chooses a node. */
-import type { Pod } from '../../kubernetes/objects.ts';
+import type { Pod } from '../../system/kubernetes/objects.ts';
 import { hashOf } from '../render/applied.ts';
 import { claimName } from '../render/names.ts';
 

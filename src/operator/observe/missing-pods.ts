@@ -3,9 +3,9 @@
  * reason.
  */
 import type { Clock } from '../../base/clock.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { KubernetesEvent } from '../../kubernetes/objects.ts';
-import { EVENTS } from '../../kubernetes/resources.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { KubernetesEvent } from '../../system/kubernetes/objects.ts';
+import { EVENTS } from '../../system/kubernetes/resources.ts';
 import type { OperatorLog } from '../world.ts';
 import type { ShardObjects } from './objects.ts';
 import type { ReadOnlyApi } from './volumes.ts';

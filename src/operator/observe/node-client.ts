@@ -17,9 +17,9 @@ import type {
 import type { NodeStatus } from '../../api/node-status.ts';
 import { LABELS, PORTS } from '../../api/constants.ts';
 import type { Result } from '../../base/result.ts';
-import type { Pod } from '../../kubernetes/objects.ts';
+import type { Pod } from '../../system/kubernetes/objects.ts';
 import { memberHost } from '../render/tls.ts';
-import type { ShardCall } from '../plan/slot-moves.ts';
+import type { ShardCall } from '../plan/shards/slot-moves.ts';
 
 export interface NodeAddress {
   readonly host: string;

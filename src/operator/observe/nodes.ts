@@ -5,7 +5,7 @@
 import type { NodeStatus } from '../../api/node-status.ts';
 import type { NodeAddress, NodeClient } from './node-client.ts';
 import { addressOfPod } from './node-client.ts';
-import type { Pod } from '../../kubernetes/objects.ts';
+import type { Pod } from '../../system/kubernetes/objects.ts';
 import { NOT_LISTENING } from '../plan/observation.ts';
 import type { ConfirmedLeader, NodeObservation } from '../plan/observation.ts';
 

@@ -2,10 +2,16 @@
 import { generationNumberIn } from '../../base/ids.ts';
 import { ANNOTATIONS, LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import { CLAIMS } from '../../kubernetes/resources.ts';
-import type { ObjectCache } from '../../kubernetes/object-store.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import type { ContainerStatus, PersistentVolumeClaim, Pod, StatefulSet, StoredStorageCluster } from '../../kubernetes/objects.ts';
+import { CLAIMS } from '../../system/kubernetes/resources.ts';
+import type { ObjectCache } from '../../system/kubernetes/object-store.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import type {
+  ContainerStatus,
+  PersistentVolumeClaim,
+  Pod,
+  StatefulSet,
+  StoredStorageCluster,
+} from '../../system/kubernetes/objects.ts';
 import type { ClaimObservation, PodObservation, PodProblem, VolumeObservation } from '../plan/observation.ts';
 import { REVISION_LABEL, sameRevisionsOf } from '../render/inheritance.ts';
 import type { Metadata } from '../render/inheritance.ts';

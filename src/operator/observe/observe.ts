@@ -1,5 +1,5 @@
 /** Observes a shard: its objects, its members' status, and the confirmed leader, as one immutable value. */
-import type { PersistentVolumeClaim, Pod } from '../../kubernetes/objects.ts';
+import type { PersistentVolumeClaim, Pod } from '../../system/kubernetes/objects.ts';
 import { missingPodsReason } from './missing-pods.ts';
 import { namingMissingSecret } from './archive-secrets.ts';
 import { observeChildren, observeStatefulSet } from './children.ts';

@@ -4,10 +4,10 @@
  * no longer renewed (the release was renamed or moved), or until the cluster has not been observed for ten minutes.
  */
 import * as z from 'zod';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { StoredStorageCluster } from '../../kubernetes/objects.ts';
-import { LEASES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { StoredStorageCluster } from '../../system/kubernetes/objects.ts';
+import { LEASES } from '../../system/kubernetes/resources.ts';
 
 /** Twice the interval in which `observedAt` is refreshed. */
 export const OPERATOR_GONE_AFTER_MS = 600_000;

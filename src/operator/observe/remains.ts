@@ -1,9 +1,9 @@
 /** Finds what is left of members that are deleted with their data: those of a removed shard, or all before a restore in place. */
 import { LABEL_VALUES, LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { KubernetesApi, Resource } from '../../kubernetes/api.ts';
-import type { StoredObject } from '../../kubernetes/object-store.ts';
-import type { PersistentVolumeClaim, Pod } from '../../kubernetes/objects.ts';
+import type { KubernetesApi, Resource } from '../../system/kubernetes/api.ts';
+import type { StoredObject } from '../../system/kubernetes/object-store.ts';
+import type { PersistentVolumeClaim, Pod } from '../../system/kubernetes/objects.ts';
 import {
   CLAIMS,
   DEPLOYMENTS,
@@ -13,8 +13,8 @@ import {
   STATEFUL_SETS,
   STORAGE_CLUSTERS,
   STORAGE_SHARDS,
-} from '../../kubernetes/resources.ts';
-import type { Remains, Remnant } from '../plan/teardown.ts';
+} from '../../system/kubernetes/resources.ts';
+import type { Remains, Remnant } from '../plan/shards/teardown.ts';
 import { archiverName, shardOfArchiver } from '../render/archiver.ts';
 import { disruptionBudgetName } from '../render/disruption-budget.ts';
 import { memberOfClaim, shardNamed, shardOfMember } from '../render/names.ts';

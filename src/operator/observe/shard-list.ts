@@ -2,7 +2,7 @@
 import { LABELS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { countSlots, SLOTS } from '../../base/slots.ts';
-import type { PersistentVolumeClaim, StorageShard } from '../../kubernetes/objects.ts';
+import type { PersistentVolumeClaim, StorageShard } from '../../system/kubernetes/objects.ts';
 import type { ShardList } from '../plan/cluster-observation.ts';
 import type { Observation } from '../plan/observation.ts';
 import { memberOfClaim, shardNamed, shardOfMember, statefulSetName } from '../render/names.ts';

@@ -1,9 +1,9 @@
 /** Observes the objects that all shards of a cluster share. */
 import { PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Secret } from '../../kubernetes/objects.ts';
-import { SECRETS, SERVICES } from '../../kubernetes/resources.ts';
-import type { SecretObservation, SharedObjects } from '../plan/shared-observation.ts';
+import type { Secret } from '../../system/kubernetes/objects.ts';
+import { SECRETS, SERVICES } from '../../system/kubernetes/resources.ts';
+import type { SecretObservation, SharedObjects } from '../plan/shared/shared-observation.ts';
 import type { ChildObservation } from '../plan/observation.ts';
 import { hashOf } from '../render/applied.ts';
 import type { RenderedObject } from '../render/applied.ts';

@@ -1,16 +1,16 @@
 /** Reads the TLS Secrets of a cluster, and compares what the members have with what the source offers. */
 import { generationFileName } from '../../api/generation-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Secret } from '../../kubernetes/objects.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
+import type { Secret } from '../../system/kubernetes/objects.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
 import type { Clock } from '../../base/clock.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
-import { handshakeProblem } from '../../net/tls/connect.ts';
-import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../../net/tls/files.ts';
-import type { TlsSettings } from '../../net/tls/files.ts';
+import { handshakeProblem } from '../../system/tls/connect.ts';
+import { isIssuedBy, isValidFor, parseTlsFiles, tlsFiles } from '../../system/tls/files.ts';
+import type { TlsSettings } from '../../system/tls/files.ts';
 import type { Observation } from '../plan/observation.ts';
-import type { CertificateChange, DeployedTls, TlsObservation } from '../plan/tls.ts';
+import type { CertificateChange, DeployedTls, TlsObservation } from '../plan/shared/tls.ts';
 import { memberName } from '../render/names.ts';
 import { certificateHosts, memberHost, tlsSecretName, tlsSourceOf } from '../render/tls.ts';
 import { CHILDREN_MEMORY_MAX, ownershipOf } from './children.ts';

@@ -1,9 +1,9 @@
 /** Reads the Secrets that concern users. The operator may not watch Secrets, so it reads them again at intervals. */
-import { DEFAULT_USER } from '../../users/users-file.ts';
+import { DEFAULT_USER } from '../../api/users/users-file.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Secret } from '../../kubernetes/objects.ts';
-import { SECRETS } from '../../kubernetes/resources.ts';
-import type { UserSecret, UserSecrets } from '../plan/shared-observation.ts';
+import type { Secret } from '../../system/kubernetes/objects.ts';
+import { SECRETS } from '../../system/kubernetes/resources.ts';
+import type { UserSecret, UserSecrets } from '../plan/shared/shared-observation.ts';
 import { aclSecretName, bindingName, generatedPasswordName, passwordSource, recordsIn } from '../render/users.ts';
 import type { ReconcileContext } from '../world.ts';
 import { ownershipOf } from './children.ts';

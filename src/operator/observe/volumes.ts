@@ -7,10 +7,10 @@ import { DEVELOPMENT_PROVISIONER, PROVISIONED_BY } from '../../api/constants.ts'
 import { compareQuantities } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import type { Clock } from '../../base/clock.ts';
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import { isKubernetesApiError } from '../../kubernetes/errors.ts';
-import type { Node, NodeSelectorRequirement, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/objects.ts';
-import { NODES, STORAGE_CLASSES, VOLUMES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import { isKubernetesApiError } from '../../system/kubernetes/errors.ts';
+import type { Node, NodeSelectorRequirement, PersistentVolume, PersistentVolumeClaim } from '../../system/kubernetes/objects.ts';
+import { NODES, STORAGE_CLASSES, VOLUMES } from '../../system/kubernetes/resources.ts';
 import { UNKNOWN_DETAILS } from './objects.ts';
 import type { ClaimDetails } from './objects.ts';
 import type { VolumeObservation } from '../plan/observation.ts';

@@ -1,7 +1,7 @@
 /** The zones of the nodes that members run on. A node never changes its zone, so each is read once. */
-import type { KubernetesApi } from '../../kubernetes/api.ts';
-import type { Pod } from '../../kubernetes/objects.ts';
-import { NODES } from '../../kubernetes/resources.ts';
+import type { KubernetesApi } from '../../system/kubernetes/api.ts';
+import type { Pod } from '../../system/kubernetes/objects.ts';
+import { NODES } from '../../system/kubernetes/resources.ts';
 import { unlessForbidden } from './volumes.ts';
 
 /** When the cache has this many nodes, it is cleared. */

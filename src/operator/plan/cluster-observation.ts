@@ -1,13 +1,13 @@
 /** The state of a whole cluster as observed in one reconcile. Immutable. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import type { CompanionNoun } from '../render/companions.ts';
 import type { Shard } from '../shard.ts';
 import type { ChildObservation, Observation } from './observation.ts';
-import type { SharedObjects } from './shared-observation.ts';
-import type { ShardingObservation } from './sharding.ts';
-import type { Remains } from './teardown.ts';
+import type { SharedObjects } from './shared/shared-observation.ts';
+import type { ShardingObservation } from './shards/sharding.ts';
+import type { Remains } from './shards/teardown.ts';
 
 export interface ClusterObservation {
   readonly cluster: StorageCluster;

@@ -5,9 +5,9 @@ import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import type { RenderedObject } from '../render/applied.ts';
 import type { CompanionNoun } from '../render/companions.ts';
 import type { StatusHolder } from '../shard.ts';
-import type { EmptyShardCall } from './shard-restores.ts';
-import type { ShardCall } from './slot-moves.ts';
-import type { Remnant } from './teardown.ts';
+import type { EmptyShardCall } from './backups/shard-restores.ts';
+import type { ShardCall } from './shards/slot-moves.ts';
+import type { Remnant } from './shards/teardown.ts';
 
 export type MemberCall = (ShardCall & { readonly member: string }) | EmptyShardCall;
 

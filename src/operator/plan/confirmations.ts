@@ -6,7 +6,7 @@ import { CONFIRMATION_UNUSED_MS_MAX } from '../../api/constants.ts';
 import { CONFIRMATION_CHARACTERS_MAX, CONFIRMATION_WORDS_MAX } from '../../api/confirmation-fields.ts';
 import type { ConfirmationStatus } from '../../api/confirmation-fields.ts';
 import { ANNOTATIONS } from '../../api/storage-cluster.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 import { ordinalOf } from '../render/names.ts';
 import { wordsOf } from './annotations.ts';
 import type { Facts } from './facts.ts';

@@ -14,8 +14,8 @@ import type { MaintenanceMode } from './annotations.ts';
 import { answerOf } from './observation.ts';
 import type { ConfirmedLeader, MemberObservation, Observation, StatefulSetObservation } from './observation.ts';
 import type { Shard } from '../shard.ts';
-import { volumeChangeOf } from './unfit-volumes.ts';
-import type { VolumeChange } from './unfit-volumes.ts';
+import { volumeChangeOf } from './volumes/unfit-volumes.ts';
+import type { VolumeChange } from './volumes/unfit-volumes.ts';
 
 export interface Identity {
   readonly clusterId: ClusterId;

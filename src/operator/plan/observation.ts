@@ -9,7 +9,7 @@ import type { LinkReport } from '../../api/site-calls.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import type { Result } from '../../base/result.ts';
 import type { Shard } from '../shard.ts';
-import type { PodResize } from './resizing.ts';
+import type { PodResize } from './rollout/resizing.ts';
 
 export interface Observation {
   readonly shard: Shard;

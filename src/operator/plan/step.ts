@@ -8,10 +8,10 @@ import type { RetainedVolume, ReplaceRequest } from '../../api/storage-cluster.t
 import { assertNever } from '../../base/assert.ts';
 import type { SecretPurpose } from '../render/names.ts';
 import type { RolledBack } from './observation.ts';
-import type { TlsAction } from './tls.ts';
+import type { TlsAction } from './shared/tls.ts';
 import type { ClusterAction } from './cluster-step.ts';
 import type { VolumeChangeStatus } from '../../api/volume-change.ts';
-import type { PodResize } from './resizing.ts';
+import type { PodResize } from './rollout/resizing.ts';
 
 export interface InitialMember {
   readonly id: MemberId;

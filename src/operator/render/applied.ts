@@ -1,7 +1,7 @@
 /** Builds the objects for server-side apply: exactly the fields that we own, and a hash of them. */
 import { createHash } from 'node:crypto';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { OwnerReference } from '../../kubernetes/objects.ts';
+import type { OwnerReference } from '../../system/kubernetes/objects.ts';
 import { APPLIED_ANNOTATION, childLabels, ownerReference } from './names.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { canonicalJson } from '../../base/json.ts';

@@ -4,7 +4,7 @@ import { chosenScratchSize } from '../../api/companion-resources.ts';
 import type { ShardRestoreStatus } from '../../api/sharding-fields.ts';
 import { LABEL_VALUES, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';
 import type { JsonObject } from '../../base/json.ts';

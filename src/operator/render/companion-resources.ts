@@ -4,7 +4,7 @@ import { COMPANION_REQUESTS } from '../../api/companion-resources.ts';
 import type { CompanionResources } from '../../api/companion-resources.ts';
 import { compareQuantities } from '../../api/quantity.ts';
 import { jsonOrText } from '../../base/json.ts';
-import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 
 /** On the pod: the resources of a member from which its defaults follow. */
 export const SIZED_FOR_ANNOTATION = 'quorate.io/sized-for';

@@ -9,7 +9,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
 import { canonicalJson, objectAt, valueAt } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import { identityEnvironment, identityMounts } from './archiver-identity.ts';
 import type { Mount } from './archiver-identity.ts';
 import { extendedLikeMembers, serviceAccountFields } from './extensions.ts';

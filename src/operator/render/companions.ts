@@ -1,6 +1,6 @@
 /** All objects of a cluster's archivers and its link. */
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import type { RenderedObject } from './applied.ts';
 import { archiverDeployment, archiverName, archiverPolicy, isArchiving } from './archiver.ts';
 import { linkDeployment, linkName, linkPolicy, linkService } from './link.ts';

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import type { InheritedMetadata } from '../../api/inherited-metadata.ts';
 import { jsonOrText, objectAt } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { StatefulSet } from '../../kubernetes/objects.ts';
+import type { StatefulSet } from '../../system/kubernetes/objects.ts';
 import { hashOf } from './applied.ts';
 
 export const INHERITED_ANNOTATION = 'quorate.io/inherited';

@@ -4,7 +4,7 @@ import type { Sites } from '../../api/site-fields.ts';
 import { LABEL_VALUES, LABELS, LINK_PORT, PORTS } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { present } from '../../base/assert.ts';
-import type { Deployment, PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import type { Shard } from '../shard.ts';
 import { hashOf, renderedObject } from './applied.ts';
 import type { RenderedObject } from './applied.ts';

@@ -1,7 +1,7 @@
 /** Names and labels of the child objects of a StorageCluster. They must never change. */
 import { API_VERSION, KIND, LABELS, LABEL_VALUES } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { OwnerReference } from '../../kubernetes/objects.ts';
+import type { OwnerReference } from '../../system/kubernetes/objects.ts';
 
 export const CLAIM_TEMPLATE = 'data';
 

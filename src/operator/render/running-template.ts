@@ -9,7 +9,7 @@ import type { StorageCluster } from '../../api/storage-cluster.ts';
 import { evictionPolicyOf } from '../../base/eviction-policy.ts';
 import { jsonOrText } from '../../base/json.ts';
 import type { JsonObject } from '../../base/json.ts';
-import type { PodTemplateSpec } from '../../kubernetes/objects.ts';
+import type { PodTemplateSpec } from '../../system/kubernetes/objects.ts';
 import type { Shard } from '../shard.ts';
 import { hashOf } from './applied.ts';
 import { CONTAINER } from './pod-template.ts';

@@ -1,5 +1,5 @@
 import type { StorageCluster } from '../../api/storage-cluster.ts';
-import type { Pod, StatefulSet } from '../../kubernetes/objects.ts';
+import type { Pod, StatefulSet } from '../../system/kubernetes/objects.ts';
 
 /** Operator settings that affect the child objects. */
 export interface RenderSettings {

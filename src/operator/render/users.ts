@@ -1,6 +1,6 @@
 /** The Secrets for users: the file that members mount, generated passwords, and the bindings of applications. */
 import * as z from 'zod';
-import { DEFAULT_USER, passwordHash, userLine } from '../../users/users-file.ts';
+import { DEFAULT_USER, passwordHash, userLine } from '../../api/users/users-file.ts';
 import { interfacesOf } from '../../api/interfaces.ts';
 import type { DeepReadonly } from '../../api/schema.ts';
 import { PORTS } from '../../api/storage-cluster.ts';

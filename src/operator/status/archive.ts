@@ -4,15 +4,15 @@ import type { ArchiveStatus, ArchiveStorage, Recoverable, RestoreStatus } from '
 import { KEY_MISSING_CODE } from '../../api/archiver-calls.ts';
 import type { ArchiverReport, Repetition } from '../../api/archiver-calls.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
-import { mayHibernate } from '../plan/claim-deletion.ts';
+import { mayHibernate } from '../plan/volumes/claim-deletion.ts';
 import type { Facts } from '../plan/facts.ts';
-import { awaitsLastWrites } from '../plan/last-writes.ts';
+import { awaitsLastWrites } from '../plan/backups/last-writes.ts';
 import type { Plan } from '../plan/plan.ts';
 import { drillStatus } from './restore-drill.ts';
 import { truncate } from './text.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
-import { copyAllowanceMs } from '../plan/copy-time.ts';
-import { withNeededSize } from '../plan/restore-size.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
+import { copyAllowanceMs } from '../plan/backups/copy-time.ts';
+import { withNeededSize } from '../plan/backups/restore-size.ts';
 import { hashOf } from '../render/applied.ts';
 import { dueSurveyOf, requestOf, restoresFromOwnArchive } from '../render/restore-source.ts';
 

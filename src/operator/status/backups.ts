@@ -3,11 +3,11 @@ import type { ArchiveStatus } from '../../api/archive-fields.ts';
 import type { ArchiverReport } from '../../api/archiver-calls.ts';
 import { backupResultSchema } from '../../api/backup.ts';
 import type { BackupStatus, ScheduledBackupStatus } from '../../api/backup.ts';
-import type { Backup, ScheduledBackup } from '../../kubernetes/objects.ts';
+import type { Backup, ScheduledBackup } from '../../system/kubernetes/objects.ts';
 import type { Result } from '../../base/result.ts';
 import { truncate } from './text.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
-import { nextTimeMs } from '../plan/schedule.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
+import { nextTimeMs } from '../plan/backups/schedule.ts';
 
 const FAILED_BACKUPS_KEPT = 3;
 const CONDITION_TYPES = ['Ready', 'Reconciling', 'Stalled'] as const;

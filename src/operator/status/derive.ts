@@ -9,14 +9,14 @@ import { withWithdrawals } from '../plan/annotations.ts';
 import { confirmationsOf } from '../plan/confirmations.ts';
 import { configurationOf, factsOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
-import { isHandsOff } from '../plan/maintenance.ts';
+import { isHandsOff } from '../plan/members/maintenance.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { Observation } from '../plan/observation.ts';
-import { isFullyScaled, isSteady } from '../plan/outdated.ts';
+import { isFullyScaled, isSteady } from '../plan/rollout/outdated.ts';
 import type { Plan } from '../plan/plan.ts';
 import { distinctGates } from '../plan/proposal.ts';
 import type { Gate } from '../plan/proposal.ts';
-import type { SharedObservation } from '../plan/shared-observation.ts';
+import type { SharedObservation } from '../plan/shared/shared-observation.ts';
 import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
@@ -35,7 +35,7 @@ import { tlsStatusOf } from './tls.ts';
 import { usersStatusOf } from './users.ts';
 import { archiveStatuses } from './archive.ts';
 import { differsOnlyInLag, siteConfirmationsOf, sitesStatusOf } from './sites.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 /** `observedAt` is refreshed this often without other changes, so that it is never older than the documented 5 minutes. */
 export const OBSERVED_AT_REFRESH_MS = 285_000;

@@ -1,14 +1,14 @@
 /** The status of each member, from its pod, its own report and the leader's. Without an answer, it is `Unknown` (S20). */
 import { MEMBERS_MAX } from '../../api/storage-cluster.ts';
 import type { MemberRole, MemberStatus } from '../../api/storage-cluster.ts';
-import { discardedWrites } from '../plan/discarded-writes.ts';
-import { volumeUidToRecord } from '../plan/evidence.ts';
+import { discardedWrites } from '../plan/members/discarded-writes.ts';
+import { volumeUidToRecord } from '../plan/members/evidence.ts';
 import type { Facts } from '../plan/facts.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
 import { truncate } from './text.ts';
 import { catchUpText } from '../../api/catch-up-text.ts';
-import { damageOf, damagesFound } from '../plan/disk-damage.ts';
+import { damageOf, damagesFound } from '../plan/members/disk-damage.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 const SLOWED_UNTIL = {

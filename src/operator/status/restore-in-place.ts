@@ -2,7 +2,7 @@
 import type { RestoreInPlaceStatus } from '../../api/restore-fields.ts';
 import { CONDITION_TYPES, phaseOf } from '../../api/storage-cluster.ts';
 import type { ConditionType, StorageCluster, StorageClusterStatus } from '../../api/storage-cluster.ts';
-import { progressText } from '../plan/restore-in-place.ts';
+import { progressText } from '../plan/backups/restore-in-place.ts';
 import { condition } from './conditions.ts';
 import type { Finding } from './conditions.ts';
 import { withObservedAt } from './derive.ts';

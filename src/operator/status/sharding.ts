@@ -7,7 +7,7 @@ import type { BlockedBy, ConditionType, StorageCluster, StorageClusterStatus } f
 import { inState, recordedConfirmations } from '../plan/confirmations.ts';
 import { quorumOf, reportOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
-import type { ShardingPlan } from '../plan/sharding.ts';
+import type { ShardingPlan } from '../plan/shards/sharding.ts';
 import { stateOf } from './archive.ts';
 import { condition, wasTrue } from './conditions.ts';
 import type { Finding } from './conditions.ts';

@@ -3,9 +3,9 @@ import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { sameModes } from '../../api/tls.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
-import type { SharedObservation } from '../plan/shared-observation.ts';
-import { membersBehind } from '../plan/tls.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import type { SharedObservation } from '../plan/shared/shared-observation.ts';
+import { membersBehind } from '../plan/shared/tls.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 /** New settings appear only after every running member has loaded them (S20). */
 export function tlsStatusOf({ cluster, tls, members }: SharedObservation): Pick<StorageClusterStatus, 'tls'> {

@@ -15,7 +15,7 @@ import type {
 } from '../../api/storage-cluster.ts';
 import { condition } from './conditions.ts';
 import { truncate } from './text.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 export interface Unobserved {
   readonly reason: 'InvalidSpec' | 'ReconcileFailed' | 'UpgradeRequired';

@@ -1,16 +1,16 @@
 /** The status of users. It is based on what the members report, not on what the operator wrote (S20). */
-import { DEFAULT_USER } from '../../users/users-file.ts';
+import { DEFAULT_USER } from '../../api/users/users-file.ts';
 import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { USER_STATUSES_MAX } from '../../api/user-fields.ts';
 import type { UserStatus } from '../../api/user-fields.ts';
 import { answerOf } from '../plan/observation.ts';
 import type { MemberObservation } from '../plan/observation.ts';
-import type { SharedObservation } from '../plan/shared-observation.ts';
-import { mayDiffer, previousPasswordMs, userFactsOf } from '../plan/user-facts.ts';
-import type { UserFacts } from '../plan/user-facts.ts';
+import type { SharedObservation } from '../plan/shared/shared-observation.ts';
+import { mayDiffer, previousPasswordMs, userFactsOf } from '../plan/shared/user-facts.ts';
+import type { UserFacts } from '../plan/shared/user-facts.ts';
 import { bindingName } from '../render/users.ts';
 import { listOf, truncate } from './text.ts';
-import { timestampOf } from '../../kubernetes/time.ts';
+import { timestampOf } from '../../system/kubernetes/time.ts';
 
 const MESSAGE_CHARACTERS_MAX = 1024;
 

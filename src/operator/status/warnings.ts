@@ -4,10 +4,10 @@ import type { StorageClusterStatus } from '../../api/storage-cluster.ts';
 import { quorumOf, votersOf } from '../plan/facts.ts';
 import type { Facts } from '../plan/facts.ts';
 import { memberNamed, answerOf } from '../plan/observation.ts';
-import type { SharedObservation } from '../plan/shared-observation.ts';
+import type { SharedObservation } from '../plan/shared/shared-observation.ts';
 import { memberName, membersServiceName, shardNamed } from '../render/names.ts';
 import { policiesOfMembers } from '../render/network-policy.ts';
-import { largestOf } from '../plan/volume-size.ts';
+import { largestOf } from '../plan/volumes/volume-size.ts';
 import { listOf, truncate } from './text.ts';
 import { isSentinelUndecided } from '../render/services.ts';
 

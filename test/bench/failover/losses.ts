@@ -1,7 +1,7 @@
 /** Counts the acknowledged writes that a system loses when its leader dies. Each client counts up in a key of its own. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { present } from '../../../src/base/assert.ts';
-import * as api from '../../../src/etcd/messages/messages.ts';
+import * as api from '../../../src/interfaces/etcd/messages/messages.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { sum } from '../../support/report.ts';
 import { RespClient } from '../../support/resp-client.ts';

@@ -7,7 +7,7 @@ import { Registry } from 'prom-client';
 import { DISRUPTIONS_MAX } from '../../../src/api/sharding-fields.ts';
 import type { ModelApi } from '../../../src/devcluster/model/api.ts';
 import { Store } from '../../../src/devcluster/model/store.ts';
-import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../../src/kubernetes/api.ts';
+import type { KubernetesRequest, KubernetesTransport, WatchEvent, WatchRequest } from '../../../src/system/kubernetes/api.ts';
 import { NODE_CALL_LIMITS } from '../../../src/operator/observe/http-node-client.ts';
 import type { NodeClient } from '../../../src/operator/observe/node-client.ts';
 import type { Reconciler } from '../../../src/operator/reconcile.ts';

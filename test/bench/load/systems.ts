@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { DEFAULT_MEMORY_LIMIT } from '../../../src/api/pod-template.ts';
-import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../../src/replication/consensus/protocols.ts';
 import { present } from '../../../src/base/assert.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { LocalCluster, PASSWORD, TOKEN } from '../../support/local-cluster.ts';

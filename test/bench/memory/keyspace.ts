@@ -4,10 +4,10 @@
  * Times are CPU times, so that they are meaningful on a busy machine. A pause is the longest step, including garbage collection
  * on all threads: an entry with a hundred commands, or a chunk of a snapshot. A member does nothing else during a step.
  */
-import { encodeBatch } from '../../../src/store/batch-codec.ts';
-import { Command } from '../../../src/store/command.ts';
-import { commandTable } from '../../../src/redis/command-table.ts';
-import { StateMachineRestorer, StateMachine } from '../../../src/store/state-machine.ts';
+import { encodeBatch } from '../../../src/storage/keyspace/commands/batch-codec.ts';
+import { Command } from '../../../src/storage/keyspace/commands/command.ts';
+import { commandTable } from '../../../src/interfaces/redis/command-table.ts';
+import { StateMachineRestorer, StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import { present } from '../../../src/base/assert.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { table } from '../../support/report.ts';

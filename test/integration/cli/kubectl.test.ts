@@ -1,11 +1,11 @@
-/** `quorate-dev kubectl` without kubectl. test/pages/kubectl.test.ts compares the transcript of its output with real kubectl. */
+/** `quorate-dev kubectl` without kubectl. test/docs/pages/kubectl.test.ts compares the transcript of its output with real kubectl. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { homeFolder, writeRecord } from '../../../src/devcluster/session/record.ts';
 import { devProgram } from '../../../src/devcluster/commands.ts';
-import { runCommandLine } from '../../../src/cli/run.ts';
+import { runCommandLine } from '../../../src/tools/cli/run.ts';
 import { Collected, runQuorateDev } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { COMMANDS_RECORDED, KubectlWorld, RECORDED } from '../../support/kubectl-world.ts';
@@ -25,7 +25,7 @@ function ours(words: readonly string[], env: Readonly<Record<string, string>> = 
 }
 
 describe('without kubectl', () => {
-  test('the output matches the transcript of real kubectl (test/pages/kubectl.test.ts)', async () => {
+  test('the output matches the transcript of real kubectl (test/docs/pages/kubectl.test.ts)', async () => {
     expect(COMMANDS_RECORDED.length).toBeGreaterThan(20);
     const said = await world.transcriptOf((words) => ours([...words, '--kubeconfig', world.kubeconfig.path]));
     expect(said).toBe(RECORDED);

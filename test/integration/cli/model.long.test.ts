@@ -3,14 +3,14 @@
  */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { scheduledBackupDefinition } from '../../../src/api/backup-definitions.ts';
-import type { ClusterView } from '../../../src/inspect/view/cluster-view.ts';
+import type { ClusterView } from '../../../src/tools/inspect/view/cluster-view.ts';
 import { ApiHttpServer } from '../../../src/devcluster/http/server.ts';
 import { KubeconfigFile, runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { refuse } from '../../../src/base/result.ts';
-import type { ExplainView } from '../../../src/inspect/view/explain-text.ts';
+import type { ExplainView } from '../../../src/tools/inspect/view/explain-text.ts';
 
 let model: OperatorModel;
 let operator: ReturnType<OperatorModel['run']>;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { derivedPort } from '../../../src/standalone/ports.ts';
+import { derivedPort } from '../../../src/tools/standalone/ports.ts';
 import { LEASE_ASSUMPTION } from '../../../src/base/lease-assumption.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from '@jest/globals';
 import type { NodeStatus } from '../../../src/api/node-status.ts';
-import { BUSY_MS_MAX } from '../../../src/member/limits.ts';
+import { BUSY_MS_MAX } from '../../../src/member/settings/limits.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { present } from '../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
+import { PAGES_FILE } from '../../../src/replication/log/data-folder.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { mountVolume } from '../../support/loop-volume.ts';

@@ -3,7 +3,7 @@
  * linearizable.
  */
 import { expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../../src/replication/consensus/protocols.ts';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import { verifyWorkload } from '../../support/history/verification.ts';
 import { Workload } from '../../support/history/workload.ts';

@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { Cluster, Redis } from 'ioredis';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { slotOf } from '../../../src/store/key.ts';
+import { slotOf } from '../../../src/storage/keyspace/keys/key.ts';
 import { present } from '../../../src/base/assert.ts';
 import { countSlots, rangeAround } from '../../../src/base/slots.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';

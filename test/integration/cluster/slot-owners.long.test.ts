@@ -2,8 +2,8 @@
 import { cpSync, rmSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { planShards } from '../../../src/operator/plan/slot-moves.ts';
-import { slotOf } from '../../../src/store/key.ts';
+import { planShards } from '../../../src/operator/plan/shards/slot-moves.ts';
+import { slotOf } from '../../../src/storage/keyspace/keys/key.ts';
 import { connectTo, textOf } from '../../releases/contents.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';

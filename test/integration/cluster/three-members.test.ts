@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { RAFT } from '../../../src/consensus/raft/raft.ts';
+import { RAFT } from '../../../src/replication/consensus/raft/raft.ts';
 import { present } from '../../../src/base/assert.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';

@@ -14,7 +14,7 @@ import { chromium } from 'playwright-core';
 import type { Browser, Locator, Page } from 'playwright-core';
 import { Identity } from '../../../src/devcluster/identity.ts';
 import { OPERATOR_NAME, OPERATOR_NAMESPACE } from '../../../src/devcluster/session/manifests.ts';
-import type { KubernetesObject, Resource } from '../../../src/kubernetes/api.ts';
+import type { KubernetesObject, Resource } from '../../../src/system/kubernetes/api.ts';
 import {
   BACKUPS,
   CLAIMS,
@@ -23,7 +23,7 @@ import {
   SCHEDULED_BACKUPS,
   SECRETS,
   STORAGE_CLUSTERS,
-} from '../../../src/kubernetes/resources.ts';
+} from '../../../src/system/kubernetes/resources.ts';
 import { present } from '../../../src/base/assert.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';

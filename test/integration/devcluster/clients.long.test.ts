@@ -1,7 +1,7 @@
 /** Popular client libraries against a StorageCluster on a devcluster, through a Service port on this machine. */
 import { afterAll, beforeAll, test } from '@jest/globals';
 import { LABELS } from '../../../src/api/constants.ts';
-import { PODS, SECRETS, SERVICES, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
+import { PODS, SECRETS, SERVICES, STORAGE_CLUSTERS } from '../../../src/system/kubernetes/resources.ts';
 import { present } from '../../../src/base/assert.ts';
 import { field } from '../../support/model-api.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';

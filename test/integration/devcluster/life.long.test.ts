@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/gl
 import { startDevcluster } from '../../../src/devcluster/devcluster.ts';
 import { startTimeOf } from '../../../src/devcluster/supervision/process-identity.ts';
 import { removeLeftovers, killRecorded, recordedProcesses } from '../../../src/devcluster/supervision/supervisor.ts';
-import { lockFolder } from '../../../src/disk/folder-lock.ts';
+import { lockFolder } from '../../../src/replication/log/folder-lock.ts';
 import { DevclusterFixture, isAlive, PODS, temporaryFolder } from '../../support/devcluster.ts';
 import { field } from '../../support/model-api.ts';
 import { eventually } from '../../support/system.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:f
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { derivedPort } from '../../../src/standalone/ports.ts';
+import { derivedPort } from '../../../src/tools/standalone/ports.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';

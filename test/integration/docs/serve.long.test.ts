@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { derivedPort } from '../../../src/standalone/ports.ts';
+import { derivedPort } from '../../../src/tools/standalone/ports.ts';
 import { commandsOf, isAsShown } from '../../docs/blocks.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
 import { Shell } from '../../docs/shell.ts';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
-import { RdbParser } from '../../../src/redis/rdb/parser.ts';
+import { RdbParser } from '../../../src/interfaces/redis/rdb/parser.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import type { Ran } from '../../support/command-line.ts';
 import { runAll, startQuorate } from './import-servers.ts';

@@ -3,8 +3,8 @@ import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { expect, test } from '@jest/globals';
-import { endpointOf } from '../../../src/import/endpoint.ts';
-import { Replica } from '../../../src/import/replica.ts';
+import { endpointOf } from '../../../src/tools/import/endpoint.ts';
+import { Replica } from '../../../src/tools/import/replica.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { eventually } from '../../support/system.ts';
 

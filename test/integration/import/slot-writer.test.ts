@@ -1,10 +1,10 @@
 /** The markers of an import into several shards that runs for longer than they are used. */
 import { expect, test } from '@jest/globals';
 import { IMPORT_KEY_PREFIX } from '../../../src/base/import-keys.ts';
-import { endpointOf } from '../../../src/import/endpoint.ts';
-import { Problems } from '../../../src/import/problems.ts';
-import { MARKER_MS } from '../../../src/import/slot-markers.ts';
-import { SlotWriter } from '../../../src/import/slot-writer.ts';
+import { endpointOf } from '../../../src/tools/import/endpoint.ts';
+import { Problems } from '../../../src/tools/import/problems.ts';
+import { MARKER_MS } from '../../../src/tools/import/slot-markers.ts';
+import { SlotWriter } from '../../../src/tools/import/slot-writer.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { runAll, startProxy, startQuorate } from './import-servers.ts';
 

@@ -1,11 +1,11 @@
 /** What happens to open connections when users change, and where users differ from those of Redis. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { passwordHash } from '../../../src/users/users-file.ts';
-import { StateMachine } from '../../../src/store/state-machine.ts';
+import { passwordHash } from '../../../src/api/users/users-file.ts';
+import { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import { waitFor } from '../../scenarios/kubernetes.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { declaredUsers } from '../../support/users.ts';
-import { snapshotOf } from '../../unit/store/driver.ts';
+import { snapshotOf } from '../../unit/storage/keyspace/driver.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';
 import { RespConnection } from './resp-connection.ts';

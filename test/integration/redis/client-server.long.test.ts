@@ -1,7 +1,7 @@
 /** Connection limits and errors: bad input, wrong passwords, too many clients, slow readers, server shutdown. */
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { INPUT_MS_BETWEEN_PAUSES } from '../../../src/member/limits.ts';
+import { INPUT_MS_BETWEEN_PAUSES } from '../../../src/member/settings/limits.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { processHeap } from '../../../src/system/garbage.ts';
 import { eventually } from '../../support/system.ts';

@@ -1,9 +1,9 @@
 /** Our replies match those of Redis 7 as closely as command-table.ts requires for each command. */
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { StateMachine } from '../../../src/store/state-machine.ts';
-import { catalogue } from '../../../src/redis/server-commands/local-commands.ts';
-import { restore, snapshotOf } from '../../unit/store/driver.ts';
+import { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
+import { catalogue } from '../../../src/interfaces/redis/server-commands/local-commands.ts';
+import { restore, snapshotOf } from '../../unit/storage/keyspace/driver.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
 import { commandComparisons, isNewerThanRedis } from './command-table.ts';

@@ -4,7 +4,7 @@
  */
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { catalogue } from '../../../src/redis/server-commands/local-commands.ts';
+import { catalogue } from '../../../src/interfaces/redis/server-commands/local-commands.ts';
 import { commandsOf, CROWD_CALLS, CROWD_DATA, CROWD_SETUP } from '../../support/crowd-commands.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { takePeakMib } from '../../support/memory-peaks.ts';

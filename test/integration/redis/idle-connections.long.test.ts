@@ -1,8 +1,8 @@
 /** Rule S17: the budget counts a few KiB for an idle connection, so it must not keep what it has received. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { parseTlsFiles } from '../../../src/net/tls/files.ts';
-import { TlsGate } from '../../../src/net/tls/gate.ts';
-import { prepareCommand } from '../../../src/redis/command-table.ts';
+import { parseTlsFiles } from '../../../src/system/tls/files.ts';
+import { TlsGate } from '../../../src/system/tls/gate.ts';
+import { prepareCommand } from '../../../src/interfaces/redis/command-table.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { processHeap } from '../../../src/system/garbage.ts';
 import { LoadClient } from '../../support/soak/load-client.ts';

@@ -1,9 +1,9 @@
 import { Duplex } from 'node:stream';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RespConnection } from '../../../src/redis/client/connection.ts';
-import { loadKeys } from '../../../src/import/load-keys.ts';
-import type { KeyContent } from '../../../src/store/state-machine.ts';
-import { connectAndAuthenticate, tcpServer } from '../../../src/redis/client/server.ts';
+import { RespConnection } from '../../../src/interfaces/redis/client/connection.ts';
+import { loadKeys } from '../../../src/tools/import/load-keys.ts';
+import type { KeyContent } from '../../../src/storage/keyspace/state-machine.ts';
+import { connectAndAuthenticate, tcpServer } from '../../../src/interfaces/redis/client/server.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { startClientServer } from './local-client-server.ts';
 import type { LocalClientServer } from './local-client-server.ts';

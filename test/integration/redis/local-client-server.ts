@@ -1,6 +1,6 @@
 /** Our client server on a free port, with the real keyspace of a single member. */
-import { ClientServer } from '../../../src/redis/sessions/client-server.ts';
-import type { ClientServerOptions } from '../../../src/redis/sessions/client-server.ts';
+import { ClientServer } from '../../../src/interfaces/redis/sessions/client-server.ts';
+import type { ClientServerOptions } from '../../../src/interfaces/redis/sessions/client-server.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { SingleMemberService } from '../../support/single-member-service.ts';
 

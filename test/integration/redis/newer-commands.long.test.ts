@@ -4,8 +4,8 @@ import { SeededRandom } from '../../../src/base/random.ts';
 import { startRedis8, startValkey } from '../../support/newer-servers.ts';
 import { RespClient } from '../../support/resp-client.ts';
 import type { RespReply } from '../../support/resp-client.ts';
-import { Driver } from '../../unit/store/driver.ts';
-import type { Shown } from '../../unit/store/driver.ts';
+import { Driver } from '../../unit/storage/keyspace/driver.ts';
+import type { Shown } from '../../unit/storage/keyspace/driver.ts';
 
 /** `{a|b}` is a random choice, and `%NAME` stands for one of these. */
 const CHOICES: Readonly<Record<string, string>> = {

@@ -1,12 +1,12 @@
 /** Wherever a double becomes text, that is the text of Valkey 9.1, over the whole range of doubles. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { encodeReply } from '../../../src/redis/resp/encoder.ts';
+import { encodeReply } from '../../../src/interfaces/redis/resp/encoder.ts';
 import { commandOf } from '../../support/commands.ts';
 import { sampleDoubles } from '../../support/doubles.ts';
 import { startValkey } from '../../support/newer-servers.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
-import { Driver } from '../../unit/store/driver.ts';
+import { Driver } from '../../unit/storage/keyspace/driver.ts';
 import { RespConnection } from './resp-connection.ts';
 
 /** Valkey keeps the order of this many members for ZSCAN. */

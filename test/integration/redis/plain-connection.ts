@@ -1,8 +1,8 @@
 /** A connection whose replies and pushes are plain values. An error is its text after `-`, and a map is a flat array. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { RespConnection } from '../../../src/redis/client/connection.ts';
-import type { ReceivedReply } from '../../../src/redis/client/reply-parser.ts';
+import { RespConnection } from '../../../src/interfaces/redis/client/connection.ts';
+import type { ReceivedReply } from '../../../src/interfaces/redis/client/reply-parser.ts';
 
 export type Plain = string | number | null | readonly Plain[];
 

@@ -1,11 +1,11 @@
-/** The script engine (src/lua) replies as Redis does. */
+/** The script engine (src/storage/lua) replies as Redis does. */
 import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ScriptEngine } from '../../../src/lua/engine.ts';
-import type { ScriptHost } from '../../../src/lua/engine.ts';
+import { ScriptEngine } from '../../../src/storage/lua/engine.ts';
+import type { ScriptHost } from '../../../src/storage/lua/engine.ts';
 import { OK, NULL, arrayReply, bulkReply, errorReply, integerReply } from '../../../src/base/reply.ts';
 import type { Reply } from '../../../src/base/reply.ts';
-import { encodeReply } from '../../../src/redis/resp/encoder.ts';
+import { encodeReply } from '../../../src/interfaces/redis/resp/encoder.ts';
 import { programInPath } from '../../../src/system/program-path.ts';
 import { luaProgram } from '../../support/lua-programs.ts';
 import { startRedisServer } from '../../support/redis-server.ts';

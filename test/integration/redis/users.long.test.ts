@@ -1,7 +1,7 @@
 /** Users have the same permissions as in Redis 7, and get the same errors. */
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { containers } from '../../../src/users/commands.ts';
-import { catalogue } from '../../../src/redis/server-commands/local-commands.ts';
+import { containers } from '../../../src/api/users/commands.ts';
+import { catalogue } from '../../../src/interfaces/redis/server-commands/local-commands.ts';
 import { startRedisServer } from '../../support/redis-server.ts';
 import type { RedisServer } from '../../support/redis-server.ts';
 import { declaredUsers } from '../../support/users.ts';

@@ -2,7 +2,7 @@
 import { watch } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { openNodeDisk } from '../../../src/disk/node-disk.ts';
+import { openNodeDisk } from '../../../src/replication/log/node-disk.ts';
 import { readFolderLevel } from '../../../src/old-data/folder-level.ts';
 import { readRedis, UNCERTAIN, writeRedis } from '../../releases/contents.ts';
 import { readContents } from '../../releases/details.ts';

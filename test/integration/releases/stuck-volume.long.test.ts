@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { afterAll, expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
 import { textOf } from '../../releases/contents.ts';
 import { buildRelease } from '../../releases/releases.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';

@@ -6,7 +6,7 @@ import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import { crc32 } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { passwordHash } from '../../../src/users/users-file.ts';
+import { passwordHash } from '../../../src/api/users/users-file.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';
 import { RespClient } from '../../support/resp-client.ts';

@@ -2,7 +2,7 @@
 import { rmSync, statSync, truncateSync } from 'node:fs';
 import { afterAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { BLOCK_BYTES } from '../../../src/s3/chunks/blocks.ts';
+import { BLOCK_BYTES } from '../../../src/interfaces/s3/chunks/blocks.ts';
 import type { MemberFolder } from '../../../src/backup/recovery/folder-report.ts';
 import { LocalCluster, TOKEN } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';

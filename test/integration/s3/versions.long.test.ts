@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { parseClusterId } from '../../../src/base/ids.ts';
-import { passwordHash } from '../../../src/users/users-file.ts';
+import { passwordHash } from '../../../src/api/users/users-file.ts';
 import { archiverOf, seedMember } from '../../support/local-archiver.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { buildProgram } from '../../support/program.ts';

@@ -20,7 +20,7 @@ const MORE_TESTS: Readonly<Record<string, readonly string[]>> = {
   disk: ['test/unit/hostile'],
   net: ['test/unit/hostile'],
   redis: ['test/unit/member', 'test/unit/hostile'],
-  store: ['test/unit/redis', 'test/unit/member'],
+  store: ['test/unit/interfaces/redis', 'test/unit/member'],
 };
 
 const PROTOCOL_OF_FOLDER: Readonly<Record<string, ProtocolName>> = {
@@ -40,7 +40,8 @@ function testsOf({ edits }: Mutant): readonly string[] {
 
 /** The protocol that all seeds run, for a bug in one of them. Empty if the seeds choose. */
 function protocolOf({ edits }: Mutant): string {
-  const isChanged = (folder: string): boolean => edits.some(({ file }) => file.startsWith(`src/consensus/${folder}/`));
+  const isChanged = (folder: string): boolean =>
+    edits.some(({ file }) => file.startsWith(`src/replication/consensus/${folder}/`));
   return Object.entries(PROTOCOL_OF_FOLDER).find(([folder]) => isChanged(folder))?.[1] ?? '';
 }
 

@@ -4,7 +4,7 @@ import type { Server } from 'node:http';
 import { Duplex } from 'node:stream';
 import { MemberClient } from '../../../src/backup/archive/member-client.ts';
 import type { Clock } from '../../../src/base/clock.ts';
-import { parseAddress } from '../../../src/cli/option-values.ts';
+import { parseAddress } from '../../../src/tools/cli/option-values.ts';
 import type { StorageNode } from '../../../src/member/storage-node.ts';
 import type { NodeBuild } from '../builds.ts';
 import { ADMIN_TOKEN } from '../members.ts';

@@ -6,7 +6,7 @@ import { present } from '../../../src/base/assert.ts';
 import { objectAt } from '../../../src/base/json.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import type { Random } from '../../../src/base/random.ts';
-import { PAGE_BYTES } from '../../../src/pages/layout.ts';
+import { PAGE_BYTES } from '../../../src/storage/pages/layout.ts';
 import { field } from '../../support/model-api.ts';
 import { keysOf } from '../archive-promises.ts';
 import { BUCKET } from '../companions/bucket.ts';

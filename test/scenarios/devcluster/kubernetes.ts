@@ -5,8 +5,8 @@
  */
 import { afterAll, beforeAll } from '@jest/globals';
 import { OPERATOR_NAME, operatorManifests } from '../../../src/devcluster/session/manifests.ts';
-import { Access } from '../../../src/inspect/access.ts';
-import { userKubeConfig } from '../../../src/inspect/user-config.ts';
+import { Access } from '../../../src/tools/inspect/access.ts';
+import { userKubeConfig } from '../../../src/tools/inspect/user-config.ts';
 import { LOCAL_PROVISIONER } from '../../../src/devcluster/model/cluster.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { present } from '../../../src/base/assert.ts';

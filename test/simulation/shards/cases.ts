@@ -1,5 +1,5 @@
 /** All runs by name. A name and a seed decide everything that happens. */
-import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../../src/replication/consensus/protocols.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
 import { MOMENTS } from './cluster.ts';
 import type { ShardedCluster } from './cluster.ts';

@@ -1,7 +1,7 @@
 /** Several shards of simulated machines on one network. A script drives them, and the ownership of slots is checked after every event. */
-import type { ShardStep } from '../../../src/store/shard/steps.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
-import type { LogFields } from '../../../src/member/log.ts';
+import type { ShardStep } from '../../../src/storage/keyspace/shard/steps.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
+import type { LogFields } from '../../../src/member/status/log.ts';
 import { CLIENT_DRAIN_MS_MAX } from '../../../src/server/run-node.ts';
 import type { RunningMember } from '../../../src/member/running-member.ts';
 import * as build from '../build.ts';

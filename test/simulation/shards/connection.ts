@@ -1,5 +1,5 @@
 /** What an application uses to reach a sharded cluster: a plain connection, or a client of Redis Cluster. It notes every error. */
-import { slotOf } from '../../../src/store/key.ts';
+import { slotOf } from '../../../src/storage/keyspace/keys/key.ts';
 import { describeOutcome } from '../../support/resp-client.ts';
 import type { CallOutcome } from '../../support/resp-client.ts';
 import type { Words } from '../../support/history/history.ts';

@@ -1,6 +1,6 @@
 /** The applications of a sharded cluster, half of them with cluster clients, and the checks of what they saw. */
-import { slotOf } from '../../../src/store/key.ts';
-import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { slotOf } from '../../../src/storage/keyspace/keys/key.ts';
+import { PROTOCOLS } from '../../../src/replication/consensus/protocols.ts';
 import { present } from '../../../src/base/assert.ts';
 import { SLOTS } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';

@@ -1,6 +1,6 @@
 /** Slots move under load from plain clients and cluster clients, without faults. A run fails if any client gets an error. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { PROTOCOLS } from '../../../src/consensus/protocols.ts';
+import { PROTOCOLS } from '../../../src/replication/consensus/protocols.ts';
 import { present } from '../../../src/base/assert.ts';
 import { missingIn, runCases } from './run-cases.ts';
 import type { CaseReport } from './run.ts';

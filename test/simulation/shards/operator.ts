@@ -1,7 +1,7 @@
 /** Does what the operator does for shards: observes them, and makes the calls that the real planner asks for. */
 import type { NodeHttpBackend } from '../../../src/server/http-backend.ts';
-import { planShards } from '../../../src/operator/plan/slot-moves.ts';
-import type { ShardCall, ShardGoal, ShardObservation, ShardPlan } from '../../../src/operator/plan/slot-moves.ts';
+import { planShards } from '../../../src/operator/plan/shards/slot-moves.ts';
+import type { ShardCall, ShardGoal, ShardObservation, ShardPlan } from '../../../src/operator/plan/shards/slot-moves.ts';
 import type { AdminOutcome } from '../../../src/server/http-server.ts';
 import { hold } from '../../support/core-checker.ts';
 import type { ShardedCluster } from './cluster.ts';

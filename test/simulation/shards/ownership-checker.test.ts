@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ShardState } from '../../../src/store/shard/shard-state.ts';
+import { ShardState } from '../../../src/storage/keyspace/shard/shard-state.ts';
 import { SlotMap } from '../../../src/base/slots.ts';
 import { OwnershipChecker } from './ownership-checker.ts';
 

@@ -2,7 +2,7 @@
  * Checks rule S25 whenever a member adopts another state of its shard. A follower may lag behind, so a shard counts with the newest state
  * that any of its members has taken for committed.
  */
-import type { ShardState } from '../../../src/store/shard/shard-state.ts';
+import type { ShardState } from '../../../src/storage/keyspace/shard/shard-state.ts';
 import { ALL_SLOTS, otherSlots, slotsText, slotsWithout } from '../../../src/base/slots.ts';
 import type { SlotClaim, SlotRange } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';

@@ -1,8 +1,8 @@
 /** What happens in a run, and what must be true at its end. */
 import { EPOCH_MS } from '../machine-clock.ts';
-import { SlotWrites } from '../../../src/store/shard/slot-writes.ts';
-import { keysIn } from '../../../src/store/shard/sweep.ts';
-import type { ShardStep } from '../../../src/store/shard/steps.ts';
+import { SlotWrites } from '../../../src/storage/keyspace/shard/slot-writes.ts';
+import { keysIn } from '../../../src/storage/keyspace/shard/sweep.ts';
+import type { ShardStep } from '../../../src/storage/keyspace/shard/steps.ts';
 import { present } from '../../../src/base/assert.ts';
 import { countSlots, otherSlots, SLOTS, slotsText, slotsWithout } from '../../../src/base/slots.ts';
 import { hold } from '../../support/core-checker.ts';

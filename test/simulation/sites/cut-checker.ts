@@ -3,8 +3,8 @@ import { mismatchIn, usedShards } from '../../../src/backup/sites/shard-states.t
 import { describeSite, layoutOf } from '../../../src/backup/sites/site-state.ts';
 import type { SiteState } from '../../../src/api/site-calls.ts';
 import { ALL_SLOTS, countSlots, joinRanges, otherSlots, slotsText } from '../../../src/base/slots.ts';
-import { rowOf, rowsOf } from '../../../src/s3/objects/records.ts';
-import type { StateMachine } from '../../../src/store/state-machine.ts';
+import { rowOf, rowsOf } from '../../../src/interfaces/s3/objects/records.ts';
+import type { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import { hold } from '../../support/core-checker.ts';
 import type { Site } from './world.ts';
 import { copyOf } from '../../support/state-contents.ts';

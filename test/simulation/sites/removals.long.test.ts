@@ -3,7 +3,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { CHUNKS_PER_CALL_MAX } from '../../../src/api/site-calls.ts';
 import { ContentTransfer } from '../../../src/backup/sites/content-transfer.ts';
 import { OwnShard } from '../../../src/backup/sites/own-shard.ts';
-import type { Blob } from '../../../src/s3/objects/records.ts';
+import type { Blob } from '../../../src/interfaces/s3/objects/records.ts';
 import { BUCKET, change, copiesOf, upload } from './sharded-site.ts';
 import { contentOf, TwoSites } from './world.ts';
 

@@ -1,13 +1,13 @@
 /** Does for the shards of a site what the operator and the S3 API do. */
-import { planShards } from '../../../src/operator/plan/slot-moves.ts';
-import type { ShardObservation, ShardPlan } from '../../../src/operator/plan/slot-moves.ts';
-import { allBlocks, chunksOf, sealBlocks } from '../../../src/s3/chunks/blocks.ts';
-import { ObjectSpace } from '../../../src/s3/content/object-space.ts';
-import { epochOf } from '../../../src/s3/objects/blobs.ts';
-import { dropsOf, usedShards } from '../../../src/s3/objects/locations.ts';
-import type { ObjectOperation } from '../../../src/s3/objects/operations.ts';
-import { firstOf } from '../../../src/s3/objects/records.ts';
-import type { Blob } from '../../../src/s3/objects/records.ts';
+import { planShards } from '../../../src/operator/plan/shards/slot-moves.ts';
+import type { ShardObservation, ShardPlan } from '../../../src/operator/plan/shards/slot-moves.ts';
+import { allBlocks, chunksOf, sealBlocks } from '../../../src/interfaces/s3/chunks/blocks.ts';
+import { ObjectSpace } from '../../../src/interfaces/s3/content/object-space.ts';
+import { epochOf } from '../../../src/interfaces/s3/objects/blobs.ts';
+import { dropsOf, usedShards } from '../../../src/interfaces/s3/objects/locations.ts';
+import type { ObjectOperation } from '../../../src/interfaces/s3/objects/operations.ts';
+import { firstOf } from '../../../src/interfaces/s3/objects/records.ts';
+import type { Blob } from '../../../src/interfaces/s3/objects/records.ts';
 import { ByteSource } from '../../../src/system/byte-source.ts';
 import { send } from '../shards/operator.ts';
 import { contentOf } from './world.ts';

@@ -2,10 +2,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { PROTOCOL_NAMES } from '../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../src/base/protocol-name.ts';
-import { PRUNE_PAUSE_MS } from '../../../src/s3/content/site-files.ts';
-import { locationOfBlob } from '../../../src/s3/objects/locations.ts';
-import { blobsIn, objectOf } from '../../../src/s3/objects/records.ts';
-import type { Blob } from '../../../src/s3/objects/records.ts';
+import { PRUNE_PAUSE_MS } from '../../../src/interfaces/s3/content/site-files.ts';
+import { locationOfBlob } from '../../../src/interfaces/s3/objects/locations.ts';
+import { blobsIn, objectOf } from '../../../src/interfaces/s3/objects/records.ts';
+import type { Blob } from '../../../src/interfaces/s3/objects/records.ts';
 import { hold } from '../../support/core-checker.ts';
 import { contentsOf } from '../../support/state-contents.ts';
 import type { Machine } from '../machine.ts';

@@ -1,7 +1,7 @@
 /** The only client of a cluster. It knows every value, and checks that each write is answered, and takes effect whole or not at all. */
 import { present } from '../../../src/base/assert.ts';
 import type { Random } from '../../../src/base/random.ts';
-import { FORWARD_TIMEOUT_MS } from '../../../src/member/limits.ts';
+import { FORWARD_TIMEOUT_MS } from '../../../src/member/settings/limits.ts';
 import { describeOutcome, describeReply } from '../../support/resp-client.ts';
 import type { CallOutcome, RespReply } from '../../support/resp-client.ts';
 import { insist, REPLY_MS_MAX } from './target.ts';

@@ -2,8 +2,8 @@
 import type { NodeLimits } from '../../../src/api/node-settings.ts';
 import { DATA_SHARE_OF_FILE_SYSTEM } from '../../../src/api/sizing.ts';
 import { assert, present } from '../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../src/disk/data-folder.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
+import { PAGES_FILE } from '../../../src/replication/log/data-folder.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
 import type { CallOutcome } from '../../support/resp-client.ts';
 import * as build from '../build.ts';
 import { ClientConnection } from '../client-connection.ts';

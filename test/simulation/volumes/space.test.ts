@@ -1,7 +1,7 @@
 /** The simulated disk counts space as a file system does. */
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../src/base/random.ts';
-import { PAGE_BYTES } from '../../../src/pages/layout.ts';
+import { PAGE_BYTES } from '../../../src/storage/pages/layout.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
 
 const PAGE = Buffer.alloc(PAGE_BYTES, 1);

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { HOLD_MS } from '../../../src/member/limits.ts';
+import { HOLD_MS } from '../../../src/member/settings/limits.ts';
 import { command, createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { runQuorate } from '../../support/command-line.ts';
 import { summarize, verifyWorkload } from '../../support/history/verification.ts';

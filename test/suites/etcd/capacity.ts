@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { assert, present } from '../../../src/base/assert.ts';
 import { mapConcurrently } from '../../../src/base/semaphore.ts';
-import * as api from '../../../src/etcd/messages/messages.ts';
+import * as api from '../../../src/interfaces/etcd/messages/messages.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { memoryMibOf } from '../../support/process-usage.ts';
 import { countOf } from '../../support/runner.ts';

@@ -1,8 +1,8 @@
 /** Sends the same requests and etcdctl commands to Quorate and to etcd, and compares the results. */
-import { toJson } from '../../../src/etcd/messages/json.ts';
-import * as api from '../../../src/etcd/messages/messages.ts';
-import type { Draft, MessageType } from '../../../src/etcd/messages/schema.ts';
-import { checkTxn } from '../../../src/etcd/store/checks.ts';
+import { toJson } from '../../../src/interfaces/etcd/messages/json.ts';
+import * as api from '../../../src/interfaces/etcd/messages/messages.ts';
+import type { Draft, MessageType } from '../../../src/interfaces/etcd/messages/schema.ts';
+import { checkTxn } from '../../../src/interfaces/etcd/store/checks.ts';
 import { errorMessage } from '../../../src/base/error-message.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';

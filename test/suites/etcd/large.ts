@@ -1,6 +1,6 @@
 /** The most expensive requests that the limits allow. No member may exceed the smallest memory limit (rule S17). */
-import * as api from '../../../src/etcd/messages/messages.ts';
-import type { Draft } from '../../../src/etcd/messages/schema.ts';
+import * as api from '../../../src/interfaces/etcd/messages/messages.ts';
+import type { Draft } from '../../../src/interfaces/etcd/messages/schema.ts';
 import { errorMessage } from '../../../src/base/error-message.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { eventually } from '../../support/system.ts';

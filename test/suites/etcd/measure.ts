@@ -1,7 +1,7 @@
 /** etcd's own benchmark against both systems, and what a key costs in memory. */
 import { execFileSync } from 'node:child_process';
 import { loadavg } from 'node:os';
-import * as api from '../../../src/etcd/messages/messages.ts';
+import * as api from '../../../src/interfaces/etcd/messages/messages.ts';
 import { errorMessage } from '../../../src/base/error-message.ts';
 import { EtcdClient } from '../../support/etcd-client.ts';
 import { addressesOf, run, txn } from './suite.ts';

@@ -1,6 +1,6 @@
 /** A StorageCluster on the development cluster, set up for a Kubernetes API server as in docs/guides/etcd.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
+import { issueAuthority, issueCertificate } from '../../../src/system/tls/issue.ts';
 import type { Kubernetes } from '../../scenarios/kubernetes.ts';
 import { TestCluster } from '../../scenarios/test-cluster.ts';
 import { operatedDevcluster } from '../../support/operated-devcluster.ts';

@@ -1,6 +1,6 @@
 /** One cluster with all fields for a platform's rules, in a namespace that enforces the restricted Pod Security Standard. */
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
+import { issueAuthority, issueCertificate } from '../../../src/system/tls/issue.ts';
 import { apply, command, createNamespace, installOperator, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { buildProgram } from '../../support/program.ts';
 import { VERSION } from '../../support/versions.ts';

@@ -4,7 +4,7 @@ import { loadAll } from 'js-yaml';
 import { LABELS, PORTS } from '../../../src/api/storage-cluster.ts';
 import { present } from '../../../src/base/assert.ts';
 import { objectAt, withFieldAt } from '../../../src/base/json.ts';
-import { passwordHash } from '../../../src/users/users-file.ts';
+import { passwordHash } from '../../../src/api/users/users-file.ts';
 import { apply, createNamespace, installOperator, kubectl, waitFor } from '../../e2e/support/kubernetes.ts';
 import type { TestCluster } from '../../e2e/support/kubernetes.ts';
 import { S3_KEYS, S3Client } from '../../support/s3-client.ts';

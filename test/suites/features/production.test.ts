@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { conditionOf, LABELS } from '../../../src/api/storage-cluster.ts';
 import { present } from '../../../src/base/assert.ts';
-import type { Pod } from '../../../src/kubernetes/objects.ts';
+import type { Pod } from '../../../src/system/kubernetes/objects.ts';
 import { apply, KIND, kubectl, TestCluster, waitFor } from '../../e2e/support/kubernetes.ts';
 import { LoadedCluster } from '../../scenarios/load.ts';
 import { VERSION } from '../../support/versions.ts';

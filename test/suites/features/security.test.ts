@@ -3,7 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import type { PersistentVolume, Pod, Secret } from '../../../src/kubernetes/objects.ts';
+import type { PersistentVolume, Pod, Secret } from '../../../src/system/kubernetes/objects.ts';
 import { memberLabels, selectorLabels, selectorText, shardNamed } from '../../../src/operator/render/names.ts';
 import { present } from '../../../src/base/assert.ts';
 import {

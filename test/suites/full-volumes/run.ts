@@ -3,7 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorMessage } from '../../../src/base/error-message.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
 import { Workload } from '../../simulation/volumes/workload.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import { table } from '../../support/report.ts';

@@ -1,5 +1,5 @@
 /** Small keys of five types. A key's number determines its content, so the client needs no memory to check millions of them. */
-import { mix } from '../../../src/layers/filter.ts';
+import { mix } from '../../../src/storage/layers/filter.ts';
 
 /** Commands and the replies that they must get, as the protocol encodes them. */
 export interface Exchange {

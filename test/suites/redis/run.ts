@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { PAGE_BYTES } from '../../../src/pages/layout.ts';
+import { PAGE_BYTES } from '../../../src/storage/pages/layout.ts';
 import { chosen, countOf, PROGRAM, UsageError } from '../../support/runner.ts';
 import type { Run } from '../../support/runner.ts';
 

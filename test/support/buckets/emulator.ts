@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
 import type { ArchiveStorage } from '../../../src/api/archive-fields.ts';
-import type { TlsFiles } from '../../../src/net/tls/files.ts';
+import type { TlsFiles } from '../../../src/system/tls/files.ts';
 import { freePorts } from '../ports.ts';
 import { eventually } from '../system.ts';
 import { writeTlsFiles } from '../tls.ts';

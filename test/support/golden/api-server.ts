@@ -1,9 +1,9 @@
 /** Access to the API server that KUBECONFIG names, without a client library that could change requests or responses. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
-import { kubeConfigCredentials } from '../../../src/kubernetes/credentials.ts';
-import { loadKubeConfig } from '../../../src/kubernetes/load-kube-config.ts';
-import type { Credentials } from '../../../src/kubernetes/credentials.ts';
+import { kubeConfigCredentials } from '../../../src/system/kubernetes/credentials.ts';
+import { loadKubeConfig } from '../../../src/system/kubernetes/load-kube-config.ts';
+import type { Credentials } from '../../../src/system/kubernetes/credentials.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import { USER_AGENT } from './model-server.ts';
 import type { GoldenServer } from './play.ts';

@@ -3,10 +3,10 @@
  * production state machine and with a log time that drifts. Some calls can then be falsified: they get a wrong answer, or count as rejected
  * although they took effect.
  */
-import { encodeBatch } from '../../../src/store/batch-codec.ts';
-import { Key } from '../../../src/store/key.ts';
-import type { Operation, WatchedKey } from '../../../src/store/operation.ts';
-import { StateMachine } from '../../../src/store/state-machine.ts';
+import { encodeBatch } from '../../../src/storage/keyspace/commands/batch-codec.ts';
+import { Key } from '../../../src/storage/keyspace/keys/key.ts';
+import type { Operation, WatchedKey } from '../../../src/storage/keyspace/commands/operation.ts';
+import { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import { assert, assertNever, present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import type { Random } from '../../../src/base/random.ts';

@@ -14,8 +14,8 @@ import {
   volumeBytesMin,
 } from '../../../src/api/sizing.ts';
 import { defaultSpec } from '../../../src/api/storage-cluster.ts';
-import { Capacity } from '../../../src/member/capacity.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
+import { Capacity } from '../../../src/member/volume/capacity.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
 
 const MIB = 1024 * 1024;
 

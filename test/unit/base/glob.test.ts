@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { matchesGlob } from '../../../src/base/glob.ts';
-import { PATTERN_BYTES_MAX } from '../../../src/store/limits.ts';
+import { PATTERN_BYTES_MAX } from '../../../src/storage/keyspace/limits.ts';
 
 const cases: readonly (readonly [pattern: string, text: string, matches: boolean])[] = [
   ['*', '', true],

@@ -1,6 +1,6 @@
 /** The production operator on the Kubernetes model, from creating a resource to deleting it. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { KubernetesTransport } from '../../../src/kubernetes/api.ts';
+import type { KubernetesTransport } from '../../../src/system/kubernetes/api.ts';
 import { field } from '../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 

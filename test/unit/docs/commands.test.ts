@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import type { CommandContext } from '../../../src/system/command.ts';
-import { quorateProgram } from '../../../src/cli/commands.ts';
+import { quorateProgram } from '../../../src/tools/cli/commands.ts';
 import { devProgram } from '../../../src/devcluster/commands.ts';
 import { present } from '../../../src/base/assert.ts';
 import { shardOfMember } from '../../../src/operator/render/names.ts';

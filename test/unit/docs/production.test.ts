@@ -5,7 +5,7 @@ import { load, loadAll } from 'js-yaml';
 import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import { succeed } from '../../../src/base/result.ts';
-import type { PodTemplateSpec } from '../../../src/kubernetes/objects.ts';
+import type { PodTemplateSpec } from '../../../src/system/kubernetes/objects.ts';
 import { archiverDeployment } from '../../../src/operator/render/archiver.ts';
 import { podTemplate } from '../../../src/operator/render/pod-template.ts';
 import { firstShard } from '../../../src/operator/shard.ts';

@@ -15,7 +15,7 @@ import {
   EXIT_USAGE,
 } from '../../../src/system/command.ts';
 import { REFUSAL_EXPLANATIONS } from '../../../src/server/http-backend.ts';
-import { defaultLimits } from '../../../src/member/limits.ts';
+import { defaultLimits } from '../../../src/member/settings/limits.ts';
 import { announcementOf } from '../../../src/operator/execute/step-events.ts';
 import type { Action, ActionType } from '../../../src/operator/plan/step.ts';
 import { NodeHttpServer } from '../../../src/server/http-server.ts';
@@ -168,7 +168,9 @@ describe('docs/reference/errors.md', () => {
   const page = pageOf('errors.md');
 
   test('explains every error code for clients, and no others', () => {
-    const sources = filesUnder('src', ['.ts']).filter(({ path }) => /^src\/(member|store|redis|server)\//.test(path));
+    const sources = filesUnder('src', ['.ts']).filter(({ path }) =>
+      /^src\/(member|storage\/keyspace|interfaces\/redis|server)\//.test(path),
+    );
     const said = sources.flatMap(({ text }) => [
       ...[...text.matchAll(/errorReply\(\s*['`"]([A-Z]+) /g)].map(([, code = '']) => code),
       ...[...text.matchAll(/type: 'refused',?;? (?:readonly )?code: '([A-Z]+)'/g)].map(([, code = '']) => code),
@@ -187,8 +189,9 @@ describe('docs/reference/errors.md', () => {
         ([, code = '']) => code,
       ),
       ...[...text('src/server/http-backend.ts').matchAll(/(?:code|reason): '([a-z-]+)'/g)].map(([, code = '']) => code),
-      ...[...text('src/disk/data-folder.ts').matchAll(/reason: '([a-z-]+)', message/g)].map(([, code = '']) => code),
-      ...(/readonly reason: ((?:'[a-z-]+'(?: \| )?)+)/.exec(text('src/disk/data-folder.ts'))?.[1]?.match(/[a-z-]+/g) ?? []),
+      ...[...text('src/replication/log/data-folder.ts').matchAll(/reason: '([a-z-]+)', message/g)].map(([, code = '']) => code),
+      ...(/readonly reason: ((?:'[a-z-]+'(?: \| )?)+)/.exec(text('src/replication/log/data-folder.ts'))?.[1]?.match(/[a-z-]+/g) ??
+        []),
     ];
     expect(sorted(wordsUnder(page, 'Errors of admin calls'))).toEqual(sorted(new Set(said)));
   });

@@ -1,13 +1,13 @@
 /** Fuzzes every decoder of external input (see test/support/hostile-bytes.ts). */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeConfiguration, encodeConfiguration } from '../../../src/consensus/configuration.ts';
-import { paxosCodec } from '../../../src/consensus/multi-paxos/codec.ts';
-import { zabCodec } from '../../../src/consensus/three-phase-commit/codec.ts';
-import { replicationCodec } from '../../../src/consensus/primary-replica/codec.ts';
-import { decodeRaftMessage, writeRaftMessage } from '../../../src/consensus/raft/codec.ts';
-import { decodeBatch, encodeBatch } from '../../../src/store/batch-codec.ts';
-import { StateMachine } from '../../../src/store/state-machine.ts';
+import { decodeConfiguration, encodeConfiguration } from '../../../src/replication/consensus/configuration.ts';
+import { paxosCodec } from '../../../src/replication/consensus/multi-paxos/codec.ts';
+import { zabCodec } from '../../../src/replication/consensus/three-phase-commit/codec.ts';
+import { replicationCodec } from '../../../src/replication/consensus/primary-replica/codec.ts';
+import { decodeRaftMessage, writeRaftMessage } from '../../../src/replication/consensus/raft/codec.ts';
+import { decodeBatch, encodeBatch } from '../../../src/storage/keyspace/commands/batch-codec.ts';
+import { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import {
   decodeForwardAnswers,
   decodeForwardRequests,
@@ -18,9 +18,9 @@ import type { ForwardedAnswer } from '../../../src/member/writes/forwarding.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../../src/base/bytes.ts';
 import { FIRST_GENERATION } from '../../../src/base/ids.ts';
 import type { Reply } from '../../../src/base/reply.ts';
-import { decodeFrame, encodeFrame } from '../../../src/net/peer/frame.ts';
-import { FrameSplitter } from '../../../src/net/peer/length-prefix.ts';
-import type { PeerFrame } from '../../../src/net/peer/frame.ts';
+import { decodeFrame, encodeFrame } from '../../../src/replication/peers/frame.ts';
+import { FrameSplitter } from '../../../src/replication/peers/length-prefix.ts';
+import type { PeerFrame } from '../../../src/replication/peers/frame.ts';
 import {
   decodeHello,
   decodeHelloAnswer,
@@ -28,11 +28,11 @@ import {
   encodeHello,
   encodeHelloAnswer,
   encodeProof,
-} from '../../../src/net/peer/handshake.ts';
-import type { PeerIdentity } from '../../../src/net/peer/handshake.ts';
+} from '../../../src/replication/peers/handshake.ts';
+import type { PeerIdentity } from '../../../src/replication/peers/handshake.ts';
 import { readReply, writeReply } from '../../../src/base/reply-codec.ts';
 import { splitInline } from '../../../src/base/inline.ts';
-import { RespParser } from '../../../src/redis/resp/parser.ts';
+import { RespParser } from '../../../src/interfaces/redis/resp/parser.ts';
 import {
   batches,
   commands,
@@ -44,11 +44,11 @@ import {
 } from '../../support/arbitrary.ts';
 import { assertForHostile, readHostile } from '../../support/hostile-bytes.ts';
 import { configurationOf, idOf } from '../../support/raft-member.ts';
-import { Driver, restore, snapshotOf } from '../store/driver.ts';
-import { CLUSTER } from '../disk/member.ts';
+import { Driver, restore, snapshotOf } from '../storage/keyspace/driver.ts';
+import { CLUSTER } from '../replication/log/member.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { encodeMessage } from '../../support/encoded-message.ts';
-import type { RaftMessage } from '../../../src/consensus/raft/messages.ts';
+import type { RaftMessage } from '../../../src/replication/consensus/raft/messages.ts';
 
 const encodeRaftMessage = (message: RaftMessage): Buffer => encodeMessage({ write: writeRaftMessage }, message);
 

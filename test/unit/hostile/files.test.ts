@@ -5,16 +5,16 @@
 import { crc32 } from 'node:zlib';
 import { describe, expect, jest, test } from '@jest/globals';
 import fc from 'fast-check';
-import { BATCH_ALIGNMENT, BATCH_HEADER_BYTES, findBatchHeaders, readBatch } from '../../../src/disk/batch.ts';
-import { decodeIdentity, encodeIdentity } from '../../../src/disk/identity-file.ts';
-import { readSegmentHeader, SEGMENT_HEADER_BYTES } from '../../../src/disk/segment.ts';
-import { PREFIX_BYTES, TRAILER_BYTES } from '../../../src/disk/snapshot-codec.ts';
-import { openSnapshotFiles } from '../../../src/disk/snapshot-files.ts';
+import { BATCH_ALIGNMENT, BATCH_HEADER_BYTES, findBatchHeaders, readBatch } from '../../../src/replication/log/batch.ts';
+import { decodeIdentity, encodeIdentity } from '../../../src/replication/log/identity-file.ts';
+import { readSegmentHeader, SEGMENT_HEADER_BYTES } from '../../../src/replication/log/segment.ts';
+import { PREFIX_BYTES, TRAILER_BYTES } from '../../../src/replication/log/snapshot-codec.ts';
+import { openSnapshotFiles } from '../../../src/replication/log/snapshot-files.ts';
 import { assertForHostile, assertForHostileAsync, describeBytes, FUZZ_RUNS, readHostile } from '../../support/hostile-bytes.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { segmentFiles } from '../disk/batch-places.ts';
-import { HOP, fullLife, Promises } from '../disk/crash-sweep.ts';
-import { baseAt, CLUSTER, memberId, TestMember } from '../disk/member.ts';
+import { segmentFiles } from '../replication/log/batch-places.ts';
+import { HOP, fullLife, Promises } from '../replication/log/crash-sweep.ts';
+import { baseAt, CLUSTER, memberId, TestMember } from '../replication/log/member.ts';
 
 jest.setTimeout(600_000 + 60 * FUZZ_RUNS);
 

@@ -1,7 +1,7 @@
 /** Fuzzes our client with invalid server replies (see test/support/hostile-bytes.ts). */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { RespReplyParser } from '../../../src/redis/client/reply-parser.ts';
+import { RespReplyParser } from '../../../src/interfaces/redis/client/reply-parser.ts';
 import { assertForHostile, readHostile } from '../../support/hostile-bytes.ts';
 
 const SAMPLES = [

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import { VALUE_BYTES_MAX } from '../../../src/old-data/format-2/limits.ts';
 import { Admission } from '../../../src/member/writes/admission.ts';
-import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/limits.ts';
+import { defaultLimits, HOLD_MS, TICK_MS } from '../../../src/member/settings/limits.ts';
 import { WriteThrottler } from '../../../src/member/writes/write-pace.ts';
 import { commandOf } from '../../support/commands.ts';
 import { MemberClient } from '../../support/member-client.ts';

@@ -1,6 +1,6 @@
 /** Commands for which a member needs more than the command's text to reply like Redis. */
 import { describe, expect, test } from '@jest/globals';
-import { Key } from '../../../src/store/key.ts';
+import { Key } from '../../../src/storage/keyspace/keys/key.ts';
 import type { Outcome } from '../../../src/member/calls/command-service.ts';
 import { NodeService } from '../../../src/member/calls/node-service.ts';
 import { present } from '../../../src/base/assert.ts';

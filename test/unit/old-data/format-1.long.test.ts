@@ -1,13 +1,13 @@
 /** The migration of the data folders that release 0.1.0 has written (test/releases). */
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { StateMachine } from '../../../src/store/state-machine.ts';
+import { StateMachine } from '../../../src/storage/keyspace/state-machine.ts';
 import { migrateFolder } from '../../../src/old-data/format-1/migrate.ts';
 import { inspectFolder } from '../../../src/backup/recovery/inspect-folder.ts';
 import { replayState } from '../../../src/backup/recovery/recover.ts';
 import { present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
-import { openDataFolder } from '../../../src/disk/data-folder.ts';
+import { openDataFolder } from '../../../src/replication/log/data-folder.ts';
 import type { SimulatedDisk } from '../../support/simulated-disk.ts';
 import { VirtualTime } from '../../support/virtual-time.ts';
 import { CATALOG } from '../../../src/catalog.ts';

@@ -3,16 +3,16 @@ import { crc32 } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
 import { withCurrentHead } from '../../../src/old-data/snapshot-head.ts';
-import { encodeBatch } from '../../../src/store/batch-codec.ts';
-import { decodeChange } from '../../../src/store/changes/decode.ts';
-import { changesOf, sealEntry } from '../../../src/store/changes/entry.ts';
-import { CHANGE } from '../../../src/store/changes/kinds.ts';
-import { ChangeRecorder } from '../../../src/store/changes/recorder.ts';
-import { HEADER_BYTES, LEVEL_OFFSET, LINK_BYTES } from '../../../src/store/snapshot/head.ts';
-import { StateHash } from '../../../src/store/state-hash.ts';
+import { encodeBatch } from '../../../src/storage/keyspace/commands/batch-codec.ts';
+import { decodeChange } from '../../../src/storage/keyspace/changes/decode.ts';
+import { changesOf, sealEntry } from '../../../src/storage/keyspace/changes/entry.ts';
+import { CHANGE } from '../../../src/storage/keyspace/changes/kinds.ts';
+import { ChangeRecorder } from '../../../src/storage/keyspace/changes/recorder.ts';
+import { HEADER_BYTES, LEVEL_OFFSET, LINK_BYTES } from '../../../src/storage/keyspace/snapshot/head.ts';
+import { StateHash } from '../../../src/storage/keyspace/changes/state-hash.ts';
 import { commandOf } from '../../support/commands.ts';
-import { coolAll } from '../layers/model.ts';
-import { OldDriver, snapshotOf, stateAt } from '../store/driver.ts';
+import { coolAll } from '../storage/layers/model.ts';
+import { OldDriver, snapshotOf, stateAt } from '../storage/keyspace/driver.ts';
 
 test.each([2, 5, 6])('an entry of commands that raises level 1 to %i leaves the hash that the members had', (level) => {
   const [state, hash] = [stateAt(5), new StateHash()];

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { inspectFolder } from '../../../src/backup/recovery/inspect-folder.ts';
-import { writeDurably } from '../../../src/disk/durable-file.ts';
+import { writeDurably } from '../../../src/replication/log/durable-file.ts';
 import { unpack } from '../../releases/stored.ts';
 import type { Sample } from '../../releases/stored.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';

@@ -1,6 +1,6 @@
 /** Updates that break the first updated member, run to convergence on the model of Kubernetes (operator-world.ts). */
 import { describe, expect, test } from '@jest/globals';
-import { CONTROLLER_REVISIONS, PODS, STATEFUL_SETS } from '../../../src/kubernetes/resources.ts';
+import { CONTROLLER_REVISIONS, PODS, STATEFUL_SETS } from '../../../src/system/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const update = { canary: { steadySeconds: 5, deadlineSeconds: 60 } };

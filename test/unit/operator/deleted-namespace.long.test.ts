@@ -1,7 +1,7 @@
 /** What becomes of the volumes after their cluster or its namespace is deleted (S9), on the model of Kubernetes. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { errorOfResponse } from '../../../src/kubernetes/errors.ts';
-import type { KubernetesTransport } from '../../../src/kubernetes/api.ts';
+import { errorOfResponse } from '../../../src/system/kubernetes/errors.ts';
+import type { KubernetesTransport } from '../../../src/system/kubernetes/api.ts';
 import { SWEEP_INTERVAL_MS } from '../../../src/operator/released-volumes.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';

@@ -6,7 +6,7 @@ import { EMPTY_ARCHIVE_CODE } from '../../../src/api/archiver-calls.ts';
 import type { ArchiverReport } from '../../../src/api/archiver-calls.ts';
 import { refuse, succeed } from '../../../src/base/result.ts';
 import type { Result } from '../../../src/base/result.ts';
-import { LAST_WRITES_WAIT_MS } from '../../../src/operator/plan/last-writes.ts';
+import { LAST_WRITES_WAIT_MS } from '../../../src/operator/plan/backups/last-writes.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 

@@ -2,8 +2,8 @@
 import { expect, test } from '@jest/globals';
 import { archiverReport } from '../../../src/api/archiver-calls.ts';
 import { readNodeStatus } from '../../../src/api/node-status.ts';
-import { FILE_USERS_MAX } from '../../../src/users/users-file.ts';
-import { MEMBERS_MAX, REMOVALS_MAX } from '../../../src/consensus/core.ts';
+import { FILE_USERS_MAX } from '../../../src/api/users/users-file.ts';
+import { MEMBERS_MAX, REMOVALS_MAX } from '../../../src/replication/consensus/core.ts';
 import { NODE_CALL_LIMITS, refusalFrom } from '../../../src/operator/observe/http-node-client.ts';
 import { healthy, idOf, leaderOf, nameOf, nodeStatus, planOf, voter } from '../../support/operator-observation.ts';
 

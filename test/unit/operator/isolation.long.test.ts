@@ -1,8 +1,8 @@
 /** Trouble with archivers or caches must not keep the operator from managing members and protecting their volumes. */
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { refuse } from '../../../src/base/result.ts';
-import type { KubernetesTransport } from '../../../src/kubernetes/api.ts';
-import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
+import type { KubernetesTransport } from '../../../src/system/kubernetes/api.ts';
+import { KubernetesApiError } from '../../../src/system/kubernetes/errors.ts';
 import { field } from '../../support/model-api.ts';
 import { CLAIMS, PODS, SETS, ShardedModel, SHARDS } from './shards/sharded-model.ts';
 

@@ -1,7 +1,7 @@
 /** What users delete, edit or mistype, and how the operator responds. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Registry } from 'prom-client';
-import { passwordHash } from '../../../src/users/users-file.ts';
+import { passwordHash } from '../../../src/api/users/users-file.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
 import { GitOpsModel } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';

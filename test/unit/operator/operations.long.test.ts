@@ -1,6 +1,6 @@
 /** Operations on a running cluster, run to convergence on the model of Kubernetes (operator-world.ts), which checks every pass. */
 import { describe, expect, test } from '@jest/globals';
-import { CLAIMS, PODS, STATEFUL_SETS, VOLUMES } from '../../../src/kubernetes/resources.ts';
+import { CLAIMS, PODS, STATEFUL_SETS, VOLUMES } from '../../../src/system/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const base = { version: '0.1.0', storage: { size: '10Gi' } } as const;

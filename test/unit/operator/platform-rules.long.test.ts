@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import { listAt, objectAt } from '../../../src/base/json.ts';
 import type { JsonObject } from '../../../src/base/json.ts';
-import type { KubernetesTransport } from '../../../src/kubernetes/api.ts';
+import type { KubernetesTransport } from '../../../src/system/kubernetes/api.ts';
 import { field } from '../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../support/operator-model.ts';
 

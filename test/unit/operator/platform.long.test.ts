@@ -1,7 +1,7 @@
 /** The operator next to GitOps tools and other controllers, with few permissions, and with changing settings. */
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
-import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
+import { KubernetesApiError } from '../../../src/system/kubernetes/errors.ts';
 import { CHILDREN_CHECK_INTERVAL_MS } from '../../../src/operator/observe/children.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';

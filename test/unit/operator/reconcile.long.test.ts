@@ -10,7 +10,7 @@ import {
   SERVICES,
   STORAGE_CLUSTERS,
   VOLUMES,
-} from '../../../src/kubernetes/resources.ts';
+} from '../../../src/system/kubernetes/resources.ts';
 import { failure } from '../../support/model-objects.ts';
 import { NAME, OperatorWorld } from '../../support/operator-world.ts';
 import type { JsonObject } from '../../../src/base/json.ts';

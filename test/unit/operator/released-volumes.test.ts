@@ -6,7 +6,7 @@ import { pino } from 'pino';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ModelTransport } from '../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../src/devcluster/model/request.ts';
-import { KubernetesClient } from '../../../src/kubernetes/client.ts';
+import { KubernetesClient } from '../../../src/system/kubernetes/client.ts';
 import { giveBackWithClaim, sweepReleasedVolumes } from '../../../src/operator/released-volumes.ts';
 import type { ReleasedVolumesWorld } from '../../../src/operator/released-volumes.ts';
 import { field, ModelFixture } from '../../support/model-api.ts';

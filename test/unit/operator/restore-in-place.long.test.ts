@@ -7,12 +7,12 @@ import type { ArchiverReport, CheckResult } from '../../../src/api/archiver-call
 import { parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import type { StorageCluster, StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
 import { succeed } from '../../../src/base/result.ts';
-import type { KubernetesRequest, KubernetesTransport } from '../../../src/kubernetes/api.ts';
+import type { KubernetesRequest, KubernetesTransport } from '../../../src/system/kubernetes/api.ts';
 import { standingRequests } from '../../../src/operator/status/restore-drill.ts';
 import { GitOpsModel, ORDERS } from '../../support/gitops-model.ts';
 import { field } from '../../support/model-api.ts';
 import type { LinkReport } from '../../../src/api/site-calls.ts';
-import { restoredEpochOf } from '../../../src/operator/plan/restore-in-place.ts';
+import { restoredEpochOf } from '../../../src/operator/plan/backups/restore-in-place.ts';
 
 const CORE = '/api/v1/namespaces/shop';
 const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';

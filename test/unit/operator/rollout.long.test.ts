@@ -8,7 +8,7 @@ import {
   NODES,
   PODS,
   STORAGE_CLASSES,
-} from '../../../src/kubernetes/resources.ts';
+} from '../../../src/system/kubernetes/resources.ts';
 import { field } from '../../support/model-api.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 

@@ -1,8 +1,8 @@
 /** The steps for a cluster's own objects come before those of its shards, except that nothing delays keeping a volume. */
 import { expect, test } from '@jest/globals';
-import type { KubernetesApi } from '../../../src/kubernetes/api.ts';
-import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
-import { CLAIMS } from '../../../src/kubernetes/resources.ts';
+import type { KubernetesApi } from '../../../src/system/kubernetes/api.ts';
+import { KubernetesApiError } from '../../../src/system/kubernetes/errors.ts';
+import { CLAIMS } from '../../../src/system/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 /** Creating and applying objects of this kind times out from now on. */

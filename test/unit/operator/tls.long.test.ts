@@ -1,14 +1,14 @@
 /** The operator changes certificates and modes, while members load their Secret at different times (S24). */
 import { expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../src/api/storage-cluster.ts';
-import { KubernetesApiError } from '../../../src/kubernetes/errors.ts';
+import { KubernetesApiError } from '../../../src/system/kubernetes/errors.ts';
 import { failureOf } from '../../../src/operator/execute/step-failure.ts';
-import { CERTIFICATES, SECRETS } from '../../../src/kubernetes/resources.ts';
+import { CERTIFICATES, SECRETS } from '../../../src/system/kubernetes/resources.ts';
 import { settingsIn, TLS_CHECK_INTERVAL_MS } from '../../../src/operator/observe/tls.ts';
 import { assert } from '../../../src/base/assert.ts';
-import { isIssuedBy, isValidFor } from '../../../src/net/tls/files.ts';
-import type { TlsFiles, TlsSettings } from '../../../src/net/tls/files.ts';
-import { issueAuthority, issueCertificate } from '../../../src/net/tls/issue.ts';
+import { isIssuedBy, isValidFor } from '../../../src/system/tls/files.ts';
+import type { TlsFiles, TlsSettings } from '../../../src/system/tls/files.ts';
+import { issueAuthority, issueCertificate } from '../../../src/system/tls/issue.ts';
 import { NAMESPACE } from '../../support/model-objects.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 import { newTlsFiles, secretData } from '../../support/tls.ts';

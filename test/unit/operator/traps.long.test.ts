@@ -3,7 +3,7 @@
  * convergence on the model of Kubernetes (operator-world.ts), which checks every pass.
  */
 import { describe, expect, jest, test } from '@jest/globals';
-import { CLAIMS, PODS, SECRETS, SERVICES, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../../src/kubernetes/resources.ts';
+import { CLAIMS, PODS, SECRETS, SERVICES, STATEFUL_SETS, STORAGE_CLUSTERS } from '../../../src/system/kubernetes/resources.ts';
 import { CHILDREN_CHECK_INTERVAL_MS } from '../../../src/operator/observe/children.ts';
 import { failure } from '../../support/model-objects.ts';
 import { NAME, OperatorWorld } from '../../support/operator-world.ts';

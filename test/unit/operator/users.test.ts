@@ -1,9 +1,9 @@
 /** How the operator gives users to members and applications. The tests decide when a member loads the file. */
 import { beforeEach, expect, test } from '@jest/globals';
-import { passwordHash, revisionOf } from '../../../src/users/users-file.ts';
-import { SECRETS } from '../../../src/kubernetes/resources.ts';
+import { passwordHash, revisionOf } from '../../../src/api/users/users-file.ts';
+import { SECRETS } from '../../../src/system/kubernetes/resources.ts';
 import { PASSWORDS_CHECK_INTERVAL_MS } from '../../../src/operator/observe/users.ts';
-import { PREVIOUS_PASSWORDS_MAX } from '../../../src/operator/plan/user-facts.ts';
+import { PREVIOUS_PASSWORDS_MAX } from '../../../src/operator/plan/shared/user-facts.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const cart = { name: 'cart', rules: '~cart:* +@all' };

@@ -1,7 +1,7 @@
 /** A changed StorageClass or a lowered size, on the model of Kubernetes. */
 import { describe, expect, test } from '@jest/globals';
 import { DEFAULT_CLASS, LOCAL_PROVISIONER } from '../../../src/devcluster/model/cluster.ts';
-import { CLAIMS, PODS, STORAGE_CLASSES } from '../../../src/kubernetes/resources.ts';
+import { CLAIMS, PODS, STORAGE_CLASSES } from '../../../src/system/kubernetes/resources.ts';
 import { OperatorWorld } from '../../support/operator-world.ts';
 
 const GIB = 1024 ** 3;

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { ClientRegistry } from '../../../src/redis/sessions/client-state.ts';
+import { ClientRegistry } from '../../../src/interfaces/redis/sessions/client-state.ts';
 import { METRICS_REUSE_MS, NodeHttpBackend } from '../../../src/server/http-backend.ts';
 import { NodeMetrics } from '../../../src/server/metrics.ts';
 import { present } from '../../../src/base/assert.ts';
 import { Durations } from '../../../src/base/durations.ts';
 import { NodeGroup } from '../../support/node-group.ts';
-import { measure } from '../../../src/member/metric.ts';
-import { REDIS_METRICS } from '../../../src/redis/interface.ts';
+import { measure } from '../../../src/member/status/metric.ts';
+import { REDIS_METRICS } from '../../../src/interfaces/redis/interface.ts';
 
 test('S19: metrics are cached, so that frequent requests without authentication cost little', async () => {
   const group = await NodeGroup.create(1);

@@ -3,13 +3,13 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { ByteWriter } from '../../../src/base/bytes.ts';
 import type { MemberId } from '../../../src/base/ids.ts';
 import { RestoreReplay } from '../../../src/server/restore-replay.ts';
-import { keyspaceChunks } from '../../../src/store/snapshot/writer.ts';
+import { keyspaceChunks } from '../../../src/storage/keyspace/snapshot/writer.ts';
 import { systemClock } from '../../../src/system/clock.ts';
-import { stateAt } from '../store/driver.ts';
+import { stateAt } from '../storage/keyspace/driver.ts';
 import { RestoreScratch } from '../../../src/server/restore-scratch.ts';
 import { SMALL_CACHE_BYTES } from '../../support/memory-pages.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
-import { MemoryPageFile } from '../../../src/disk/memory-page-file.ts';
+import { MemoryPageFile } from '../../../src/replication/log/memory-page-file.ts';
 
 const memberId = 'member' as MemberId;
 

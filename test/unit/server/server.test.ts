@@ -8,7 +8,7 @@ import type { Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, test } from '@jest/globals';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
-import { OPEN_CONNECTIONS_MAX } from '../../../src/net/open-connections.ts';
+import { OPEN_CONNECTIONS_MAX } from '../../../src/system/connections/open-connections.ts';
 import { NodeHttpServer } from '../../../src/server/http-server.ts';
 import type { HttpBackend } from '../../../src/server/http-server.ts';
 

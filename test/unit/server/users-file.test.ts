@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { parseRules } from '../../../src/users/rules.ts';
-import { parseUsersFile } from '../../../src/users/users-file.ts';
+import { parseRules } from '../../../src/api/users/rules.ts';
+import { parseUsersFile } from '../../../src/api/users/users-file.ts';
 import { UsersWatch } from '../../../src/server/users-watch.ts';
 
 test.each([

@@ -4,7 +4,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { afterEach, expect, test } from '@jest/globals';
-import { SocketOutput } from '../../../src/redis/sessions/socket-output.ts';
+import { SocketOutput } from '../../../src/interfaces/redis/sessions/socket-output.ts';
 import { PlainWriter } from '../../../src/system/plain-writer.ts';
 
 const sockets: Socket[] = [];

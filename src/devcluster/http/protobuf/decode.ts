@@ -9,7 +9,7 @@ import * as z from 'zod';
 import { errorMessage } from '../../../base/error-message.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import table from './protobuf-types.json' with { type: 'json' };
-import { microTime, timestampOf } from '../../../kubernetes/time.ts';
+import { microTime, timestampOf } from '../../../system/kubernetes/time.ts';
 
 const MAGIC = Buffer.from('k8s\0', 'latin1');
 const types = z

@@ -10,7 +10,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { collectionOf } from '../resource-type.ts';
 import { collectionAt, EVENTS } from './kind-places.ts';
 import type { ResourceRef } from './kind-places.ts';
-import { timestampOf } from '../../../kubernetes/time.ts';
+import { timestampOf } from '../../../system/kubernetes/time.ts';
 
 export interface ClientDeleteOptions {
   readonly uid?: string | undefined;

@@ -4,7 +4,7 @@ import type { Clock } from '../../../base/clock.ts';
 import type { Container, ContainerState, ContainerStatus, Probe } from '../kinds.ts';
 import { MissingDependencyError } from './container-request.ts';
 import type { ContainerExit, ContainerRequest, ContainerRuntime, RunningContainer, ProbeOutcome } from './runtime.ts';
-import { timestampOf } from '../../../kubernetes/time.ts';
+import { timestampOf } from '../../../system/kubernetes/time.ts';
 
 export const CONTAINER_LIMITS = {
   backoffFirstMs: 10_000,

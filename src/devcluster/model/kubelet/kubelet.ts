@@ -18,7 +18,7 @@ import { plainToken } from './container-request.ts';
 import type { TokenOf } from './container-request.ts';
 import { PodWorker } from './pod-worker.ts';
 import type { ContainerRuntime } from './runtime.ts';
-import { microTime } from '../../../kubernetes/time.ts';
+import { microTime } from '../../../system/kubernetes/time.ts';
 
 export const NODE_LEASES = 'kube-node-lease';
 export const LEASE_SECONDS = 40;

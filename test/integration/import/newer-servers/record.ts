@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { ReplicationStream } from '../../../../src/import/replication-stream.ts';
+import { ReplicationStream } from '../../../../src/tools/import/replication-stream.ts';
 import { describeReply, encodeCommand, RespClient } from '../../../support/resp-client.ts';
 
 const [port, name] = [Number(process.argv[2]), process.argv[3]];

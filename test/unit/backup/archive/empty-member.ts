@@ -6,11 +6,11 @@ import { Refusal } from '../../../../src/backup/archive/member-client.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import type { Result } from '../../../../src/base/result.ts';
 import { RestoreUpload } from '../../../../src/server/restore-upload.ts';
-import type { StateMachine } from '../../../../src/store/state-machine.ts';
+import type { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { RestoreScratch } from '../../../../src/server/restore-scratch.ts';
 import { SMALL_CACHE_BYTES } from '../../../support/memory-pages.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
-import { MemoryPageFile } from '../../../../src/disk/memory-page-file.ts';
+import { MemoryPageFile } from '../../../../src/replication/log/memory-page-file.ts';
 
 type Calls = Pick<MemberClient, 'post' | 'restoreChunk' | 'restoreState' | 'replayBytes' | 'replayHead'>;
 

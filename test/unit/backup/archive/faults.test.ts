@@ -12,14 +12,14 @@ import type { RestoreTarget } from '../../../../src/backup/archive/choose-backup
 import { sealedStore } from '../../../../src/backup/archive/sealed-store.ts';
 import { folderOf } from '../../../../src/backup/archive/timeline.ts';
 import { Verifier } from '../../../../src/backup/archive/verifier.ts';
-import { encodeBatch } from '../../../../src/store/batch-codec.ts';
+import { encodeBatch } from '../../../../src/storage/keyspace/commands/batch-codec.ts';
 import { NodeHttpBackend } from '../../../../src/server/http-backend.ts';
 import type { HttpBackendParts } from '../../../../src/server/http-backend.ts';
 import { assert } from '../../../../src/base/assert.ts';
 import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { parseClusterId } from '../../../../src/base/ids.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
-import { Key } from '../../../../src/store/key.ts';
+import { Key } from '../../../../src/storage/keyspace/keys/key.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { storeOfMap } from '../../../support/buckets/archive-place.ts';
 

@@ -7,7 +7,7 @@ import type { Page } from '../../../../src/backup/archive/store.ts';
 import { folderOf, manifestSchema } from '../../../../src/backup/archive/timeline.ts';
 import type { Manifest } from '../../../../src/backup/archive/timeline.ts';
 import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
-import { ScratchFile } from '../../../../src/disk/scratch-pages.ts';
+import { ScratchFile } from '../../../../src/replication/log/scratch-pages.ts';
 
 const HOUR_MS = 3_600_000;
 const PAGE_SIZE = 50;

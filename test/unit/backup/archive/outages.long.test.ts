@@ -11,7 +11,7 @@ import { present } from '../../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../../src/base/protocol-name.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
-import { WAL_FOLDER } from '../../../../src/disk/data-folder.ts';
+import { WAL_FOLDER } from '../../../../src/replication/log/data-folder.ts';
 import { NodeHttpBackend } from '../../../../src/server/http-backend.ts';
 import type { HttpBackendParts } from '../../../../src/server/http-backend.ts';
 import { storeOfMap } from '../../../support/buckets/archive-place.ts';

@@ -7,7 +7,7 @@ import { Restorer } from '../../../../src/backup/archive/restorer.ts';
 import { parseClusterId } from '../../../../src/base/ids.ts';
 import type { MemberId } from '../../../../src/base/ids.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { snapshotOf } from '../../store/driver.ts';
+import { snapshotOf } from '../../storage/keyspace/driver.ts';
 import { newUpload, EmptyMember } from './empty-member.ts';
 import { keysIn, ShardedArchive } from './sharded-archive.ts';
 

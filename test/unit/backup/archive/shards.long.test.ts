@@ -6,9 +6,9 @@ import { restore } from '../../../../src/backup/archive/restore.ts';
 import { CONTENT_MARGIN_MS } from '../../../../src/backup/archive/cut.ts';
 import type { RestoreTarget } from '../../../../src/backup/archive/choose-backup.ts';
 import { countSlots, joinRanges, SLOTS, slotsWithout } from '../../../../src/base/slots.ts';
-import { locatedBlobs } from '../../../../src/s3/objects/relocation.ts';
-import { rowsOf } from '../../../../src/s3/objects/records.ts';
-import { usedShards } from '../../../../src/s3/objects/locations.ts';
+import { locatedBlobs } from '../../../../src/interfaces/s3/objects/relocation.ts';
+import { rowsOf } from '../../../../src/interfaces/s3/objects/records.ts';
+import { usedShards } from '../../../../src/interfaces/s3/objects/locations.ts';
 import { CLUSTER_ID, KEYS, keysIn, Shard, ShardedArchive } from './sharded-archive.ts';
 
 const LOW = [{ first: 0, last: 5000 }];

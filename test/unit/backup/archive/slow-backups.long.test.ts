@@ -11,7 +11,7 @@ import { commandOf } from '../../../support/commands.ts';
 import { settle, VirtualTime } from '../../../support/virtual-time.ts';
 import type { MemberClient } from '../../../../src/backup/archive/member-client.ts';
 import { present } from '../../../../src/base/assert.ts';
-import { Driver } from '../../store/driver.ts';
+import { Driver } from '../../storage/keyspace/driver.ts';
 import { ShardedArchive } from './sharded-archive.ts';
 
 const MINUTE_MS = 60_000;

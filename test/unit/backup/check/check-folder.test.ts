@@ -5,9 +5,9 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { FolderCheck } from '../../../../src/backup/check/check-folder.ts';
 import { readSnapshotFile } from '../../../../src/backup/snapshot-file.ts';
 import { present } from '../../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
-import { Collection } from '../../../../src/store/collection.ts';
-import { valueBytes } from '../../../../src/store/value.ts';
+import { PAGES_FILE } from '../../../../src/replication/log/data-folder.ts';
+import { Collection } from '../../../../src/storage/keyspace/values/collection.ts';
+import { valueBytes } from '../../../../src/storage/keyspace/values/value.ts';
 import { runQuorate } from '../../../support/command-line.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 

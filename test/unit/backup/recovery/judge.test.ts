@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Configuration, LogPosition } from '../../../../src/consensus/core.ts';
+import type { Configuration, LogPosition } from '../../../../src/replication/consensus/core.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../../../src/base/ids.ts';
 import type { FolderReport, LogFacts, MemberFolder } from '../../../../src/backup/recovery/folder-report.ts';
 import { chooseFolder } from '../../../../src/backup/recovery/judge.ts';
 import type { JudgeRefusalCode, RecoveryChoice } from '../../../../src/backup/recovery/judge.ts';
 import { verdictText } from '../../../../src/backup/recovery/report-text.ts';
-import { memberId } from '../../disk/member.ts';
+import { memberId } from '../../replication/log/member.ts';
 
 const CLUSTER = present(parseClusterId('orders'), 'a cluster id');
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { chooseFolder } from '../../../../src/backup/recovery/judge.ts';
 import { FIRST_GENERATION, parseClusterId } from '../../../../src/base/ids.ts';
-import { memberId } from '../../disk/member.ts';
+import { memberId } from '../../replication/log/member.ts';
 
 test('recover does not claim that a PrimaryReplica cluster lost nothing', () => {
   const members = [1, 2, 3, 4].map((digit) => ({ id: memberId(digit), name: `orders-${digit}`, role: 'voter' as const }));

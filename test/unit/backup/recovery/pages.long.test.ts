@@ -6,18 +6,18 @@ import { inspectFolder } from '../../../../src/backup/recovery/inspect-folder.ts
 import { chooseFolder } from '../../../../src/backup/recovery/judge.ts';
 import { recoverFrom, replayState } from '../../../../src/backup/recovery/recover.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
-import { openDataFolder } from '../../../../src/disk/data-folder.ts';
-import type { Disk } from '../../../../src/disk/disk.ts';
+import { openDataFolder } from '../../../../src/replication/log/data-folder.ts';
+import type { Disk } from '../../../../src/replication/log/disk.ts';
 import { RestoreScratch } from '../../../../src/server/restore-scratch.ts';
 import { installRestored } from '../../../../src/server/restore-upload.ts';
-import { StateMachineRestorer } from '../../../../src/store/state-machine.ts';
-import type { StateMachine } from '../../../../src/store/state-machine.ts';
+import { StateMachineRestorer } from '../../../../src/storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { SMALL_CACHE_BYTES } from '../../../support/memory-pages.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { stateProblems } from '../../../support/state-problems.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
-import { ManualClock } from '../../disk/manual-clock.ts';
-import { CLUSTER } from '../../disk/member.ts';
+import { ManualClock } from '../../replication/log/manual-clock.ts';
+import { CLUSTER } from '../../replication/log/member.ts';
 
 const HOP = { hop: () => Promise.resolve() };
 

@@ -2,9 +2,9 @@
  * `recoverFrom` on a disk that loses power at every operation: the folder then holds either the old member, or the new one with all data.
  */
 import { describe, expect, test } from '@jest/globals';
-import { encodeConfiguration } from '../../../../src/consensus/configuration.ts';
-import type { Configuration, Entry } from '../../../../src/consensus/core.ts';
-import { encodeBatch } from '../../../../src/store/batch-codec.ts';
+import { encodeConfiguration } from '../../../../src/replication/consensus/configuration.ts';
+import type { Configuration, Entry } from '../../../../src/replication/consensus/core.ts';
+import { encodeBatch } from '../../../../src/storage/keyspace/commands/batch-codec.ts';
 import { inspectFolder } from '../../../../src/backup/recovery/inspect-folder.ts';
 import { chooseFolder } from '../../../../src/backup/recovery/judge.ts';
 import type { RecoveryChoice } from '../../../../src/backup/recovery/judge.ts';
@@ -15,14 +15,14 @@ import { present } from '../../../../src/base/assert.ts';
 import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import type { Result } from '../../../../src/base/result.ts';
-import { openDataFolder } from '../../../../src/disk/data-folder.ts';
-import type { Disk } from '../../../../src/disk/disk.ts';
-import { openSnapshotFiles } from '../../../../src/disk/snapshot-files.ts';
-import { openLog } from '../../../../src/disk/write-ahead-log.ts';
+import { openDataFolder } from '../../../../src/replication/log/data-folder.ts';
+import type { Disk } from '../../../../src/replication/log/disk.ts';
+import { openSnapshotFiles } from '../../../../src/replication/log/snapshot-files.ts';
+import { openLog } from '../../../../src/replication/log/write-ahead-log.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import type { CrashMode } from '../../../support/simulated-disk.ts';
-import { ManualClock } from '../../disk/manual-clock.ts';
-import { CLUSTER, memberId } from '../../disk/member.ts';
+import { ManualClock } from '../../replication/log/manual-clock.ts';
+import { CLUSTER, memberId } from '../../replication/log/member.ts';
 import { commandOf } from '../../../support/commands.ts';
 
 const HOP = { hop: () => Promise.resolve() };

@@ -3,20 +3,20 @@
  * complete cluster.
  */
 import { expect, test } from '@jest/globals';
-import { encodeBatch } from '../../../../src/store/batch-codec.ts';
-import { StateMachine } from '../../../../src/store/state-machine.ts';
+import { encodeBatch } from '../../../../src/storage/keyspace/commands/batch-codec.ts';
+import { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { inspectFolder } from '../../../../src/backup/recovery/inspect-folder.ts';
 import { replayState } from '../../../../src/backup/recovery/recover.ts';
 import { restoreInto, checkEmpty } from '../../../../src/backup/recovery/saved-file.ts';
 import type { ReadSnapshot } from '../../../../src/backup/recovery/saved-file.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
-import { openDataFolder } from '../../../../src/disk/data-folder.ts';
-import type { Disk } from '../../../../src/disk/disk.ts';
+import { openDataFolder } from '../../../../src/replication/log/data-folder.ts';
+import type { Disk } from '../../../../src/replication/log/disk.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import type { CrashMode } from '../../../support/simulated-disk.ts';
-import { ManualClock } from '../../disk/manual-clock.ts';
-import { baseAt, CLUSTER, memberId } from '../../disk/member.ts';
+import { ManualClock } from '../../replication/log/manual-clock.ts';
+import { baseAt, CLUSTER, memberId } from '../../replication/log/member.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 import { memoryPages } from '../../../support/memory-pages.ts';

@@ -1,12 +1,12 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { sealBlocks } from '../../../../src/s3/chunks/blocks.ts';
-import { ChunkStore } from '../../../../src/s3/chunks/chunk-store.ts';
-import type { ObjectOperation } from '../../../../src/s3/objects/operations.ts';
+import { sealBlocks } from '../../../../src/interfaces/s3/chunks/blocks.ts';
+import { ChunkStore } from '../../../../src/interfaces/s3/chunks/chunk-store.ts';
+import type { ObjectOperation } from '../../../../src/interfaces/s3/objects/operations.ts';
 import { collectChunks } from '../../../../src/backup/recovery/surviving-chunks.ts';
 import { ByteSource } from '../../../../src/system/byte-source.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
-import { Driver } from '../../store/driver.ts';
+import { Driver } from '../../storage/keyspace/driver.ts';
 
 test('a running member replaces the file of a blob that it has reported as damaged (S26)', async () => {
   const [memberId, id, bucket, size] = ['a'.repeat(16), '1'.repeat(32), 'files', 2000];

@@ -9,7 +9,7 @@ import { DirectPeer, serveOtherSite } from '../../../../src/backup/sites/direct-
 import { describeSite } from '../../../../src/backup/sites/site-state.ts';
 import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
 import { newTlsFiles } from '../../../support/tls.ts';
-import { stateAt } from '../../store/driver.ts';
+import { stateAt } from '../../storage/keyspace/driver.ts';
 
 const KEY = 'a key that both sites share, and nobody else';
 const state = describeSite(stateAt(5), { clusterId: 'a', generation: FIRST_GENERATION });

@@ -12,7 +12,7 @@ import type { Clock } from '../../../../src/base/clock.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { systemClock } from '../../../../src/system/clock.ts';
 import { eventually } from '../../../support/system.ts';
-import { stateAt as emptyStateAt } from '../../store/driver.ts';
+import { stateAt as emptyStateAt } from '../../storage/keyspace/driver.ts';
 
 const EAST = { id: 'east', generation: '1-0' };
 const stateAt = (count: number): SiteState => ({

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { LogBuffer } from '../../../../src/backup/sites/log-buffer.ts';
-import { DiskError } from '../../../../src/disk/disk.ts';
-import { MemoryPageFile } from '../../../../src/disk/memory-page-file.ts';
+import { DiskError } from '../../../../src/replication/log/disk.ts';
+import { MemoryPageFile } from '../../../../src/replication/log/memory-page-file.ts';
 
 const MIB = 1024 * 1024;
 const entry = (stateHash: string, timeMs: number, bytes = 1) => ({ stateHash, timeMs, payload: Buffer.alloc(bytes) });

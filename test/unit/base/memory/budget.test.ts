@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import { Claim, CLAIM_WAIT_MS_MAX } from '../../../../src/base/memory/claims.ts';
-import { writePaceOf } from '../../../../src/member/memory-keeper.ts';
+import { writePaceOf } from '../../../../src/member/memory/memory-keeper.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';
 import { heapBoundBytesOf, sharesOf } from '../../../../src/api/sizing.ts';
 

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import { paintedLine, widthOf } from '../../../../src/inspect/view/layout.ts';
-import { coloured, plain } from '../../../../src/inspect/view/paint.ts';
+import { paintedLine, widthOf } from '../../../../src/tools/inspect/view/layout.ts';
+import { coloured, plain } from '../../../../src/tools/inspect/view/paint.ts';
 import { happeningLine, sceneChanges } from '../../../../src/devcluster/live-view/happenings.ts';
 import { ENTER_SCREEN, LEAVE_SCREEN, redraw } from '../../../../src/devcluster/live-view/redraw.ts';
 import { screen } from '../../../../src/devcluster/live-view/screen.ts';

@@ -1,6 +1,6 @@
 /** Scenes for the tests of the live view: a cluster of three members that starts, is ready, and loses its leader. */
-import type { ClusterView, ConditionView, MemberView } from '../../../../src/inspect/view/cluster-view.ts';
-import type { MemberRow } from '../../../../src/inspect/view/members-table.ts';
+import type { ClusterView, ConditionView, MemberView } from '../../../../src/tools/inspect/view/cluster-view.ts';
+import type { MemberRow } from '../../../../src/tools/inspect/view/members-table.ts';
 import type { Scene, StartStep, WritesView } from '../../../../src/devcluster/live-view/scene.ts';
 
 export const WALL_MS = Date.parse('2026-01-01T12:00:00Z');

@@ -7,7 +7,7 @@ import { ClientCalls, HeldCallsTimer } from '../../../../src/member/calls/client
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
 import type { ClientRequest, RequestTarget } from '../../../../src/member/calls/client-calls.ts';
 import type { Outcome, OutcomeCallback } from '../../../../src/member/calls/command-service.ts';
-import { HOLD_MS, RESEND_MS } from '../../../../src/member/limits.ts';
+import { HOLD_MS, RESEND_MS } from '../../../../src/member/settings/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { OK } from '../../../../src/base/reply.ts';
 import { NodeGroup, textOf } from '../../../support/node-group.ts';

@@ -3,12 +3,12 @@ import { decodeCalls, decodeResults, encodeCalls } from '../../../../src/member/
 import type { ChannelCall, ChannelResult } from '../../../../src/member/channels/channel-call.ts';
 import { ChannelPart } from '../../../../src/member/channels/channel-part.ts';
 import { Subscriptions } from '../../../../src/member/channels/subscriptions.ts';
-import { CHANNEL_TIMEOUT_MS } from '../../../../src/member/limits.ts';
+import { CHANNEL_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
 import type { PeerAddress } from '../../../../src/member/ports.ts';
-import type { Replica } from '../../../../src/member/replica.ts';
+import type { Replica } from '../../../../src/member/replica/replica.ts';
 import type { RequestNumbers } from '../../../../src/member/writes/request-numbers.ts';
-import { FRAME_BYTES_MAX } from '../../../../src/net/peer/frame.ts';
-import { stillClock } from '../../redis/sessions/scripted-service.ts';
+import { FRAME_BYTES_MAX } from '../../../../src/replication/peers/frame.ts';
+import { stillClock } from '../../interfaces/redis/sessions/scripted-service.ts';
 
 const LIST: ChannelCall = { type: 'clients', origin: 'near', words: [Buffer.from('CLIENT'), Buffer.from('LIST')] };
 

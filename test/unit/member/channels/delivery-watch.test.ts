@@ -2,10 +2,10 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { ChannelResult } from '../../../../src/member/channels/channel-call.ts';
 import type { Subscriber } from '../../../../src/member/channels/subscriptions.ts';
-import { MESSAGE_LATE_MS } from '../../../../src/member/limits.ts';
+import { MESSAGE_LATE_MS } from '../../../../src/member/settings/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
-import { copyEntries } from '../../../../src/store/changes/copy.ts';
+import { copyEntries } from '../../../../src/storage/keyspace/changes/copy.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 

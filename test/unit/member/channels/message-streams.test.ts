@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { MessageStreams } from '../../../../src/member/channels/message-streams.ts';
-import { MESSAGE_LATE_MS, TICK_MS } from '../../../../src/member/limits.ts';
+import { MESSAGE_LATE_MS, TICK_MS } from '../../../../src/member/settings/limits.ts';
 
 const SHARD = 1;
 

@@ -2,7 +2,7 @@
 import { expect, jest, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { CHECK_FIRST_MS } from '../../../../src/member/integrity/content-check.ts';
-import { copyEntries } from '../../../../src/store/changes/copy.ts';
+import { copyEntries } from '../../../../src/storage/keyspace/changes/copy.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 

@@ -1,15 +1,15 @@
 /** Rule S32: a damaged page never becomes a reply, and its member gets the data back from the others. */
 import { describe, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
-import { NO_PAGE, PAGE_BYTES, seal } from '../../../../src/pages/layout.ts';
-import { path } from '../../../../src/pages/path.ts';
+import { PAGES_FILE } from '../../../../src/replication/log/data-folder.ts';
+import { NO_PAGE, PAGE_BYTES, seal } from '../../../../src/storage/pages/layout.ts';
+import { path } from '../../../../src/storage/pages/path.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
-import { describeNode } from '../../../../src/member/describe.ts';
+import { describeNode } from '../../../../src/member/status/describe.ts';
 import { CHECK_FIRST_MS } from '../../../../src/member/integrity/content-check.ts';
-import { DIRTY } from '../../../../src/pages/frames.ts';
+import { DIRTY } from '../../../../src/storage/pages/frames.ts';
 
 const KEYS = 40;
 const valueOf = (key: number): string => `value of ${key}.`.padEnd(1500, '-');

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { recordPoison, POISON_STARTS_MAX, readPoison } from '../../../../src/member/integrity/poison.ts';
 import type { Poison } from '../../../../src/member/integrity/poison.ts';
 import { BUILD_VERSION, FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
-import { writeDurably } from '../../../../src/disk/durable-file.ts';
+import { writeDurably } from '../../../../src/replication/log/durable-file.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';

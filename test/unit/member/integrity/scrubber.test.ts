@@ -1,7 +1,7 @@
 /** Rule S11: the scrubber looks for damaged files while the state in memory is intact, and replaces them from that state. */
 import { describe, expect, test } from '@jest/globals';
 import { SCRUB_FIRST_MS, SCRUB_PAUSE_MS, SCRUB_RETRY_MS } from '../../../../src/member/integrity/scrubber.ts';
-import { scrubSegment } from '../../../../src/disk/scrub.ts';
+import { scrubSegment } from '../../../../src/replication/log/scrub.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';

@@ -1,6 +1,6 @@
 /** Rule S15: members compare their states. A minority that differs halts; without a majority, all members report the difference. */
 import { describe, expect, test } from '@jest/globals';
-import { StateMachine } from '../../../../src/store/state-machine.ts';
+import { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { STATE_HASH_INTERVAL } from '../../../../src/member/integrity/state-hashes.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';

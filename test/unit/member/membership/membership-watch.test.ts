@@ -1,6 +1,6 @@
 /** Rule S3: a member formats its disk only if a confirmed leader reports that its removal is committed. */
 import { describe, expect, test } from '@jest/globals';
-import type { ConfigurationChange } from '../../../../src/consensus/core.ts';
+import type { ConfigurationChange } from '../../../../src/replication/consensus/core.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 

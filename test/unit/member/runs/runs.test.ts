@@ -5,10 +5,10 @@ import { arrayReply, bulkReply, integerReply, NULL, NULL_ARRAY, OK } from '../..
 import type { Reply } from '../../../../src/base/reply.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 import { decodeForwardRequests } from '../../../../src/member/writes/forwarding.ts';
-import { encodeReply } from '../../../../src/redis/resp/encoder.ts';
-import { endOfReplies } from '../../../../src/redis/resp/reply-end.ts';
-import { Permissions } from '../../../../src/users/permissions.ts';
-import { parseRules } from '../../../../src/users/rules.ts';
+import { encodeReply } from '../../../../src/interfaces/redis/resp/encoder.ts';
+import { endOfReplies } from '../../../../src/interfaces/redis/resp/reply-end.ts';
+import { Permissions } from '../../../../src/member/users/permissions.ts';
+import { parseRules } from '../../../../src/api/users/rules.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 

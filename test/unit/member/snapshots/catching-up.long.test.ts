@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { SCRUB_FIRST_MS, SCRUB_RETRY_MS } from '../../../../src/member/integrity/scrubber.ts';
 import { present } from '../../../../src/base/assert.ts';
-import { DiskError } from '../../../../src/disk/disk.ts';
+import { DiskError } from '../../../../src/replication/log/disk.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 
 async function withLaggard() {

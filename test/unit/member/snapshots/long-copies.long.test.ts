@@ -4,7 +4,7 @@ import { present } from '../../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../../src/base/protocol-name.ts';
 import type { NodeStatus } from '../../../../src/api/node-status.ts';
-import { describeNode } from '../../../../src/member/describe.ts';
+import { describeNode } from '../../../../src/member/status/describe.ts';
 import { TRANSFER_STALL_MS } from '../../../../src/member/snapshots/sender.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';

@@ -1,11 +1,11 @@
 /** A stream of data that is larger than the cache. */
 import { expect, test } from '@jest/globals';
-import { Driver } from '../../store/driver.ts';
+import { Driver } from '../../storage/keyspace/driver.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
-import { EMPTY_CONFIGURATION } from '../../../../src/consensus/configuration.ts';
+import { EMPTY_CONFIGURATION } from '../../../../src/replication/consensus/configuration.ts';
 import { outgoingStream } from '../../../../src/member/snapshots/outgoing.ts';
-import { StateMachine } from '../../../../src/store/state-machine.ts';
+import { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { commandOf } from '../../../support/commands.ts';
 import { memoryPages } from '../../../support/memory-pages.ts';
 

@@ -1,7 +1,7 @@
 /** Saving a snapshot of a running cluster: only from a leader confirmed by a quorum, with every acknowledged write, from a file. */
 import { describe, expect, test } from '@jest/globals';
 import { readSaved } from '../../../../src/backup/recovery/saved-file.ts';
-import { APPLY_BYTES_PER_TURN } from '../../../../src/member/limits.ts';
+import { APPLY_BYTES_PER_TURN } from '../../../../src/member/settings/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { CONCURRENT_SAVES_MAX } from '../../../../src/member/snapshots/save.ts';
 import type { SnapshotCopy } from '../../../../src/member/snapshots/save.ts';

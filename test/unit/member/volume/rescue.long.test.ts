@@ -2,7 +2,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
-import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
+import { PAGES_FILE } from '../../../../src/replication/log/data-folder.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import type { Operation, SimulatedDisk, SimulatedDiskOptions } from '../../../support/simulated-disk.ts';

@@ -1,13 +1,13 @@
 /** Rule S17: on a small volume, every write gets an answer, deleting leads out, and space comes back by itself. */
 import { expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../../src/disk/data-folder.ts';
-import { encode } from '../../../../src/etcd/messages/protobuf.ts';
-import type { Draft } from '../../../../src/etcd/messages/schema.ts';
-import { Operation } from '../../../../src/etcd/store/machine.ts';
-import { describeNode } from '../../../../src/member/describe.ts';
-import { PAGE_BYTES } from '../../../../src/pages/layout.ts';
-import type { PageFile } from '../../../../src/pages/page-file.ts';
+import { PAGES_FILE } from '../../../../src/replication/log/data-folder.ts';
+import { encode } from '../../../../src/interfaces/etcd/messages/protobuf.ts';
+import type { Draft } from '../../../../src/interfaces/etcd/messages/schema.ts';
+import { Operation } from '../../../../src/interfaces/etcd/store/machine.ts';
+import { describeNode } from '../../../../src/member/status/describe.ts';
+import { PAGE_BYTES } from '../../../../src/storage/pages/layout.ts';
+import type { PageFile } from '../../../../src/storage/pages/page-file.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';

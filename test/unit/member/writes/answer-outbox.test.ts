@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { AnswerOutbox, WAITING_REPLY_BYTES_MAX } from '../../../../src/member/writes/answer-outbox.ts';
 import { AnswerAssembler } from '../../../../src/member/writes/forwarding.ts';
 import type { ForwardedAnswer } from '../../../../src/member/writes/forwarding.ts';
-import { FORWARD_TIMEOUT_MS } from '../../../../src/member/limits.ts';
+import { FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { parseMemberId } from '../../../../src/base/ids.ts';
 import { bulkReply, OK } from '../../../../src/base/reply.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { BLOCKED } from '../../../../src/store/command.ts';
+import { BLOCKED } from '../../../../src/storage/keyspace/commands/command.ts';
 import type { Outcome, OutcomeCallback } from '../../../../src/member/calls/command-service.ts';
-import type { Replica } from '../../../../src/member/replica.ts';
+import type { Replica } from '../../../../src/member/replica/replica.ts';
 import { BlockedPart } from '../../../../src/member/writes/blocked-part.ts';
 import type { CommandHandler } from '../../../../src/member/writes/command-handler.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';

@@ -1,13 +1,13 @@
 /** Rule S14, with complete nodes: a command is forwarded to the leader of a single term, and to no other leader. */
 import { describe, expect, test } from '@jest/globals';
-import type { PeerFrame } from '../../../../src/net/peer/frame.ts';
+import type { PeerFrame } from '../../../../src/replication/peers/frame.ts';
 import {
   AnswerAssembler,
   answerFrames,
   decodeForwardAnswers,
   encodeForwardAnswers,
 } from '../../../../src/member/writes/forwarding.ts';
-import { FORWARD_TIMEOUT_MS } from '../../../../src/member/limits.ts';
+import { FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
 import { NodeService } from '../../../../src/member/calls/node-service.ts';
 import type { Outcome } from '../../../../src/member/calls/command-service.ts';
 import { bulkReply } from '../../../../src/base/reply.ts';

@@ -1,6 +1,6 @@
 /** Commands that arrive while the leader's disk is writing are combined into the next entry, but only wait for a limited time. */
 import { expect, test } from '@jest/globals';
-import { GATHER_MS_MAX } from '../../../../src/member/limits.ts';
+import { GATHER_MS_MAX } from '../../../../src/member/settings/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 

@@ -1,6 +1,6 @@
 /** An element only goes to a member that has shown, since the push, that it is alive (rule S35). */
 import { describe, expect, test } from '@jest/globals';
-import { RAFT } from '../../../../src/consensus/raft/raft.ts';
+import { RAFT } from '../../../../src/replication/consensus/raft/raft.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { PROTOCOL_NAMES } from '../../../../src/base/protocol-name.ts';
 import type { ProtocolName } from '../../../../src/base/protocol-name.ts';

@@ -2,10 +2,10 @@
 import { expect, test } from '@jest/globals';
 import type { WriteLimit } from '../../../../src/api/node-status.ts';
 import { present } from '../../../../src/base/assert.ts';
-import { describeNode } from '../../../../src/member/describe.ts';
+import { describeNode } from '../../../../src/member/status/describe.ts';
 import { SHOWN_MS } from '../../../../src/member/writes/write-rate.ts';
-import { decodeFrame, encodeFrame } from '../../../../src/net/peer/frame.ts';
-import type { MemoryFrame } from '../../../../src/net/peer/frame.ts';
+import { decodeFrame, encodeFrame } from '../../../../src/replication/peers/frame.ts';
+import type { MemoryFrame } from '../../../../src/replication/peers/frame.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 

@@ -1,8 +1,8 @@
 /** A committed entry is applied on every member, and again after a restart. So no command may take unbounded time or memory (rule S15). */
 import { describe, expect, test } from '@jest/globals';
-import type { Operation } from '../../../../src/store/operation.ts';
+import type { Operation } from '../../../../src/storage/keyspace/commands/operation.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, OldDriver } from '../../store/driver.ts';
+import { cut, OldDriver } from '../../storage/keyspace/driver.ts';
 
 const TOO_MANY = /^-ERR commands sent together exceed the limit of 1048576 elements/;
 const EXHAUSTED = /^-TRYAGAIN .* nothing was changed/;

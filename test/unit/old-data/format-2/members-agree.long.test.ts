@@ -1,8 +1,8 @@
 /** S15: members that started in different ways have the same data after each entry, whatever the arguments are. */
 import { expect, test } from '@jest/globals';
-import { prepareCommand } from '../../../../src/redis/command-table.ts';
+import { prepareCommand } from '../../../../src/interfaces/redis/command-table.ts';
 import { commandOf, wordsOf } from '../../../support/commands.ts';
-import { OldDriver, restore, snapshotOf } from '../../store/driver.ts';
+import { OldDriver, restore, snapshotOf } from '../../storage/keyspace/driver.ts';
 
 /** A member, and one that started from its snapshot and answers no clients. */
 class Twins {

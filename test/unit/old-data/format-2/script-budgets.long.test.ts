@@ -1,8 +1,8 @@
 /** A script runs on every member, and again after a restart. So nothing that it does may be unbounded (rule S15). */
 import { expect, test } from '@jest/globals';
-import { Scripts } from '../../../../src/store/scripts.ts';
+import { Scripts } from '../../../../src/storage/keyspace/commands/scripts.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { OldDriver } from '../../store/driver.ts';
+import { OldDriver } from '../../storage/keyspace/driver.ts';
 
 test.each([
   "local s = string.rep('1', 4e6) for i = 1, 200 do tonumber(s) end",

@@ -1,11 +1,11 @@
 /** Short commands can name a stream many times, or make it do much work. All of that counts for the limits (rules S15, S17). */
 import { expect, test } from '@jest/globals';
-import { ELEMENTS_EXCEEDED } from '../../../../src/store/old-limits.ts';
+import { ELEMENTS_EXCEEDED } from '../../../../src/storage/keyspace/budgets/old-limits.ts';
 import { CALL_REPLY_TOO_LONG, GENERATED_BYTES_EXCEEDED } from '../../../../src/old-data/format-2/limits.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { parseMemberId } from '../../../../src/base/ids.ts';
 import { commandOf } from '../../../support/commands.ts';
-import { cut, OldDriver, show } from '../../store/driver.ts';
+import { cut, OldDriver, show } from '../../storage/keyspace/driver.ts';
 
 /** Each stream has the group `g`, which hasn't read anything. */
 function withStreams(count: number, entries: number): { readonly driver: OldDriver; readonly keys: readonly string[] } {

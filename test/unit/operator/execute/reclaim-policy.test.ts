@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from '@jest/globals';
 import type { StorageClusterSpecInput } from '../../../../src/api/storage-cluster.ts';
 import { ModelTransport } from '../../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../../src/devcluster/model/request.ts';
-import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
+import { KubernetesClient } from '../../../../src/system/kubernetes/client.ts';
 import { retainVolume, restoreReclaimPolicy } from '../../../../src/operator/execute/reclaim-policy.ts';
 import { carryOutOnClaim, giveVolumesBack } from '../../../../src/operator/execute/volumes.ts';
 import { firstShard } from '../../../../src/operator/shard.ts';

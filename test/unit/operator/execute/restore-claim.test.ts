@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from '@jest/globals';
 import type { RetainedVolume } from '../../../../src/api/storage-cluster.ts';
 import { ModelTransport } from '../../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../../src/devcluster/model/request.ts';
-import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
+import { KubernetesClient } from '../../../../src/system/kubernetes/client.ts';
 import { restoreClaim } from '../../../../src/operator/execute/volumes.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { ModelFixture } from '../../../support/model-api.ts';

@@ -1,7 +1,7 @@
 /** The rollback annotation and the template that a rollback restores. Invalid contents must never be applied. */
 import { describe, expect, test } from '@jest/globals';
-import type { StatefulSet } from '../../../../src/kubernetes/objects.ts';
-import { CONTROLLER_REVISIONS } from '../../../../src/kubernetes/resources.ts';
+import type { StatefulSet } from '../../../../src/system/kubernetes/objects.ts';
+import { CONTROLLER_REVISIONS } from '../../../../src/system/kubernetes/resources.ts';
 import {
   keptTemplateOf,
   lastKeptTemplateOf,

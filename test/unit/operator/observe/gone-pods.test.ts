@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { PodDeletionNotifier } from '../../../../src/operator/observe/gone-pods.ts';
-import type { KubernetesApi } from '../../../../src/kubernetes/api.ts';
-import type { ObjectChange } from '../../../../src/kubernetes/object-store.ts';
-import { ObjectStore } from '../../../../src/kubernetes/object-store.ts';
-import type { Pod } from '../../../../src/kubernetes/objects.ts';
+import type { KubernetesApi } from '../../../../src/system/kubernetes/api.ts';
+import type { ObjectChange } from '../../../../src/system/kubernetes/object-store.ts';
+import { ObjectStore } from '../../../../src/system/kubernetes/object-store.ts';
+import type { Pod } from '../../../../src/system/kubernetes/objects.ts';
 import type { NodeClient } from '../../../../src/operator/observe/node-client.ts';
 import { present } from '../../../../src/base/assert.ts';
 import { parseMemberId } from '../../../../src/base/ids.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { EVENTS, PODS } from '../../../../src/kubernetes/resources.ts';
+import { EVENTS, PODS } from '../../../../src/system/kubernetes/resources.ts';
 import { failure } from '../../../support/model-objects.ts';
 import { OperatorWorld } from '../../../support/operator-world.ts';
 

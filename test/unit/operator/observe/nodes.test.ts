@@ -4,7 +4,7 @@ import type { NodeStatus } from '../../../../src/api/node-status.ts';
 import type { StatusClient } from '../../../../src/operator/observe/nodes.ts';
 import { queryNodes, LEADER_CANDIDATES_MAX } from '../../../../src/operator/observe/nodes.ts';
 import { NOT_LISTENING } from '../../../../src/operator/plan/observation.ts';
-import type { Pod } from '../../../../src/kubernetes/objects.ts';
+import type { Pod } from '../../../../src/system/kubernetes/objects.ts';
 import { refuse, succeed } from '../../../../src/base/result.ts';
 import { leaderOf, nameOf, nodeStatus, voter } from '../../../support/operator-observation.ts';
 

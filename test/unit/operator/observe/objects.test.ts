@@ -1,6 +1,6 @@
 /** The pod statuses that the kubelet reports, and which of them mean that a pod is broken. */
 import { describe, expect, test } from '@jest/globals';
-import type { ContainerStatus, Pod } from '../../../../src/kubernetes/objects.ts';
+import type { ContainerStatus, Pod } from '../../../../src/system/kubernetes/objects.ts';
 import { podObservation } from '../../../../src/operator/observe/objects.ts';
 
 const at = (time: string): string => `2026-01-01T${time}Z`;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { microTime } from '../../../../src/kubernetes/time.ts';
-import { LEASES } from '../../../../src/kubernetes/resources.ts';
+import { microTime } from '../../../../src/system/kubernetes/time.ts';
+import { LEASES } from '../../../../src/system/kubernetes/resources.ts';
 import { LEASE_ABANDONED_AFTER_MS, OPERATOR_GONE_AFTER_MS } from '../../../../src/operator/observe/other-operator.ts';
 import { failure } from '../../../support/model-objects.ts';
 import { OperatorWorld } from '../../../support/operator-world.ts';

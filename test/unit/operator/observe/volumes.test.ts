@@ -1,9 +1,9 @@
 /** Observing volumes and nodes: a failed or incomplete read must never count as evidence of a lost volume (S9). */
 import { describe, expect, test } from '@jest/globals';
 import type { Clock } from '../../../../src/base/clock.ts';
-import type { KubernetesApi } from '../../../../src/kubernetes/api.ts';
-import type { PersistentVolumeClaim } from '../../../../src/kubernetes/objects.ts';
-import { NODES, STORAGE_CLASSES, VOLUMES } from '../../../../src/kubernetes/resources.ts';
+import type { KubernetesApi } from '../../../../src/system/kubernetes/api.ts';
+import type { PersistentVolumeClaim } from '../../../../src/system/kubernetes/objects.ts';
+import { NODES, STORAGE_CLASSES, VOLUMES } from '../../../../src/system/kubernetes/resources.ts';
 import { observeVolumes, VolumesCache, VOLUMES_CHECK_INTERVAL_MS } from '../../../../src/operator/observe/volumes.ts';
 import { clusterOf } from '../../../support/operator-observation.ts';
 import { failure, ModelObjects } from '../../../support/model-objects.ts';

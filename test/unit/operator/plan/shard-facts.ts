@@ -6,8 +6,8 @@ import { factsOf } from '../../../../src/operator/plan/facts.ts';
 import type { Facts } from '../../../../src/operator/plan/facts.ts';
 import type { Observation } from '../../../../src/operator/plan/observation.ts';
 import { answered, CLUSTER_ID, freshStatus, healthy, SILENT, shardOf } from '../../../support/operator-observation.ts';
-import { planShardRestores } from '../../../../src/operator/plan/shard-restores.ts';
-import type { RestoresPlan } from '../../../../src/operator/plan/shard-restores.ts';
+import { planShardRestores } from '../../../../src/operator/plan/backups/shard-restores.ts';
+import type { RestoresPlan } from '../../../../src/operator/plan/backups/shard-restores.ts';
 
 export function shardedCluster(spec: object, lostShards = ''): StorageCluster {
   const { cluster } = healthy(3, { shards: 3, ...spec }).shard;

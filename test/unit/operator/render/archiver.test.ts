@@ -5,7 +5,7 @@ import type { ArchiveStorage } from '../../../../src/api/archive-fields.ts';
 import { LABEL_VALUES, LABELS } from '../../../../src/api/storage-cluster.ts';
 import { valueAt } from '../../../../src/base/json.ts';
 import { labelSelectorOf, selects } from '../../../../src/api/label-selector.ts';
-import type { Deployment, PodTemplateSpec } from '../../../../src/kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../../../src/system/kubernetes/objects.ts';
 import { archiverDeployment } from '../../../../src/operator/render/archiver.ts';
 import { archiverLabels } from '../../../../src/operator/render/names.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';

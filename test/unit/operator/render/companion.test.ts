@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { CompanionPod } from '../../../../src/api/companion-resources.ts';
-import type { Deployment, PodTemplateSpec } from '../../../../src/kubernetes/objects.ts';
+import type { Deployment, PodTemplateSpec } from '../../../../src/system/kubernetes/objects.ts';
 import { archiverDeployment } from '../../../../src/operator/render/archiver.ts';
 import { linkDeployment } from '../../../../src/operator/render/link.ts';
 import { podTemplate } from '../../../../src/operator/render/pod-template.ts';

@@ -1,10 +1,10 @@
 /** A fake API server, a client for it in virtual time, and a logger without output. */
 import { KubeConfig } from '@kubernetes/client-node';
 import { pino } from 'pino';
-import { KubernetesClient } from '../../../../src/kubernetes/client.ts';
-import type { CallObservation } from '../../../../src/kubernetes/client.ts';
-import { kubeConfigCredentials } from '../../../../src/kubernetes/credentials.ts';
-import { HttpTransport } from '../../../../src/kubernetes/http-transport.ts';
+import { KubernetesClient } from '../../../../src/system/kubernetes/client.ts';
+import type { CallObservation } from '../../../../src/system/kubernetes/client.ts';
+import { kubeConfigCredentials } from '../../../../src/system/kubernetes/credentials.ts';
+import { HttpTransport } from '../../../../src/system/kubernetes/http-transport.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { FakeApiServer } from '../../../support/fake-api-server.ts';
 import { VirtualTime } from '../../../support/virtual-time.ts';

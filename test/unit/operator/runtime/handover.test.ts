@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { pause } from '../../../../src/base/timing.ts';
-import type { KubernetesTransport } from '../../../../src/kubernetes/api.ts';
-import { LEASE_LIMITS } from '../../../../src/kubernetes/lease.ts';
-import { LEASES, SECRETS } from '../../../../src/kubernetes/resources.ts';
+import type { KubernetesTransport } from '../../../../src/system/kubernetes/api.ts';
+import { LEASE_LIMITS } from '../../../../src/system/kubernetes/lease.ts';
+import { LEASES, SECRETS } from '../../../../src/system/kubernetes/resources.ts';
 import { LAST_WRITES_MS_MAX, WritesInFlight } from '../../../../src/operator/writes-in-flight.ts';
 import { field } from '../../../support/model-api.ts';
 import { clusters, OperatorModel } from '../../../support/operator-model.ts';

@@ -1,12 +1,12 @@
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { RAFT } from '../../../../src/consensus/raft/raft.ts';
+import { RAFT } from '../../../../src/replication/consensus/raft/raft.ts';
 import type { NodeStatus } from '../../../../src/api/node-status.ts';
 import { HttpNodeClient, NODE_CALL_LIMITS } from '../../../../src/operator/observe/http-node-client.ts';
 import { addressOfPod } from '../../../../src/operator/observe/node-client.ts';
 import type { NodeAddress } from '../../../../src/operator/observe/node-client.ts';
-import type { Pod } from '../../../../src/kubernetes/objects.ts';
+import type { Pod } from '../../../../src/system/kubernetes/objects.ts';
 import { FIRST_GENERATION } from '../../../../src/base/ids.ts';
 import type { ClusterId, MemberId } from '../../../../src/base/ids.ts';
 import { VirtualTime, eventually } from '../../../support/virtual-time.ts';

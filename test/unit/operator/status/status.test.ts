@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { CONDITION_TYPES } from '../../../../src/api/storage-cluster.ts';
 import type { StorageClusterStatus } from '../../../../src/api/storage-cluster.ts';
-import { underLease } from '../../../../src/consensus/guarantees.ts';
-import { MULTI_PAXOS } from '../../../../src/consensus/multi-paxos/multi-paxos.ts';
+import { underLease } from '../../../../src/replication/consensus/guarantees.ts';
+import { MULTI_PAXOS } from '../../../../src/replication/consensus/multi-paxos/multi-paxos.ts';
 import { parseStatus } from '../../../../src/api/storage-cluster.ts';
 import type { MemberObservation, Observation } from '../../../../src/operator/plan/observation.ts';
 import { deriveStatus, OBSERVED_AT_REFRESH_MS } from '../../../../src/operator/status/derive.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { NO_SHARED_OBJECTS } from '../../../../src/operator/plan/shared-observation.ts';
+import { NO_SHARED_OBJECTS } from '../../../../src/operator/plan/shared/shared-observation.ts';
 import { volumeWarningOf } from '../../../../src/operator/status/warnings.ts';
 import { answered, claimOf, healthy, nodeStatus } from '../../../support/operator-observation.ts';
 

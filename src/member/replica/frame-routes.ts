@@ -1,0 +1,145 @@
+/** Passes frames of other members to the part of the member that handles them, except for those of the replication protocol. */
+import type { PeerFrame } from '../../replication/peers/frame.ts';
+import type { ChannelPart } from '../channels/channel-part.ts';
+import type { SubscriberCounts } from '../channels/subscriber-counts.ts';
+import type { StateHashes } from '../integrity/state-hashes.ts';
+import { FORWARDED_BYTE_MS } from '../settings/limits.ts';
+import type { MembershipWatch } from '../membership/membership-watch.ts';
+import type { WaitHandler } from '../membership/wait-handler.ts';
+import type { PeerAddress } from '../ports.ts';
+import type { ReadHandler } from '../reads/read-handler.ts';
+import { countSharedUses } from '../reads/shared-uses.ts';
+import type { Replica } from './replica.ts';
+import type { SnapshotReceiver } from '../snapshots/receiver.ts';
+import type { SnapshotSender } from '../snapshots/sender.ts';
+import type { StandbyScripts } from '../calls/standby-scripts.ts';
+import type { CommandHandler } from '../writes/command-handler.ts';
+import type { BlockedPart } from '../writes/blocked-part.ts';
+import type { WaiterProbes } from '../writes/waiter-probes.ts';
+import type { WriteRate } from '../writes/write-rate.ts';
+import type { Watchdog } from './watchdog.ts';
+import type { MemoryKeeper } from '../memory/memory-keeper.ts';
+import { NO_SNAPSHOT } from '../integrity/page-repair.ts';
+import type { OwnCatchUp } from '../snapshots/catch-up.ts';
+import type { PeerVolumes } from '../volume/peer-volumes.ts';
+import type { DamageKeeper } from '../integrity/damage-keeper.ts';
+import type { DigestVotes } from '../integrity/digest-votes.ts';
+import type { Damage } from '../integrity/damage.ts';
+
+export interface FrameTargets {
+  readonly replica: Replica;
+  readonly commands: CommandHandler;
+  readonly blocked: BlockedPart;
+  readonly probes: WaiterProbes;
+  readonly reads: ReadHandler;
+  readonly replicas: WaitHandler;
+  readonly membership: MembershipWatch;
+  readonly channels: ChannelPart;
+  readonly subscribers: SubscriberCounts;
+  readonly hashes: StateHashes;
+  readonly receiver: SnapshotReceiver;
+  readonly sender: SnapshotSender;
+  readonly ownCatchUp: OwnCatchUp;
+  readonly scripts: StandbyScripts;
+  readonly watchdog: Watchdog;
+  readonly memory: MemoryKeeper;
+  readonly writeRate: WriteRate;
+  readonly volumes: PeerVolumes;
+  readonly damage: Damage;
+  readonly damageKeeper: DamageKeeper;
+  readonly votes: DigestVotes;
+}
+
+export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
+  switch (frame.type) {
+    case 'protocol':
+      return;
+    case 'forward-request':
+      targets.watchdog.expect(frame.bytes.length * FORWARDED_BYTE_MS);
+      targets.commands.onForwardRequest(from, frame.bytes);
+      return;
+    case 'forward-answer':
+      targets.commands.forwarder.onForwardAnswer(from.id, frame);
+      return;
+    case 'snapshot-offer':
+    case 'snapshot-chunk':
+      targets.receiver.onFrame(from, frame);
+      return;
+    case 'snapshot-request':
+      void sendForRepair(targets, from, frame.indexMin);
+      return;
+    case 'catch-up':
+      targets.ownCatchUp.onReport(frame.progress);
+      return;
+    case 'snapshot-receipt':
+      targets.sender.onReceipt(from.id, frame);
+      return;
+    case 'read-index-request':
+      targets.reads.onIndexRequest(from, frame);
+      return;
+    case 'read-index-answer':
+      targets.reads.onIndexAnswer(from.id, frame);
+      if (frame.index === null) targets.probes.onAnswer(from.id, frame.request, true);
+      return;
+    case 'waiter-probe':
+      targets.blocked.onProbe(from, frame);
+      return;
+    case 'waiter-answer':
+      targets.probes.onAnswer(from.id, frame.request, frame.isAlive);
+      return;
+    case 'replicas-request':
+      targets.replicas.onRequest(from, frame);
+      return;
+    case 'replicas-answer':
+      targets.replicas.onAnswer(from.id, frame);
+      return;
+    case 'key-uses':
+      countSharedUses(targets.replica, frame.bytes);
+      return;
+    case 'standby-script':
+      targets.scripts.onScript(frame);
+      return;
+    case 'health':
+      targets.damageKeeper.onReport(from, frame);
+      return;
+    case 'digest':
+      targets.votes.onReport(from.id, frame);
+      return;
+    case 'volume':
+      targets.volumes.onReport(from.id, frame);
+      return;
+    case 'busy':
+      targets.watchdog.onBusy(from.id, frame.forMs);
+      return;
+    case 'memory':
+      targets.memory.onReport(from.id, frame);
+      targets.writeRate.onReport(from.id, frame);
+      return;
+    case 'state-hash':
+      targets.hashes.onReport(from, frame);
+      return;
+    case 'channel-calls':
+      targets.channels.onCalls(from, frame);
+      return;
+    case 'channel-answer':
+      targets.channels.onAnswer(from.id, frame);
+      return;
+    case 'subscribers':
+      targets.subscribers.onCounts(from, frame);
+      return;
+    case 'subscribers-answer':
+      targets.subscribers.onAnswer(from.id, frame);
+      return;
+    case 'membership-query':
+      void targets.membership.answer(from);
+      return;
+    case 'membership-answer':
+      targets.membership.onAnswer(frame);
+      return;
+  }
+}
+
+async function sendForRepair({ sender, replica, damage }: FrameTargets, to: PeerAddress, indexMin: number): Promise<void> {
+  if (!damage.isKnown) await sender.send({ to: { ...to, role: 'learner' }, term: replica.status.term, indexMin });
+  if (!sender.isSendingTo(to.id)) replica.network.send(to, 'control', NO_SNAPSHOT);
+}
