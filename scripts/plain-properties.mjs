@@ -2,7 +2,7 @@
 // it calls a plain method. The type checker has already enforced that they are private.
 import { readFile } from 'node:fs/promises';
 
-const HOT_FILES = /[\\/]src[\\/](base|consensus|disk|layers|lua|member|net[\\/]peer|pages|redis|store)[\\/].*\.ts$/;
+const HOT_FILES = /[\\/]src[\\/](base|interfaces[\\/]redis|member|replication|storage)[\\/].*\.ts$/;
 const DECLARATION = /^( +(?:(?:static|readonly|async|get|set) )*\*?)#(\w+)/gm;
 /** The properties of an error are logged. */
 const ERROR_WITH_PRIVATE_NAMES = /\bextends \w*Error \{(\n( .*)?)*#/;

@@ -144,7 +144,11 @@ describe('values', () => {
     ];
     const text = templates.map((name) => read(`templates/${name}`)).join('\n');
     const used = new Set([...text.matchAll(/\.Values\.([A-Za-z.]+)/g)].map((match) => match[1]));
-    expect([...used].sort()).toEqual([...leaves(values, schema).map((path) => path.join('.')), 'replicas'].sort());
+    expect([...used].sort()).toEqual(
+      leaves(values, schema)
+        .map((path) => path.join('.'))
+        .sort(),
+    );
   });
 });
 
