@@ -204,7 +204,9 @@ export class LogShipper {
     const found = pages.find((page) => folderOf(page) === folderOf(leader) && (page.entries?.length ?? 0) > 0);
     const [silent, nowMs] = [answers.find((answer) => answer.status === 'rejected'), this.#parts.clock.monotonicMs()];
     if (found || !silent || nowMs - (this.#lackingSinceMs ??= nowMs) >= SILENT_MEMBER_MS_MAX) return found;
-    throw new Error(`the leader lacks the entries after ${this.#index}; waiting for a member that may have them: ${errorMessage(silent.reason)}`);
+    throw new Error(
+      `the leader lacks the entries after ${this.#index}; waiting for a member that may have them: ${errorMessage(silent.reason)}`,
+    );
   }
 
   async #enterTimeline(leader: Leader): Promise<void> {
