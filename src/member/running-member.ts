@@ -478,8 +478,13 @@ export class RunningMember implements PeerHandler {
 
   /** Whether this member has just started and can't answer yet. Without a leader, it soon says no, so that clients get errors. */
   get isLoading(): boolean {
-    if (this.replica.status.leader) return this.replay !== null;
+    if (this.replica.status.leader) return this.replay !== null || !this.hasState;
     return !this.#replayed && this.leaderlessMs < HOLD_MS;
+  }
+
+  /** Before its first entry, a member may not even know the others, so it would acknowledge messages that nobody gets (rule S36). */
+  get hasState(): boolean {
+    return this.replica.appliedIndex > 0;
   }
 
   get electionsStarted(): number {

@@ -117,7 +117,7 @@ export class NodeService implements RequestTarget, LocalNode {
 
   capabilities(): Capabilities | null {
     const { serving, subscriptions } = this.#node;
-    return serving && subscriptions.firstQuestion === null ? serving.replica.state : null;
+    return serving?.hasState && subscriptions.firstQuestion === null ? serving.replica.state : null;
   }
 
   facts(): NodeFacts | null {
