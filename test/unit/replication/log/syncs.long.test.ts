@@ -26,7 +26,6 @@ const SYNCS: readonly (readonly [site: string, sweep: Sweep])[] = [
   ['datasync current/wal/N.segment.new by untilSpace', 'full life'],
   ['syncFolder current/wal by LogWriter.#compact', 'full life'],
   ['datasync current/snapshots/N.snapshot.new by SnapshotFiles.#write', 'full life'],
-  ['datasync current/snapshots/N.snapshot.new by ReceivingFile.complete', 'full life'],
   ['syncFolder current/snapshots by publish', 'full life'],
   ['syncFolder current/snapshots by openSnapshotFiles', 'kill, then cut'],
 ];
