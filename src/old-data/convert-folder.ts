@@ -1,7 +1,7 @@
 /**
  * Replaces the saved state of a folder below feature level 5 with a checkpoint of that level, with the same content and index. The log stays
  * as it is: a member doesn't know which of its entries are committed. The old state is deleted last, and counts until then, so after a
- * crash, the next start begins again.
+ * crash, the next start repeats the conversion.
  */
 import { PAGE_BYTES_PER_DATA_BYTE } from '../api/sizing.ts';
 import { MalformedBytesError } from '../base/bytes.ts';

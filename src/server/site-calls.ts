@@ -63,7 +63,7 @@ async function logAfter({ tail, shards }: RunningMember, wanted: number): Promis
   const oldest = tail.oldestFor('link');
   const from = wanted >= oldest && wanted <= tail.lastIndex ? wanted : oldest;
   const page = await tail.read(from, 'link');
-  const { after, hashBefore, entries } = page ? { ...page, after: from } : tail.readAnew('link');
+  const { after, hashBefore, entries } = page ? { ...page, after: from } : tail.readFromOldest('link');
   return {
     after,
     stateHash: hashBefore.toString(),

@@ -16,7 +16,7 @@ import type { EntryNote, ReadNote } from './entry-notes.ts';
 
 /** A page ends with the entry that exceeds this size. */
 export const PAGE_BYTES = 1024 * 1024;
-/** A reader that this process hasn't heard of for this long has been turned off. */
+/** A reader that sends this process no request for this long counts as turned off. */
 export const HOLD_SILENCE_MS_MAX = 7 * 86_400_000;
 export const NO_BYTES = new Uint8Array(0);
 

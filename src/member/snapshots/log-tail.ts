@@ -126,8 +126,8 @@ export class LogTail implements ReplicaComponent {
     return page;
   }
 
-  /** The oldest entries in memory, for a reader that has to begin anew. */
-  readAnew(reader: LogReader): AppliedPage & { readonly after: number } {
+  /** The oldest entries in memory, for a reader that must start over. */
+  readFromOldest(reader: LogReader): AppliedPage & { readonly after: number } {
     this.hold(reader, this.#baseIndex);
     return { ...this.#pageAfter(this.#baseIndex), after: this.#baseIndex };
   }
