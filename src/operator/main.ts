@@ -60,7 +60,7 @@ import { operatorServer } from './server.ts';
 import { InheritanceReconciler, InheritingClient } from './inherited-metadata.ts';
 import { WritesInFlight } from './writes-in-flight.ts';
 import type { DeletedCluster } from './execute/volumes.ts';
-import { giveBackWithClaim, sweepReleasedVolumes } from './released-volumes.ts';
+import { followRelease, giveBackWithClaim, sweepReleasedVolumes } from './released-volumes.ts';
 import { hasScratchClaim, makeScratchDisposable } from './scratch-volumes.ts';
 import { listen } from '../system/listen.ts';
 
@@ -127,6 +127,8 @@ const GIVE_BACK_RETRY_MS = 2000;
 const WATCHED_CHILDREN: readonly Resource<StoredObject>[] = [SERVICES, NETWORK_POLICIES, DISRUPTION_BUDGETS];
 
 /** A reflector of any kind of object. */
+const ALL_VOLUMES = 'all';
+
 type RunningReflector = Pick<Reflector<StoredObject>, 'run' | 'untilSynced'> & MeasuredReflector;
 
 /** The operator without its HTTP server, as run by the simulation. */
@@ -139,7 +141,7 @@ export class Operator {
   readonly #claimDeletions: WorkQueue;
   /** Claims that were just deleted after their cluster, as `<volume>/<UID of the claim>`. */
   readonly #freedClaims: WorkQueue;
-  /** Its only key stands for all volumes. */
+  /** `ALL_VOLUMES`, and volumes that have just lost their claim, as `<volume>/<UID of the claim>`. */
   readonly #releasedVolumes: WorkQueue;
   /** Pods that have a scratch claim. */
   readonly #scratch: WorkQueue;
@@ -247,7 +249,10 @@ export class Operator {
     });
     this.#inheritance = this.#makeQueue((key, signal) => inheritance.reconcile(clusterKeyOf(key), signal));
     const volumes = { api: this.#api, clock, log, settings, operatorName: `${namespace}/${name}` };
-    this.#releasedVolumes = this.#makeQueue((_key, signal) => sweepReleasedVolumes(volumes, signal));
+    this.#releasedVolumes = this.#makeQueue((key, signal) => {
+      const [volume = '', claimUid = ''] = key.split('/');
+      return key === ALL_VOLUMES ? sweepReleasedVolumes(volumes, signal) : followRelease(volumes, volume, claimUid, signal);
+    });
     this.#freedClaims = this.#makeQueue(async (key, signal) => {
       const [volume = '', claimUid = ''] = key.split('/');
       await giveBackWithClaim(volumes, volume, claimUid, signal);
@@ -318,7 +323,7 @@ export class Operator {
     });
     const synced = Promise.all(this.#reflectors.map((reflector) => reflector.untilSynced()));
     // The caches never complete if a watched namespace was deleted.
-    this.#releasedVolumes.add('all');
+    this.#releasedVolumes.add(ALL_VOLUMES);
     this.#releasedVolumes.start();
     const queues = [this.#claimDeletions, this.#freedClaims, this.#queue, this.#backups, this.#inheritance, this.#scratch].filter(
       (queue) => queue !== null,
@@ -360,6 +365,8 @@ export class Operator {
   #followDeletion({ type, object }: ObjectChange<StoredStorageCluster>): void {
     const parsed = type === 'deleted' && this.isLeader ? parseStorageCluster(object) : null;
     if (parsed?.ok !== true) return;
+    // Some of its volumes may have lost their claims already.
+    this.#releasedVolumes.add(ALL_VOLUMES);
     const warning = deletionWarning(parsed.value);
     if (warning !== null) this.#events.event(eventSubject(parsed.value), warning);
     const { namespace, name } = parsed.value.metadata;
@@ -392,10 +399,13 @@ export class Operator {
     const isNew = change.type === 'updated' && isDeleted(change.object) && !isDeleted(change.previous);
     const { namespace = '' } = change.object.metadata;
     const name = clusterNameOf(change.object);
-    if (!isNew || name === null || !this.isLeader) return;
+    if (name === null || !this.isLeader) return;
     const { metadata, spec } = change.object;
+    const binding = spec?.volumeName === undefined ? null : `${spec.volumeName}/${metadata.uid}`;
+    if (change.type === 'deleted' && binding !== null) this.#releasedVolumes.add(binding);
+    if (!isNew) return;
     if (this.#caches.clusters.get(namespace, name) !== null) this.#claimDeletions.add(`${namespace}/${name}`);
-    else if (spec?.volumeName !== undefined) this.#freedClaims.add(`${spec.volumeName}/${metadata.uid}`);
+    else if (binding !== null) this.#freedClaims.add(binding);
   }
 
   #checkScratchOf(pod: Pod): void {

@@ -21,6 +21,7 @@ import { parentIdOf } from './shard.ts';
 import type { ReconcilerParts } from './world.ts';
 
 export const SWEEP_INTERVAL_MS = 300_000;
+const UNRELEASED_REQUEUE_MS = 1000;
 const PAGE_VOLUMES = 500;
 const DAY_MS = 86_400_000;
 
@@ -37,15 +38,38 @@ interface Owner {
   readonly name: string;
 }
 
+/** A volume that fails doesn't hold up the others. Its error is thrown at the end, so that the queue retries with a backoff. */
 export async function sweepReleasedVolumes(world: ReleasedVolumesWorld, signal: AbortSignal): Promise<WorkOutcome> {
+  const failures: unknown[] = [];
   let continueToken: string | undefined;
   do {
     const options = { labelSelector: LABELS.keptFor, limit: PAGE_VOLUMES, continueToken, signal };
     const page = await unlessForbidden(null, () => world.api.list(VOLUMES, null, options));
-    for (const volume of page?.items ?? []) await expire(world, volume, signal).catch(reportFailure(world, volume.metadata.name));
+    for (const volume of page?.items ?? []) {
+      await expire(world, volume, signal).catch((error: unknown) => {
+        reportFailure(world, volume.metadata.name)(error);
+        failures.push(error);
+      });
+    }
     continueToken = page?.continueToken ?? undefined;
   } while (continueToken !== undefined);
+  if (failures.length > 0) throw failures[0];
   return { requeueAfterMs: SWEEP_INTERVAL_MS };
+}
+
+/** Starts the days of a volume whose claim is gone, without waiting for a sweep (S20). Kubernetes releases it a little later. */
+export async function followRelease(
+  world: ReleasedVolumesWorld,
+  name: string,
+  claimUid: string,
+  signal: AbortSignal,
+): Promise<WorkOutcome> {
+  const volume = await findVolume(world.api, name, signal);
+  const isKept = volume?.metadata.labels?.[LABELS.keptFor] !== undefined;
+  if (!isKept || volume.spec?.claimRef?.uid !== claimUid) return { requeueAfterMs: null };
+  if (volume.status?.phase === 'Bound') return { requeueAfterMs: UNRELEASED_REQUEUE_MS };
+  await expire(world, volume, signal);
+  return { requeueAfterMs: null };
 }
 
 /**

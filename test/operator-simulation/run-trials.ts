@@ -33,8 +33,7 @@ export class Bundle {
 
 /** Describes each failed run, with the command that repeats it. */
 export function failuresOf(reports: readonly TrialReport[]): readonly string[] {
-  return reports.flatMap((report) => {
-    const trial: Trial = { ...report, rest: 'short' };
-    return report.failure === null ? [] : [`${report.scenario}: ${report.failure.slice(0, 2_000)}\n  ${replayOf(trial)}`];
-  });
+  return reports.flatMap((report) =>
+    report.failure === null ? [] : [`${report.scenario}: ${report.failure.slice(0, 2_000)}\n  ${replayOf(report)}`],
+  );
 }

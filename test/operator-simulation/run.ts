@@ -20,6 +20,7 @@ export interface Trial {
 }
 
 export interface TrialReport extends RunReport {
+  readonly rest: Trial['rest'];
   readonly cpuMs: number;
 }
 
@@ -39,7 +40,7 @@ async function main(): Promise<void> {
     const failure = report.failure ?? (rejected[0] === undefined ? null : `unhandled rejection: ${rejected[0]}`);
     rejected.length = 0;
     for (const told of trace) console.error(told);
-    const said: TrialReport = { ...report, failure, cpuMs: (cpuUs() - startedUs) / 1000 };
+    const said: TrialReport = { ...report, failure, rest: trial.rest, cpuMs: (cpuUs() - startedUs) / 1000 };
     process.stdout.write(`${JSON.stringify(said)}\n`);
   }
 }

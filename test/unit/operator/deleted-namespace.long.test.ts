@@ -85,6 +85,27 @@ test('deleting the claims of a deleted cluster frees the storage at once', async
   await untilNoVolumes(5000);
 });
 
+const startedDays = (): number =>
+  model.get(VOLUMES).items.filter(({ metadata }) => metadata.annotations?.['quorate.io/released'] !== undefined).length;
+
+test('the days of a volume start when its namespace is deleted, not at the next sweep', async () => {
+  await deployed();
+  await deleteNamespace();
+  expect(startedDays()).toBe(3);
+});
+
+test('they also start at once if the claims are deleted beside a new cluster with the same name', async () => {
+  await deployed();
+  await deleteCluster();
+  const claims = model.names(CLAIMS);
+  const cluster = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata: { name: 'orders' } };
+  model.call('POST', ORDERS.replace(/\/orders$/, ''), { ...cluster, spec: { version: '0.1.0' } });
+  await model.clock.advance(5000);
+  for (const claim of claims) model.call('DELETE', `${CLAIMS}/${claim}`);
+  await model.until('the days have started', () => startedDays() === 3, SWEEP_INTERVAL_MS / 10);
+  expect(volumes().filter((state) => !state.startsWith('Bound'))).toEqual(KEPT);
+});
+
 test('with whenDeleted Delete, the volumes go with the namespace', async () => {
   await deployed();
   await model.deploy({ storage: { retention: { whenDeleted: 'Delete' } } });

@@ -1,13 +1,14 @@
 /** When a kept volume that has lost its claim gets its reclaim policy back (S9). Tested against the model of the API server. */
 import { readFileSync } from 'node:fs';
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import { pino } from 'pino';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { ModelTransport } from '../../../src/devcluster/model-transport.ts';
 import { ADMIN } from '../../../src/devcluster/model/request.ts';
 import { KubernetesClient } from '../../../src/system/kubernetes/client.ts';
-import { giveBackWithClaim, sweepReleasedVolumes } from '../../../src/operator/released-volumes.ts';
+import { errorOfResponse } from '../../../src/system/kubernetes/errors.ts';
+import { followRelease, giveBackWithClaim, sweepReleasedVolumes } from '../../../src/operator/released-volumes.ts';
 import type { ReleasedVolumesWorld } from '../../../src/operator/released-volumes.ts';
 import { field, ModelFixture } from '../../support/model-api.ts';
 
@@ -127,4 +128,21 @@ test('only the deletion of its own claim frees a volume', async () => {
   expect(policy()).toBe('Retain');
   await giveBackWithClaim(world, 'kept', 'claim', signal);
   expect(policy()).toBe('Delete');
+});
+
+test('the operator waits until Kubernetes releases the volume of a deleted claim, and starts its days then', async () => {
+  model.merge(`${VOLUME}/status`, { status: { phase: 'Bound' } });
+  expect(await followRelease(world, 'kept', 'earlier-claim', signal)).toEqual({ requeueAfterMs: null });
+  expect(await followRelease(world, 'kept', 'claim', signal)).toEqual({ requeueAfterMs: 1000 });
+  model.merge(`${VOLUME}/status`, { status: { phase: 'Released' } });
+  expect(await followRelease(world, 'kept', 'claim', signal)).toEqual({ requeueAfterMs: null });
+  await model.clock.advance(7 * DAY_MS);
+  await sweepReleasedVolumes(world, signal);
+  expect(policy()).toBe('Delete');
+});
+
+test('a sweep fails if it could not write a volume, so that it is retried soon', async () => {
+  const conflict = errorOfResponse('a patch', 409, { kind: 'Status', reason: 'Conflict' }, null);
+  jest.spyOn(world.api, 'mergePatch').mockRejectedValueOnce(conflict);
+  await expect(sweepReleasedVolumes(world, signal)).rejects.toBe(conflict);
 });
