@@ -55,7 +55,8 @@ export function planFeatureLevel(facts: Facts, nowMs: number): Proposal {
  * it starts with the lower one, and follows shard 0 later without a soak time. For the same reason, a standby starts with the lower level.
  */
 export function initialFeatureLevel({ cluster, shard, observation }: Facts): number | undefined {
-  if (shard.number > 0) return Math.max(ACTIVE_LEVEL_MIN, observation.otherShards?.featureLevelMax ?? 0);
+  const first = observation.otherShards?.featureLevelMax ?? 0;
+  if (shard.number > 0) return first > 0 ? first : ACTIVE_LEVEL_MIN;
   const { sites } = cluster.spec;
   return sites?.primary === sites?.self ? undefined : ACTIVE_LEVEL_MIN;
 }

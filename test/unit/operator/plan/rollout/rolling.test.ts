@@ -272,6 +272,18 @@ describe('S16: the feature level', () => {
     expect(['east', 'west'].map(levelOf)).toEqual([undefined, 5]);
   });
 
+  test.each([
+    [4, 4],
+    [5, 5],
+    [6, 6],
+    [0, 5],
+  ])('S16: beside a shard 0 that reports level %i, a new shard starts at level %i', (featureLevelMax, level) => {
+    const observation = rolling({ outdated: [] });
+    const otherShards = { featureLevelMax, hasReadyPod: true, awaitsRestore: false, hasTurn: false, rolledBack: null };
+    const added = { ...observation, shard: { ...observation.shard, number: 1 }, otherShards };
+    expect(initialFeatureLevel(factsOf(added))).toBe(level);
+  });
+
   test('waits for the soak time of the update, and for as long as the spec says', () => {
     const nodes = { 0: able(0, 6), 1: able(1, 6), 2: able(2, 6) };
     const after = (seconds: number, hold: boolean) => {
