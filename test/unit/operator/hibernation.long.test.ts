@@ -104,6 +104,13 @@ test.each<[string, typeof report, string, number]>([
   expect(warnings()).toEqual([missing]);
 });
 
+test('members of 0.2.0, which cannot be frozen, stop without a wait', async () => {
+  for (const member of members()) Object.assign(member, { version: '0.2.0', featureLevelMax: 1 });
+  model.sync({ backup, hibernate: true });
+  await model.untilReason('QuorumAvailable', 'Hibernated', LAST_WRITES_WAIT_MS / 5);
+  expect(model.status.hibernation).toMatchObject({ state: 'Incomplete', message: expect.stringContaining('version 0.2.0') });
+});
+
 test('a cluster that an earlier operator has stopped stays as it is', async () => {
   report = archivedUntil(await untilFrozen());
   await model.untilReason('Reconciling', 'Reconciled');

@@ -13,6 +13,7 @@ import { combinedReport } from './archivers.ts';
 import { mayHibernate } from '../volumes/claim-deletion.ts';
 import type { ClusterObservation } from '../cluster-observation.ts';
 import { factsOf } from '../facts.ts';
+import { oldMembersOf } from '../rollout/full-stop.ts';
 import { frozenTermsOf } from './freeze.ts';
 import type { Observation } from '../observation.ts';
 import type { PlannedEvent } from '../proposal.ts';
@@ -22,6 +23,8 @@ export const LAST_WRITES_WAIT_MS = 300_000;
 const LOG_INTERVALS_AWAITED = 3;
 /** Members up to 0.4.0 don't report their log time, which may be ahead of the operator's clock. */
 const CLOCK_MARGIN_MS = 5000;
+/** Members that don't support this level can't be frozen. */
+const FREEZE_LEVEL = 2;
 const MESSAGE_CHARACTERS_MAX = 1024;
 
 /** Whether the members of this shard keep running for the archive, although `spec.hibernate` is set. */
@@ -107,6 +110,8 @@ function obstacleOf({ cluster: { spec, status }, shards }: ClusterObservation): 
   const link = shards[0]?.link;
   const role = link?.ok === true ? link.value.role : status?.sites?.role;
   if (spec.sites !== undefined && (role === 'Standby' || role === 'Fenced')) return 'this site is not the primary';
+  const old = shards.flatMap(oldMembersOf).find(({ featureLevelMax }) => featureLevelMax < FREEZE_LEVEL);
+  if (old !== undefined) return `members of version ${old.version} cannot reject writes while it catches up`;
   const report = combinedReport(shards);
   if (report?.ok !== true) return status?.backup?.state === 'Failing' ? (report?.reason ?? 'archiving is failing') : null;
   return report.value.problem;
