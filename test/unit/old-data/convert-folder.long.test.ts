@@ -14,9 +14,11 @@ import { present } from '../../../src/base/assert.ts';
 import { SeededRandom } from '../../../src/base/random.ts';
 import { CATALOG } from '../../../src/catalog.ts';
 import { openDataFolder } from '../../../src/replication/log/data-folder.ts';
+import { writeDurably } from '../../../src/replication/log/durable-file.ts';
 import { openNodeDisk } from '../../../src/replication/log/node-disk.ts';
 import { convertFolder } from '../../../src/old-data/convert-folder.ts';
 import { readFolderLevel } from '../../../src/old-data/folder-level.ts';
+import { PAGE_BYTES } from '../../../src/storage/pages/layout.ts';
 import { systemClock } from '../../../src/system/clock.ts';
 import type { Sample } from '../../releases/stored.ts';
 import { SimulatedDisk } from '../../support/simulated-disk.ts';
@@ -88,6 +90,21 @@ describe.each(['0.2.0/tails', '0.5.0/tails'] as const)('a folder of %s', (sample
       before.map(([name]) => [name, true]),
     );
   });
+});
+
+test.each([
+  ['0.2.0/tails', 'current/snapshots', 1],
+  ['0.5.0/tails', 'current', 5],
+] as const)('a folder of %s with damage in %s gets to its member, which repairs it', async (sample, folder, featureLevel) => {
+  const disk = await diskOf(sample);
+  const files = disk.durableFiles(folder).filter(({ name }) => folder !== 'current' || name === 'pages');
+  expect(files.length).toBeGreaterThan(0);
+  for (const { name, bytes } of files) {
+    const damaged = Buffer.from(bytes);
+    for (let at = PAGE_BYTES / 2; at < damaged.length; at += PAGE_BYTES) damaged.writeUInt8(damaged.readUInt8(at) ^ 1, at);
+    await writeDurably(disk, folder, name, damaged);
+  }
+  expect([await start(disk), (await readFolderLevel(disk))?.featureLevel]).toEqual([null, featureLevel]);
 });
 
 test.each([
