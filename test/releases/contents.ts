@@ -126,9 +126,19 @@ export async function readScripts(member: LocalMember): Promise<Contents> {
   }
 }
 
+const S3_ATTEMPTS_MAX = 3;
+
+/** Repeats a read after status 503, as SDKs do: on a busy machine, it can time out, or meet an election. */
+async function askS3(member: LocalMember, ...request: Parameters<S3Client['ask']>): ReturnType<S3Client['ask']> {
+  for (let attempt = 1; ; attempt += 1) {
+    const response = await new S3Client(member).ask(...request);
+    if (response.status !== 503 || !request[0].startsWith('GET ') || attempt === S3_ATTEMPTS_MAX) return response;
+  }
+}
+
 export async function s3(member: LocalMember, ...request: Parameters<S3Client['ask']>): ReturnType<S3Client['ask']> {
-  const response = await new S3Client(member).ask(...request);
-  assert(response.status < 300, `${request[0]}: ${response.outcome}`);
+  const response = await askS3(member, ...request);
+  if (response.status >= 300) throw new Error(`${request[0]}: ${response.outcome}: ${response.all('Message').join()}`);
   return response;
 }
 
@@ -164,7 +174,7 @@ async function readVersions(member: LocalMember, bucket: string): Promise<Conten
   const [ids, latest] = [listing.all('VersionId'), listing.all('IsLatest')];
   const contents: Contents = { [`s3 ${bucket}`]: (await s3(member, `GET /${bucket}?versioning`)).all('Status').join() };
   for (const [at, key] of listing.all('Key').entries()) {
-    const { status, bytes } = await new S3Client(member).ask(`GET /${bucket}/${key}?versionId=${ids[at]}`);
+    const { status, bytes } = await askS3(member, `GET /${bucket}/${key}?versionId=${ids[at]}`);
     contents[`s3 ${bucket}/${key} ${ids[at]}`] = `${latest[at]} ${status === 200 ? shortened(bytes.toString()) : status}`;
   }
   return contents;
