@@ -16,11 +16,9 @@ const WORK = resolve('.sim/mutants/store');
 
 /** The tests of src/FOLDER are in test/unit/FOLDER, and in these. */
 const MORE_TESTS: Readonly<Record<string, readonly string[]>> = {
-  consensus: ['test/transcripts'],
-  disk: ['test/unit/hostile'],
-  net: ['test/unit/hostile'],
-  redis: ['test/unit/member', 'test/unit/hostile'],
-  store: ['test/unit/interfaces/redis', 'test/unit/member'],
+  replication: ['test/transcripts', 'test/unit/hostile'],
+  interfaces: ['test/unit/member', 'test/unit/hostile'],
+  storage: ['test/unit/interfaces/redis', 'test/unit/member'],
 };
 
 const PROTOCOL_OF_FOLDER: Readonly<Record<string, ProtocolName>> = {
