@@ -36,6 +36,8 @@ export const ADMIN_PATHS = {
   restore: '/admin/restore',
   freeze: '/admin/freeze',
   awaitVoters: '/admin/await-voters',
+  /** Described in zones.ts. */
+  zones: '/admin/zones',
   check: '/admin/check',
   giveUp: '/admin/give-up-damaged-keys',
   emptyShard: '/admin/empty-shard',

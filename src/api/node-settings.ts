@@ -9,6 +9,7 @@ import { DATABASES_MAX, DATABASES_MIN } from '../base/databases.ts';
 import { evictionSettings } from './eviction-field.ts';
 import type { DeepReadonly } from './schema.ts';
 import { logLevel, descriptionsOf, port, wholeNumber } from './settings.ts';
+import { zoneName } from './zones.ts';
 
 /** A lower size, or rate per second, was probably meant in another unit. */
 const BYTES_MIN = 64 * 1024;
@@ -55,6 +56,7 @@ const peer = z.strictObject({
   name: z.string().min(1),
   host: z.string().min(1),
   port: wholeNumber(0, 65_535),
+  zone: zoneName.optional(),
   /** If it differs from this member's. */
   clusterPort: wholeNumber(1, 65_535).optional(),
   chunkPort: wholeNumber(1, 65_535).optional(),
@@ -109,7 +111,7 @@ export const nodeSettings = z.strictObject({
         .max(16 * SHARDS_MAX),
       z.string().includes('{name}'),
     ])
-    .describe('addresses of all members: a list of {name, host, port}, or one host name with {name} in it'),
+    .describe('addresses of all members: a list of {name, host, port} with an optional zone, or one host name with {name} in it'),
   peerSecretFile: file().describe('file with the secret that members share'),
   adminTokenFile: file().describe('file with the token for admin calls'),
   clientPasswordFile: file().optional().describe('file with the client password; omit it to accept clients without a password'),

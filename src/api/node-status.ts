@@ -10,6 +10,7 @@ import type { DeepReadonly } from './schema.ts';
 import { shardReport } from './shards.ts';
 import { nodeTls } from './tls.ts';
 import { boundedList, printableText } from './untrusted.ts';
+import { zoneList } from './zones.ts';
 
 /** Why a node is halted, with the rule. */
 export const HALT_REASONS = [
@@ -280,6 +281,8 @@ const nodeStatus = z.object({
   logTimeMs: z.int().min(0).max(Date.UTC(9999, 0)).optional(),
   /** While it leads fewer voters than this, it rejects the writes of clients (S37). Absent up to 0.6.0. */
   votersMin: count.optional(),
+  /** The zones that it was told for the members of its shard. Absent up to 0.6.0. */
+  zones: zoneList.optional(),
   /** The latest since the process started, oldest first. */
   writeGaps: list(writeGap).optional(),
   /** Absent if the member has no certificate. */

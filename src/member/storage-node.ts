@@ -4,6 +4,7 @@
  */
 import type { BootstrapRequest, JoinRequest, RecoverRequest } from '../api/admin-calls.ts';
 import type { Halt, NodeState } from '../api/node-status.ts';
+import type { ZoneList } from '../api/zones.ts';
 import { errorMessage } from '../base/error-message.ts';
 import { present } from '../base/assert.ts';
 import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../base/build.ts';
@@ -42,6 +43,7 @@ import { discardData, repairPages } from './integrity/page-repair.ts';
 import { OwnCatchUp } from './snapshots/catch-up.ts';
 import { Capacity } from './volume/capacity.ts';
 import { Damage } from './integrity/damage.ts';
+import { Zones } from './zones.ts';
 
 /** How long a shutdown waits for a new leader, and then for open calls. */
 export const TRANSFER_MS_MAX = 5000;
@@ -84,6 +86,7 @@ export class StorageNode {
   readonly freeze = new Freeze();
   readonly votersWait = new VotersWait();
   readonly damage: Damage;
+  readonly zones: Zones;
   readonly #log: Log;
   readonly #fatal: (reason: string) => void;
   #dataFolder: DataFolder;
@@ -115,6 +118,7 @@ export class StorageNode {
     this.subscriptions = new Subscriptions(this.memory.cacheShareBytes, this.memory);
     this.ownCatchUp = new OwnCatchUp(this.ports.clock);
     this.damage = new Damage(this.ports.disk, parts.log);
+    this.zones = new Zones(parts.config, this.ports.disk, parts.log);
     this.writeGaps = new WriteGaps(this.ports.clock);
     this.admission = new Admission(requestsMax, requestBytesMax, this.memory);
     this.startedAtMs = parts.ports.clock.wallMs();
@@ -267,6 +271,12 @@ export class StorageNode {
     this.#serving?.commands.keepOrder();
   }
 
+  /** They apply at once, also while the member takes minutes to open its data. */
+  setZones(zones: ZoneList): void {
+    this.zones.ofShard = zones;
+    if (!this.#stopping) this.#begin(() => this.zones.save());
+  }
+
   /** Whether this member is empty and has this ID. A restore gives it a new ID, so a request can succeed only once. */
   acceptsRestore(id: string): boolean {
     const { memberId, membership, fenced } = this.#dataFolder.identity;
@@ -396,6 +406,8 @@ export class StorageNode {
     if (!membership) return;
     await this.#dataFolder.beginWithProtocol(this.config.protocol);
     await this.votersWait.load(this.ports.disk);
+    // The data folder may be a new one.
+    await this.zones.save();
     const { identity } = this.#dataFolder;
     const { config, ports, admission, subscriptions, spaceListeners, freeze, catalog, ownCatchUp, capacity } = this;
     const isStopping = (): boolean => this.#stopping;

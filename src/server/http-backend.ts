@@ -26,6 +26,7 @@ import type {
 import type { NodeStatus } from '../api/node-status.ts';
 import type { Completeness, FollowRequest, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
+import type { ZonesRequest } from '../api/zones.ts';
 import type { StateMachine } from '../storage/keyspace/state-machine.ts';
 import { assignSlots } from '../member/shards/assign-slots.ts';
 import type { ShardStep } from '../storage/keyspace/shard/steps.ts';
@@ -442,6 +443,11 @@ export class NodeHttpBackend implements HttpBackend {
 
   async awaitVoters({ votersMin }: AwaitVotersRequest): Promise<AdminOutcome> {
     await this.#parts.node.awaitVoters(votersMin);
+    return { ok: true, body: {} };
+  }
+
+  async setZones({ zones }: ZonesRequest): Promise<AdminOutcome> {
+    this.#parts.node.setZones(zones);
     return { ok: true, body: {} };
   }
 

@@ -63,6 +63,8 @@ import { assignSlotsRequest, cancelMoveRequest, directoryRequest, moveSlotsReque
 import type { AssignSlotsRequest, CancelMoveRequest, DirectoryRequest, MoveSlotsRequest } from '../api/shards.ts';
 import { FOLLOW_BYTES_TYPE, PAGE_BODY_BYTES_MAX, siteChunkRequest, siteChunksRequest, siteRequest } from '../api/site-calls.ts';
 import type { FollowRequest, SiteChunkRequest, SiteChunksRequest, SiteRequest } from '../api/site-calls.ts';
+import { zonesRequest } from '../api/zones.ts';
+import type { ZonesRequest } from '../api/zones.ts';
 import { decodeFollow } from '../backup/sites/follow-body.ts';
 import { MalformedBytesError } from '../base/bytes.ts';
 import { freeMemory } from '../base/free-memory.ts';
@@ -127,6 +129,7 @@ export interface HttpBackend {
   giveUp(): Promise<AdminOutcome>;
   freeze(request: FreezeRequest): Promise<AdminOutcome>;
   awaitVoters(request: AwaitVotersRequest): Promise<AdminOutcome>;
+  setZones(request: ZonesRequest): Promise<AdminOutcome>;
   restoreChunk(request: RestoreChunkRequest, bytes: Buffer): Promise<AdminOutcome>;
   restoreReplay(request: ReplayRequest | ReplayBytesRequest, body?: readonly Buffer[]): Promise<AdminOutcome>;
   restoreState(request: RestoreStateRequest, bytes: Buffer): Promise<AdminOutcome>;
@@ -319,6 +322,7 @@ function addAdminCalls(app: express.Express, backend: HttpBackend, connections: 
   call(ADMIN_PATHS.giveUp, z.object({ acceptsLoss: z.literal(true) }), () => backend.giveUp());
   call(ADMIN_PATHS.freeze, freezeRequest, (body) => backend.freeze(body));
   call(ADMIN_PATHS.awaitVoters, awaitVotersRequest, (body) => backend.awaitVoters(body));
+  call(ADMIN_PATHS.zones, zonesRequest, (body) => backend.setZones(body));
   call(ADMIN_PATHS.stop, z.object({}), async () => {
     backend.stop();
     return { ok: true, body: {} };

@@ -168,6 +168,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     prepare: () => ({ status: backend.describe(false), answerClients: redis.prepareEarlyAnswers() }),
   });
   standIn.start();
+  await node.zones.load();
   await node.start();
   ballast.start(() => node.serving?.volume.ballastNeeds ?? null);
   tls.watch();

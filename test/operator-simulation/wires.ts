@@ -312,6 +312,8 @@ function deliver(backend: NodeHttpBackend, { type, request }: MemberCall): Promi
       return backend.raiseFeatureLevel(request);
     case 'await-voters':
       return backend.awaitVoters(request);
+    case 'zones':
+      return backend.setZones(request);
     case 'freeze':
       return backend.freeze(request);
     case 'pod-gone':

@@ -359,6 +359,8 @@ export class FakeNodes {
               disk.votersMin = made.request.votersMin;
               return null;
             });
+          case 'zones':
+            return call('zones told to', host, () => null);
           case 'pod-gone':
             return call(`${made.request.id} is gone, reported to`, host, () => null);
           case 'raise-feature-level':

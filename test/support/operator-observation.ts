@@ -340,6 +340,8 @@ function shortOf(step: Step): string {
       return `${step.type} ${step.protocol} @${step.expectedIndex}`;
     case 'await-voters':
       return `${step.type} ${step.member} ${step.votersMin}`;
+    case 'tell-zones':
+      return `${step.type} ${step.member}`;
     case 'freeze-node':
       return `${step.type} ${step.member} ${step.isFrozen}`;
     case 'raise-feature-level':

@@ -136,6 +136,10 @@ export class SingleMemberService implements CommandService {
     // Commands that were already started are still carried out.
   }
 
+  zone(): null {
+    return null;
+  }
+
   halt(): null {
     return null;
   }

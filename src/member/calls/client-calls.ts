@@ -48,7 +48,7 @@ export type ClientRequest = Write | ReadAfterWrite | OrderedRun | SpaceOperation
 /** What the calls of all connections need from the member. */
 export interface RequestTarget extends Pick<
   ShardService,
-  'waitForReplicas' | 'isReady' | 'facts' | 'capabilities' | 'halt' | 'subscriptions' | 'callChannels'
+  'waitForReplicas' | 'isReady' | 'facts' | 'capabilities' | 'halt' | 'zone' | 'subscriptions' | 'callChannels'
 > {
   readonly clock: Clock;
   readonly admission: Admission;
@@ -208,6 +208,10 @@ export class ClientCalls implements ShardService {
 
   capabilities(): Capabilities | null {
     return this.#target.capabilities();
+  }
+
+  zone(): string | null {
+    return this.#target.zone();
   }
 
   halt(): Halt | null {

@@ -204,6 +204,8 @@ export interface ShardService {
   capabilities(): Capabilities | null;
   /** Why this member is halted; null if it is not. */
   halt(): Halt | null;
+  /** The availability zone of this member; null if it has none. */
+  zone(): string | null;
 }
 
 /** What the cluster's feature level allows. It has no default: a command that needs it waits until it exists (rule S16). */

@@ -26,6 +26,7 @@ import type {
 import type { ShardPart } from '../shards/shard-part.ts';
 import type { LocalNode } from '../shards/local-node.ts';
 import type { StorageNode } from '../storage-node.ts';
+import type { Zones } from '../zones.ts';
 import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { isReadCall } from '../reads/read-handler.ts';
@@ -37,6 +38,7 @@ export class NodeService implements RequestTarget, LocalNode {
   readonly admission: Admission;
   readonly memory: MemoryBudget;
   readonly writeGaps: WriteGaps;
+  readonly zones: Zones;
   readonly #node: StorageNode;
   readonly #processId: number;
   readonly #holding: HeldCallsTimer;
@@ -48,6 +50,7 @@ export class NodeService implements RequestTarget, LocalNode {
     this.writeGaps = node.writeGaps;
     this.admission = node.admission;
     this.memory = node.memory;
+    this.zones = node.zones;
     this.#node = node;
     this.#processId = processId;
     this.#holding = new HeldCallsTimer(this.clock);
@@ -113,6 +116,10 @@ export class NodeService implements RequestTarget, LocalNode {
 
   halt(): Halt | null {
     return this.#node.halt;
+  }
+
+  zone(): string | null {
+    return this.zones.own;
   }
 
   capabilities(): Capabilities | null {

@@ -6,17 +6,18 @@ import { DiskError } from '../../replication/log/disk.ts';
 import type { Disk } from '../../replication/log/disk.ts';
 import { pathIn, readWholeFile, writeDurably } from '../../replication/log/durable-file.ts';
 import { parsedJson } from '../../storage/keyspace/content/check-note.ts';
-import type { Log } from '../status/log.ts';
+import type { Log, LogEvent } from '../status/log.ts';
 
 export class NoteFile<Note> {
   readonly #disk: Disk;
   readonly #name: string;
   readonly #schema: z.ZodType<Note>;
   readonly #log: Log;
+  readonly #failure: LogEvent;
   readonly #turns = new Semaphore(1);
 
-  constructor(disk: Disk, name: string, schema: z.ZodType<Note>, log: Log) {
-    [this.#disk, this.#name, this.#schema, this.#log] = [disk, name, schema, log];
+  constructor(disk: Disk, name: string, schema: z.ZodType<Note>, log: Log, failure: LogEvent = 'scrub-failed') {
+    [this.#disk, this.#name, this.#schema, this.#log, this.#failure] = [disk, name, schema, log, failure];
   }
 
   read(): Promise<Note | null> {
@@ -44,7 +45,10 @@ export class NoteFile<Note> {
       return await this.#turns.run(() => act(pathIn(CURRENT_FOLDER, this.#name)));
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.#log.warn({ event: 'scrub-failed', error: error.message }, 'failed to keep the progress or the result of a check');
+      this.#log.warn(
+        { event: this.#failure, file: this.#name, error: error.message },
+        'failed to read or write an optional file',
+      );
       return null;
     }
   }

@@ -10,7 +10,7 @@ import type { ClientLink } from '../calls/command-service.ts';
 import { Gate } from './gate.ts';
 import { PING_MS, SILENCE_MS } from './limits.ts';
 import { decodeMessage, isBlocking, messageParts, runOf } from './requests.ts';
-import type { Message, ShardCallback, ShardOutcome, ShardRequest } from './requests.ts';
+import type { Message, Notice, ShardCallback, ShardOutcome, ShardRequest } from './requests.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { LocalNode } from './local-node.ts';
 import type { KeyNames } from '../../storage/keyspace/listeners/changed-keys.ts';
@@ -38,7 +38,7 @@ export class LinkServer implements ShardLinkEvents, ChangeListener, ClientLink {
   /** Open requests that aren't blocked. */
   #running = 0;
   #receivedAtMs: number;
-  #sentNotice: { readonly leader: string | null; readonly isStopping: boolean } | null = null;
+  #sentNotice: Pick<Notice, 'leader' | 'isStopping' | 'zones'> | null = null;
   #sentMap: SlotMap | null = null;
   /** Changes of keys were dropped because the link was full. */
   #hasDroppedChanges = false;
@@ -59,13 +59,14 @@ export class LinkServer implements ShardLinkEvents, ChangeListener, ClientLink {
   notify(withClaims = false): void {
     const { number, leader, isStopping, sharedMap: map } = this.#shards;
     const hasClaims = withClaims && map !== this.#sentMap;
-    if (!hasClaims && this.#sentNotice?.leader === leader && this.#sentNotice.isStopping === isStopping) return;
-    this.#sentNotice = { leader, isStopping };
+    const [sent, zones] = [this.#sentNotice, this.#node.zones.ofShard];
+    if (!hasClaims && sent?.leader === leader && sent.isStopping === isStopping && sent.zones === zones) return;
+    this.#sentNotice = { leader, isStopping, zones };
     if (hasClaims) this.#sentMap = map;
     const claims = hasClaims ? map.claims : [];
     this.#send({
       type: 'notice',
-      notice: { shard: number, leader, isStopping, claims, sendsChanges: true, takesRuns: true, sendsProbes: true },
+      notice: { shard: number, leader, isStopping, claims, zones, sendsChanges: true, takesRuns: true, sendsProbes: true },
     });
   }
 

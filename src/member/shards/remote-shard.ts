@@ -1,6 +1,5 @@
 /** Keeps a connection to another shard while it is needed: to its leader if possible, and otherwise to any member. */
 import type { Clock } from '../../base/clock.ts';
-import type { SlotClaim } from '../../base/slots.ts';
 import { TICK_MS } from '../settings/limits.ts';
 import type { PeerNetwork } from '../ports.ts';
 import { IDLE_MS, OUTAGE_MS, REDIAL_MS } from './limits.ts';
@@ -15,7 +14,7 @@ export interface RemoteShardParts {
   readonly changes: KeyChanges;
   readonly network: () => PeerNetwork;
   readonly membersOf: (shard: number) => readonly string[];
-  readonly learn: (claims: readonly SlotClaim[]) => void;
+  readonly learn: (notice: Notice) => void;
   /** Requests now go to another member. */
   readonly rerouted: () => void;
 }
@@ -102,7 +101,7 @@ export class RemoteShard {
 
   #onChange(link: LinkClient, notice: Notice | null): void {
     const isUsable = link.isUsable && notice?.shard === this.#number;
-    if (notice?.shard === this.#number) this.#parts.learn(notice.claims);
+    if (notice?.shard === this.#number) this.#parts.learn(notice);
     if (link === this.#candidate) {
       this.#candidate = null;
       this.#failures = isUsable ? 0 : this.#failures + 1;

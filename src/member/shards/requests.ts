@@ -1,4 +1,5 @@
 /** What a member asks of a shard, its own or another one, and the messages for that. */
+import type { ZoneList } from '../../api/zones.ts';
 import { decodeBatch, writeSingleBatch } from '../../storage/keyspace/commands/batch-codec.ts';
 import type { KeyNames } from '../../storage/keyspace/listeners/changed-keys.ts';
 import { mayWait, readWaitOf, waitOf } from '../../storage/keyspace/commands/command.ts';
@@ -97,6 +98,8 @@ export interface Notice {
   readonly takesRuns: true;
   /** It knows the message `probe`, unlike release 0.6.0. */
   readonly sendsProbes?: boolean;
+  /** Of the members of that shard. Absent if the sender wasn't told any. */
+  readonly zones?: ZoneList | undefined;
 }
 
 export type Message =

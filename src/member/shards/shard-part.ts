@@ -176,7 +176,10 @@ export class ShardPart implements ReplicaComponent {
       changes: this.changes,
       network: () => this.#parts.replica.network,
       membersOf: (number) => this.membersOf(number),
-      learn: (claims) => this.#learn(claims),
+      learn: ({ claims, zones }) => {
+        this.#learn(claims);
+        if (zones) this.#parts.target.zones.learn(shard, zones);
+      },
       rerouted: () => (this.routesVersion += 1),
     });
     this.#remotes.set(shard, remote);

@@ -4,9 +4,11 @@ import type { SlotRange } from '../../base/slots.ts';
 import type { ShardPart } from './shard-part.ts';
 import type { Command } from '../../storage/keyspace/commands/command.ts';
 import type { Outcome } from '../calls/command-service.ts';
+import type { Zones } from '../zones.ts';
 
 export interface TopologyMember extends Address {
   readonly name: string;
+  readonly zone: string | null;
 }
 
 export interface TopologyShard {
@@ -35,14 +37,14 @@ export interface ClusterClient {
   readAllShards(command: Command, done: (outcome: Outcome) => void): void;
 }
 
-export function topologyOf(part: ShardPart): Topology {
+export function topologyOf(part: ShardPart, zones: Zones): Topology {
   const shards = [...new Set([...part.numbers, part.number])].map((number): TopologyShard => {
     const leader = number === part.number ? part.leader : (part.remote(number).link()?.notice?.leader ?? null);
     const names = new Set([...(leader === null ? [] : [leader]), ...part.membersOf(number)]);
     if (number === part.number) names.add(part.name);
     const members = [...names].flatMap((name) => {
       const address = part.clusterAddressOf(name);
-      return address ? [{ name, ...address }] : [];
+      return address ? [{ name, zone: zones.of(name, number), ...address }] : [];
     });
     const epoch = part.map.claims.reduce(
       (highest, claim) => (claim.shard === number ? Math.max(highest, claim.epoch) : highest),

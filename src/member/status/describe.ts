@@ -60,6 +60,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     healing: serving?.replica.status.healing === true ? HEALING_REASON : null,
     ...(node.freeze.isInEffect && { isFrozen: true, logTimeMs: serving?.replica.timeMs() }),
     votersMin: node.votersWait.votersMin,
+    zones: node.zones.ofShard ?? [],
     writeGaps: node.writeGaps.latest,
     clients: 0,
     shard: serving?.shards.report() ?? null,

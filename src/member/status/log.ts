@@ -41,6 +41,7 @@ export type LogEvent =
   | 'role-changed'
   | 'users-invalid'
   | 'users-loaded'
+  | 'zones-not-kept'
   | 'rolled-back'
   | 'scrub-failed'
   | 'secret-unreadable'

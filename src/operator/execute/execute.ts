@@ -243,6 +243,8 @@ class Execution {
         return this.#call(step.leader, { type: 'raise-feature-level', request: { level: step.level } });
       case 'await-voters':
         return this.#call(step.member, { type: 'await-voters', request: { votersMin: step.votersMin } });
+      case 'tell-zones':
+        return this.#call(step.member, { type: 'zones', request: { zones: step.zones } });
       case 'freeze-node':
         return this.#call(step.member, { type: 'freeze', request: { isFrozen: step.isFrozen } });
       case 'evict-pod':

@@ -41,6 +41,7 @@ const CALL_PATHS: Readonly<Record<AdminCall['type'], string>> = {
   'transfer-leadership': ADMIN_PATHS.transferLeadership,
   freeze: ADMIN_PATHS.freeze,
   'await-voters': ADMIN_PATHS.awaitVoters,
+  zones: ADMIN_PATHS.zones,
   'raise-feature-level': ADMIN_PATHS.raiseFeatureLevel,
   'pod-gone': ADMIN_PATHS.podGone,
   'empty-shard': ADMIN_PATHS.emptyShard,

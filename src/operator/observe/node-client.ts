@@ -15,6 +15,7 @@ import type {
   TransferLeadershipRequest,
 } from '../../api/admin-calls.ts';
 import type { NodeStatus } from '../../api/node-status.ts';
+import type { ZonesRequest } from '../../api/zones.ts';
 import { LABELS, PORTS } from '../../api/constants.ts';
 import type { Result } from '../../base/result.ts';
 import type { Pod } from '../../system/kubernetes/objects.ts';
@@ -60,6 +61,7 @@ export type AdminCall =
   | { readonly type: 'pod-gone'; readonly request: PodDeletedRequest }
   | { readonly type: 'freeze'; readonly request: FreezeRequest }
   | { readonly type: 'await-voters'; readonly request: AwaitVotersRequest }
+  | { readonly type: 'zones'; readonly request: ZonesRequest }
   | { readonly type: 'empty-shard'; readonly request: EmptyShardRequest }
   | ShardCall;
 

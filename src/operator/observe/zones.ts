@@ -1,4 +1,7 @@
-/** The zones of the nodes that members run on. A node never changes its zone, so each is read once. */
+/**
+ * The zones of the nodes that members run on. A node is read again when it gets a new pod: it may have been labelled since, or be
+ * another machine with the same name.
+ */
 import type { KubernetesApi } from '../../system/kubernetes/api.ts';
 import type { Pod } from '../../system/kubernetes/objects.ts';
 import { NODES } from '../../system/kubernetes/resources.ts';
@@ -8,7 +11,8 @@ import { unlessForbidden } from './volumes.ts';
 const NODES_MAX = 100_000;
 
 export class ZonesCache {
-  readonly #zones = new Map<string, string | null>();
+  /** `readFor` is the creation time of the newest pod that was seen on the node. */
+  readonly #zones = new Map<string, { readonly zone: string | null; readonly readFor: string }>();
 
   /** By node; null if it has no zone, or if the operator may not read it. */
   async observe(
@@ -17,13 +21,16 @@ export class ZonesCache {
     signal: AbortSignal,
   ): Promise<ReadonlyMap<string, string | null>> {
     const zones = new Map<string, string | null>();
-    for (const name of pods.flatMap(({ spec }) => spec?.nodeName ?? [])) {
-      if (!this.#zones.has(name)) {
+    for (const { metadata, spec } of pods) {
+      const [name, createdAt] = [spec?.nodeName, metadata.creationTimestamp ?? ''];
+      if (name === undefined) continue;
+      const known = this.#zones.get(name);
+      if (known === undefined || known.readFor < createdAt) {
         const node = await unlessForbidden(null, () => api.find(NODES, { namespace: null, name }, { signal }));
         if (this.#zones.size >= NODES_MAX) this.#zones.clear();
-        this.#zones.set(name, node?.metadata.labels?.['topology.kubernetes.io/zone'] ?? null);
+        this.#zones.set(name, { zone: node?.metadata.labels?.['topology.kubernetes.io/zone'] ?? null, readFor: createdAt });
       }
-      zones.set(name, this.#zones.get(name) ?? null);
+      zones.set(name, this.#zones.get(name)?.zone ?? null);
     }
     return zones;
   }

@@ -40,6 +40,7 @@ import { withTemplateOfNewPods } from './rollout/new-pods.ts';
 import { planVolumeAttributes } from './volumes/volume-attributes.ts';
 import { planVotersWait } from './backups/voters-wait.ts';
 import { planDiskDamage } from './members/disk-damage.ts';
+import { planZones } from './members/zones.ts';
 
 export interface Plan extends Pick<Proposal, 'canary' | 'wantsTurn'> {
   readonly steps: readonly Step[];
@@ -68,12 +69,21 @@ function concernsOf(facts: Facts, nowMs: number): readonly Proposal[] {
   }
   // The user manages the cluster; only the role labels, which a Service selects by, are still updated (S21), and volumes stay safe.
   if (cluster.spec.paused)
-    return [planPause(), planClaimDeletion(facts), planRoles(facts), planVotersWait(facts), planRetainedClaims(facts)];
+    return [
+      planPause(),
+      planClaimDeletion(facts),
+      planRoles(facts),
+      planVotersWait(facts),
+      planZones(facts.observation),
+      planRetainedClaims(facts),
+    ];
   const restoring = planRestoring(facts, nowMs);
   const fullStop = fullStopGate(facts.observation);
   const growth = [
     planClaimDeletion(facts),
     planAnnouncement(facts),
+    // Before a new member joins, so that its first clients get its zone.
+    planZones(facts.observation),
     planClaimGrowth(facts),
     planVolumeAttributes(facts, nowMs),
     ...(restoring === null

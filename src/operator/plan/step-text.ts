@@ -47,6 +47,8 @@ export function stepText(step: Action): string {
       return `tell ${step.member} to ${step.isFrozen ? 'reject' : 'accept'} writes`;
     case 'await-voters':
       return `tell ${step.member} to accept writes${step.votersMin === 0 ? '' : ` only with ${step.votersMin} voters`}`;
+    case 'tell-zones':
+      return `tell ${step.member} the zones of the members`;
     case 'add-learner':
       return `add ${step.member} as a learner`;
     case 'promote':

@@ -2,6 +2,7 @@
  * Steps of a plan, as data. A step contains everything needed to execute it, including the preconditions under which it was
  * planned, and its reason (`because`, for logs and events).
  */
+import type { ZoneList } from '../../api/zones.ts';
 import type { ClusterId, Generation, MemberId } from '../../base/ids.ts';
 import type { ProtocolName } from '../../base/protocol-name.ts';
 import type { RetainedVolume, ReplaceRequest } from '../../api/storage-cluster.ts';
@@ -118,6 +119,7 @@ export type Action =
   | { readonly type: 'transfer-leadership'; readonly leader: string; readonly member: string; readonly id: MemberId }
   | { readonly type: 'freeze-node'; readonly member: string; readonly isFrozen: boolean }
   | { readonly type: 'await-voters'; readonly member: string; readonly votersMin: number }
+  | { readonly type: 'tell-zones'; readonly member: string; readonly zones: ZoneList }
   | { readonly type: 'evict-pod'; readonly member: string; readonly uid: string }
   | ({ readonly type: 'resize-pod'; readonly isTakenBack: boolean } & Pick<
       PodResize,
@@ -224,6 +226,7 @@ export function isDisruptive(step: Action): boolean {
     case 'join-node':
     case 'freeze-node':
     case 'await-voters':
+    case 'tell-zones':
     case 'add-learner':
     case 'promote':
     case 'switch-protocol':

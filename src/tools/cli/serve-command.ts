@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { MASTER_NAME_LIST, MASTER_NAMES_MAX, PORTS, READ_MODES } from '../../api/constants.ts';
+import { ZONE_NAME } from '../../api/zones.ts';
 import { readSecret } from '../../member/settings/secrets.ts';
 import { addressOf, addressText } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
@@ -65,6 +66,7 @@ interface ServeOptions extends CacheOptions, TlsOptions {
   readonly members?: number;
   readonly join?: Address;
   readonly secretFile?: string;
+  readonly availabilityZone?: string;
   readonly memory?: number;
   readonly s3Port?: number;
   readonly etcdPort?: number;
@@ -97,6 +99,7 @@ export function addServeCommand(program: CommandUnknownOpts, context: CommandCon
     .option('--members <COUNT>', 'members on this machine (default: those in the folder, or 1)', wholeNumber(1, MEMBERS_MAX))
     .option('--join <HOST[:PORT]>', 'join the cluster of the member with this Redis address', redisAddress)
     .option('--secret-file <FILE>', 'copy of the file cluster-secret in the folder of that member')
+    .option('--availability-zone <NAME>', 'zone of this machine, for clients that read in their own zone', zoneName)
     .option('--memory <SIZE>', 'memory of each member, such as 2Gi (default: a share of the machine or container)', byteCount)
     .option(
       '--maxmemory <SIZE>',
@@ -206,6 +209,7 @@ function settingsOf(options: ServeOptions, folder: StoreFolder, secret: string |
     passwordFile: options.requirepass ? folder.write('client-password', options.requirepass) : null,
     tls: tlsSettingsOf(options, folder),
     bind: options.bind,
+    zone: options.availabilityZone,
     ports: {
       client: options.port,
       s3: options.s3Port,
@@ -263,6 +267,11 @@ function oneOf(...values: readonly string[]): (text: string) => string {
 function masterNames(text: string): string {
   if (MASTER_NAME_LIST.test(text)) return text;
   throw new InvalidArgumentError(`Expected up to ${MASTER_NAMES_MAX} names of letters, digits and ._:@/-, separated by commas.`);
+}
+
+function zoneName(text: string): string {
+  if (ZONE_NAME.test(text)) return text;
+  throw new InvalidArgumentError('Expected up to 63 letters and digits, with -, _ or . between them, such as eu-west-1a.');
 }
 
 function bindAddress(text: string): string {

@@ -207,11 +207,12 @@ export class Discovery {
     // Release 0.6.0 passes addresses on without `hasTls`, so only a member's own machine can take that back.
     const hasTls = ({ name, hasTls: isTold }: MemberAddress): boolean =>
       isTold === true || (!own.some((member) => member.name === name) && this.#others.get(name)?.hasTls === true);
-    const upgrades = own.flatMap((member) => {
+    const restarted = own.flatMap((member) => {
       const known = this.#others.get(member.name);
-      return known && (known.hasTls === true) !== hasTls(member) ? [{ ...known, hasTls: member.hasTls }] : [];
+      const isChanged = known && ((known.hasTls === true) !== hasTls(member) || known.zone !== member.zone);
+      return isChanged ? [{ ...known, hasTls: member.hasTls, zone: member.zone }] : [];
     });
-    const changes = [...upgrades, ...news];
+    const changes = [...restarted, ...news];
     for (const member of changes) this.#others.set(member.name, { ...member, hasTls: hasTls(member) });
     if (changes.length > 0) this.#parts.onChange();
   }

@@ -43,6 +43,7 @@ export interface StoreSettings {
   readonly passwordFile: string | null;
   readonly tls?: Pick<NodeSettings, 'tlsFolder' | 'clientCaFile' | 'clientCertificates'> | undefined;
   readonly bind: string;
+  readonly zone?: string | undefined;
   /** Of the first member; each further one uses the next. */
   readonly ports: ChosenPorts;
   readonly memberCount: number;
@@ -110,7 +111,7 @@ export class LocalStore {
         cluster: next(ports.cluster),
         sentinel: next(ports.sentinel),
       };
-      own.push({ name, host, ports: await availablePorts(bind, chosen), hasTls: true });
+      own.push({ name, host, ports: await availablePorts(bind, chosen), zone: settings.zone, hasTls: true });
     }
     return new LocalStore(settings, context, own, others);
   }
@@ -327,12 +328,13 @@ export class LocalStore {
     const mode = memberTlsMode(bind, others, this.#featureLevel, this.#wasTlsRequired);
     if (mode === 'Require' && this.#featureLevel >= TLS_LEVEL) this.#discovery.requireTls();
     this.#configFolder.write(MODES_FILE, modesText(mode));
-    const peers = members.map(({ name, host, ports }) => {
+    const peers = members.map(({ name, host, ports, zone }) => {
       const announced = ports.sentinel && { clientPort: ports.client, sentinelPort: ports.sentinel, replicaPort: ports.replica };
       return {
         name,
         host,
         port: ports.peer,
+        zone,
         chunkPort: ports.chunk,
         etcdPort: ports.etcd,
         clusterPort: ports.cluster,

@@ -4,6 +4,7 @@ import { accessSync, constants, existsSync, mkdirSync, readdirSync, readFileSync
 import { readlinkSync, renameSync, rmdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import * as z from 'zod';
+import { zoneName } from '../../api/zones.ts';
 import { readSecret } from '../../member/settings/secrets.ts';
 import { memberPorts } from './ports.ts';
 
@@ -15,6 +16,7 @@ export const memberAddress = z.object({
   name: z.string().regex(MEMBER_NAME),
   host: z.string().min(1),
   ports: memberPorts,
+  zone: zoneName.optional(),
   /** Absent if its machine runs release 0.6.0. */
   hasTls: z.boolean().optional(),
 });

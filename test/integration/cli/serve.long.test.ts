@@ -204,6 +204,23 @@ test('members on other machines join with the secret, find each other again, and
   expect(String(remove('member-1').stderr)).toMatch(/no member member-1; the cluster has member-\w+, member-\w+\n/);
 });
 
+test('machines report their own zone and that of the others, also after it has changed', async () => {
+  const env = { QUORATE_SERVE_SECRET: 'shared' };
+  const on = (number: number, words: string) =>
+    serve(`--bind 127.0.0.${number} --port ${port} --cluster-port ${port + 1} --dir ${number} ${words}`, env);
+  const ask = (...words: string[]) => askStore({ host: '127.0.0.2', port: port + 1 }, ...words);
+  const isListed = async (zone: string) => (await ask('CLUSTER', 'SLOTS')).includes(JSON.stringify(Buffer.from(zone)));
+  await on(2, '--availability-zone east').ready();
+  const second = await on(3, `--availability-zone west --join 127.0.0.2:${port}`).ready();
+  expect(await ask('INFO', 'server')).toContain('availability_zone:east\r\n');
+  await eventually('it lists both zones', async () => (await isListed('east')) && isListed('west'));
+  await second.stop();
+  await on(3, '--availability-zone north').ready();
+  await eventually('it lists the new zone', () => isListed('north'));
+  const invalid = on(4, '--availability-zone a:b');
+  expect([await invalid.closed, invalid.output]).toEqual([2, expect.stringContaining('--availability-zone')]);
+});
+
 test('a machine that lost its folder does not replace the cluster for the members that joined it', async () => {
   const env = { QUORATE_SERVE_SECRET: 'shared' };
   const first = await serve(`--port ${port} --dir 1`, env).ready();

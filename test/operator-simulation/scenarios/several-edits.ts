@@ -73,6 +73,15 @@ function checkResult(world: OperatorSimulation, { replicas, storageClassName, si
   }
 }
 
+function knowZones(world: OperatorSimulation, replicas: number): boolean {
+  const ordinals = Array.from({ length: replicas }, (_, ordinal) => ordinal);
+  const zoneOf = (ordinal: number): string => `zone-${world.person.names(PATHS.nodes).indexOf(world.nodeOf(ordinal)) % 3}`;
+  return ordinals.every((asked) => {
+    const zones = world.members.running(world.member(asked))?.machine.process?.node?.zones;
+    return ordinals.every((ordinal) => zones?.of(world.member(ordinal)) === zoneOf(ordinal));
+  });
+}
+
 async function editAndRestore(world: OperatorSimulation, nodes: number): Promise<void> {
   const random = world.random.split();
   const pick = <Value>(values: readonly Value[]): Value => present(values[random.below(values.length)], 'there are values');
@@ -115,6 +124,7 @@ async function editAndRestore(world: OperatorSimulation, nodes: number): Promise
   const { replicas } = good;
   await watch('Ready with the last good spec', () => world.isReady(replicas) && world.hasReleasedVolumes());
   await world.untilReady(replicas);
+  await watch('every member knows the zones', () => knowZones(world, replicas));
   checkResult(world, good);
 }
 

@@ -48,7 +48,7 @@ async function listen(requestMs?: number): Promise<void> {
       siteChunks: took,
       siteChunk: took,
     },
-    ...{ chunk: took, keepGarbage: took, freeze: took, awaitVoters: took, restoreChunk: took },
+    ...{ chunk: took, keepGarbage: took, freeze: took, awaitVoters: took, setZones: took, restoreChunk: took },
     ...{ recover: took, log: took, restoreState: took, restoreReplay: took, emptyShard: took, restore: took, folder: took },
     status: () => Promise.reject(new Error('nobody asks for it')),
     readiness: () => ({ ready: true, reason: 'leads' }),

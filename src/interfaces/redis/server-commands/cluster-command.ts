@@ -24,9 +24,13 @@ function mapOf(fields: Readonly<Record<string, Reply>>): Reply {
   return { type: 'map', entries: Object.entries(fields).map(([name, value]) => [bulkReply(name), value]) };
 }
 
+function zoneField(zone: string | null): Readonly<Record<string, Reply>> {
+  return zone === null ? {} : { 'availability-zone': bulkReply(zone) };
+}
+
 function slots({ shards }: Topology): Reply {
-  const memberOf = ({ host, port, name }: TopologyMember): Reply =>
-    arrayReply([bulkReply(host), integerReply(port), bulkReply(idOf(name)), mapOf({})]);
+  const memberOf = ({ host, port, name, zone }: TopologyMember): Reply =>
+    arrayReply([bulkReply(host), integerReply(port), bulkReply(idOf(name)), mapOf(zoneField(zone))]);
   const ranges = shards.flatMap(({ slots: own, members }) => own.map((range) => ({ ...range, members })));
   return arrayReply(
     ranges
@@ -37,7 +41,7 @@ function slots({ shards }: Topology): Reply {
 
 function shardsReply({ shards }: Topology): Reply {
   const shardOf = ({ slots: own, members, hasLeader }: TopologyShard): Reply => {
-    const nodes = members.map(({ name, host, port }, at) =>
+    const nodes = members.map(({ name, host, port, zone }, at) =>
       mapOf({
         id: bulkReply(idOf(name)),
         port: integerReply(port),
@@ -47,6 +51,7 @@ function shardsReply({ shards }: Topology): Reply {
         role: bulkReply(at === 0 ? 'master' : 'replica'),
         'replication-offset': integerReply(0),
         health: bulkReply(hasLeader ? 'online' : 'fail'),
+        ...zoneField(zone),
       }),
     );
     return mapOf({

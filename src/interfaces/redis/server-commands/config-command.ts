@@ -26,6 +26,7 @@ function settings({ service, limits, registry }: SessionEnvironment): readonly (
     // Acknowledged writes are in the synced logs of a majority (rule S10); this is the closest Redis setting.
     ['appendfsync', 'always'],
     ['appendonly', 'yes'],
+    ['availability-zone', service.zone() ?? ''],
     ['client-output-buffer-limit', `normal ${limits.clientUnreadBytesMax} 0 0`],
     ['cluster-enabled', service.cluster ? 'yes' : 'no'],
     ['daemonize', 'no'],

@@ -36,6 +36,7 @@ function serverFields({ registry, service }: SessionEnvironment, facts: NodeFact
     ['server_time_usec', (facts?.timeMs ?? 0) * 1000],
     ['uptime_in_seconds', uptimeSeconds],
     ['uptime_in_days', Math.floor(uptimeSeconds / 86_400)],
+    ['availability_zone', service.zone() ?? ''],
   ];
 }
 

@@ -104,7 +104,7 @@ export const hello: Handler = (context, words) => {
   if (!client.authenticated) return HELLO_NOT_AUTHENTICATED;
   client.protocol = protocol;
   const { service, master } = context.environment;
-  return greeting(client.id, protocol, service.cluster ? 'cluster' : 'standalone', master ? 'replica' : 'master');
+  return greeting(client.id, protocol, service.cluster ? 'cluster' : 'standalone', master ? 'replica' : 'master', service.zone());
 };
 
 export function parseProtocol(word: Buffer): 2 | 3 | Reply {
@@ -115,7 +115,13 @@ export function parseProtocol(word: Buffer): 2 | 3 | Reply {
 }
 
 /** The reply to HELLO. A sentinel has no role. */
-export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: string | null): Reply {
+export function greeting(
+  clientId: number,
+  protocol: 2 | 3,
+  mode: string,
+  role: string | null,
+  zone: string | null = null,
+): Reply {
   const bulk = (text: string): Reply => ({ type: 'bulk', bytes: Buffer.from(text) });
   return {
     type: 'map',
@@ -127,6 +133,7 @@ export function greeting(clientId: number, protocol: 2 | 3, mode: string, role: 
       [bulk('mode'), bulk(mode)],
       ...(role === null ? [] : [[bulk('role'), bulk(role)] as const]),
       [bulk('modules'), { type: 'array', items: [] }],
+      ...(zone === null ? [] : [[bulk('availability_zone'), bulk(zone)] as const]),
     ],
   };
 }

@@ -214,6 +214,10 @@ export class RoutedCalls implements CommandService, DispatchRules {
     return this.#local.capabilities();
   }
 
+  zone(): string | null {
+    return this.#local.zone();
+  }
+
   halt(): ReturnType<CommandService['halt']> {
     return this.#local.halt();
   }
@@ -298,7 +302,7 @@ export class RoutedCalls implements CommandService, DispatchRules {
       cancelTimeout();
       dispatcher.close();
       const shards = this.#node.shards();
-      done(shards && topologyOf(shards));
+      done(shards && topologyOf(shards, this.#node.zones));
     };
     const cancelTimeout = this.#node.clock.schedule(DESCRIBE_MS, finish);
     const answered = (): void => {

@@ -80,6 +80,10 @@ class Scene implements RequestTarget {
     return null;
   }
 
+  zone(): null {
+    return null;
+  }
+
   halt(): null {
     return null;
   }

@@ -127,6 +127,10 @@ export class ScriptedService implements CommandService {
     this.closed = true;
   }
 
+  zone(): null {
+    return null;
+  }
+
   halt(): Halt | null {
     return this.halted;
   }
