@@ -18,6 +18,7 @@ import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { Discovery } from './discovery.ts';
 import { FeatureLevelSoak, upgradeObstacle } from './feature-level.ts';
+import { fullStopWait } from './full-stop.ts';
 import { keepCertificate, MEMBER_TLS_FOLDER } from './member-certificates.ts';
 import { MemberProcess } from './member-process.ts';
 import { memberTlsMode, TLS_LEVEL } from './member-tls-mode.ts';
@@ -160,8 +161,7 @@ export class LocalStore {
   /** Runs until `signal` is aborted, and then stops the members. @throws if the store can't start */
   async run(signal: AbortSignal, onReady: (store: ReadyStore) => void): Promise<void> {
     try {
-      const others = await Promise.all(this.#discovery.others.map((member) => this.#membership.see(member)));
-      requireRollingUpdate(others.filter((seen) => seen !== null));
+      if (!(await this.#untilMayStart(signal))) return;
       this.#evenIfFull(() => this.#writeConfigurations());
       this.#updateFiles();
       for (const { name } of this.#own) this.#start(name);
@@ -173,6 +173,19 @@ export class LocalStore {
       await Promise.all([this.#discovery.close(), this.#membership.close()]);
       if (this.#configFolder !== this.#settings.folder) rmSync(this.#configFolder.path, { recursive: true, force: true });
     }
+  }
+
+  /** False if it was stopped first. @throws if other machines run a release that this one can't work with */
+  async #untilMayStart(signal: AbortSignal): Promise<boolean> {
+    do {
+      const others = await Promise.all(this.#discovery.others.map((member) => this.#membership.see(member)));
+      const seen = others.filter((one) => one !== null);
+      requireRollingUpdate(seen);
+      const awaited = await fullStopWait(this.#settings.folder, this.#discovery, seen);
+      if (awaited === null) return true;
+      this.#say(`Waiting: ${awaited}`);
+    } while (await pause(systemClock, ROUND_MS, signal));
+    return false;
   }
 
   /** Null if it was stopped first. */
