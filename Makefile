@@ -95,6 +95,7 @@ bench.redis = $(bench.speed) redis
 bench.protocols = $(bench.speed)
 bench.disk = $(bench.speed)
 bench.slow-disk = $(bench.speed) slow-disks
+bench.zones = $(bench.slow-disk)
 bench.restore = build
 bench.standby = build
 bench.memory = build redis

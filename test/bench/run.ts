@@ -17,6 +17,10 @@ const JOBS: Readonly<Record<string, Job>> = {
       'Quorate, Valkey and Kvrocks on simulated disks with 3,000 IOPS; needs root: KEYS=1000000 CACHE_MIB=48 ROUNDS=2 ROUND_SECONDS=15',
     load: () => import('./slow-disk.ts'),
   },
+  zones: {
+    about: "one client's wait across three simulated zones, and Valkey's; needs root: KEYS=100000 ROUNDS=2 ROUND_SECONDS=2",
+    load: () => import('./zones.ts'),
+  },
   shards: {
     about: 'CPU time per command with 1 and 8 shards, and waits while slots move: ROUNDS=9',
     load: () => import('./shards.ts'),

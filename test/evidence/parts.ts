@@ -17,6 +17,7 @@ export const PARTS: readonly Part[] = [
   { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
   { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true, runnerLacks: 'disk space' },
   { name: 'slow-disk', kind: 'benchmark', command: 'bench NAME=slow-disk', needsRoot: true, runnerLacks: 'disk space' },
+  { name: 'zones', kind: 'benchmark', command: 'bench NAME=zones', needsRoot: true },
   {
     name: 'failover',
     kind: 'benchmark',

@@ -144,6 +144,9 @@ export function performanceFigures(published: Published): Readonly<Record<string
     speed: published.section('speed', speedTables),
     disk: published.section('disk', diskTable),
     'slow disk': published.section('slow-disk', slowDiskTables),
+    zones: published.section('zones', (report) =>
+      ['Median wait, ms', 'Wait by zone, ms', 'Setup'].map((name) => report.table(name)).join('\n'),
+    ),
     failovers: published.section('failover', (report) => `${gaps(report)}\n${losses(report)}`),
     'hit ratio': published.section('hit-ratio', hitRatio),
     protocols: published.section('protocols', protocolTable),

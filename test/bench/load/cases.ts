@@ -14,6 +14,8 @@ export interface Case {
   readonly keys?: number | undefined;
   /** Operations per second; as many as possible if left out. */
   readonly rate?: number;
+  /** Between a reply and the next operation. */
+  readonly pauseMs?: number;
   /** Makes each round this many times as long, so that a low rate has enough samples for its percentiles. */
   readonly stretch?: number;
   /** Before each round; half a second by default. */

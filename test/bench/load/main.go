@@ -31,6 +31,7 @@ func main() {
 	flags.IntVar(&options.Keys, "keys", 10_000, "keys, chosen at random")
 	flags.Int64Var(&options.Seed, "seed", 0, "selects the sequence of keys")
 	flags.Float64Var(&options.Rate, "rate", 0, "operations per second; 0 is as many as possible")
+	flags.DurationVar(&options.Pause, "pause", 0, "time between a reply and the next operation")
 	flags.DurationVar(&options.WarmUp, "warm-up", 500*time.Millisecond, "time before the measurement")
 	flags.DurationVar(&options.Duration, "duration", time.Second, "time of the measurement")
 	processes := flags.String("processes", "", "IDs of the server processes whose CPU time is measured, separated by commas")

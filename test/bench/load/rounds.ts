@@ -213,7 +213,8 @@ function reasonOf(error: unknown): string {
 
 type Members = Awaited<ReturnType<System['members']>>;
 
-async function load(
+/** Runs the load generator, and returns what it prints. */
+export async function load(
   plan: Plan,
   system: System,
   each: Omit<Case, 'operation'> & { readonly operation: string; readonly seed?: number },
@@ -236,6 +237,7 @@ async function load(
     keys: each.keys ?? keysOf(valueBytes),
     seed: each.seed ?? 0,
     rate: each.rate ?? 0,
+    pause: `${each.pauseMs ?? 0}ms`,
     'warm-up': `${each.warmUpSeconds ?? WARM_UP_SECONDS}s`,
     duration: `${plan.seconds * (each.stretch ?? 1)}s`,
   };

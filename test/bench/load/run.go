@@ -21,7 +21,7 @@ type Options struct {
 	Connections, Depth, ValueBytes, Keys   int
 	Seed                                   int64
 	Rate                                   float64
-	WarmUp, Duration                       time.Duration
+	WarmUp, Duration, Pause                time.Duration
 	WaitsForReplica, HasSessions           bool
 }
 
@@ -152,6 +152,7 @@ func (worker *worker) run(options Options, begin time.Time, phase float64, worke
 	}
 	next := time.Now().Add(time.Duration(phase * float64(interval)))
 	for batch := 0; ; batch++ {
+		time.Sleep(options.Pause)
 		start := time.Now()
 		if interval > 0 {
 			if start.Before(next) {

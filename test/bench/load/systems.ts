@@ -209,24 +209,29 @@ export class Quorate extends LocalSystem implements System {
 }
 
 interface ValkeySettings {
+  readonly appendfsync?: 'always' | 'everysec';
   readonly waitsForReplica?: boolean;
   /** For the data of each server; temporary ones by default. */
   readonly folders?: readonly string[];
 }
 
-/** A primary and two replicas, which all sync every write. */
+/** A primary and two replicas, which by default all sync every write. */
 export class Valkey extends LocalSystem implements System {
   readonly name: string;
   readonly protocol = 'resp';
   readonly guarantee: Guarantee;
   readonly hasPrimary = true;
   readonly waitsForReplica: boolean;
+  /** The address of the primary behind the link that the replicas use. */
+  distantPrimary = '';
+  readonly #appendfsync: string;
   readonly #folders: readonly string[];
   #members: readonly Member[] = [];
 
-  constructor(programs: Programs, { waitsForReplica = false, folders = [] }: ValkeySettings = {}) {
+  constructor(programs: Programs, { waitsForReplica = false, folders = [], appendfsync = 'always' }: ValkeySettings = {}) {
     super(programs);
     this.#folders = folders;
+    this.#appendfsync = appendfsync;
     this.name = waitsForReplica ? 'Valkey with WAITAOF' : 'Valkey';
     // A read can still return a write that no replica has yet, or come from a primary that has been replaced.
     this.guarantee = { ...ASYNCHRONOUS, keepsWritesInFailover: waitsForReplica };
@@ -245,6 +250,7 @@ export class Valkey extends LocalSystem implements System {
   protected async launch(linkMs: number): Promise<readonly Member[]> {
     const ports = await freePorts(3);
     const [linkPort = 0] = await this.link(ports.slice(0, 1), linkMs);
+    this.distantPrimary = `127.0.0.1:${linkPort}`;
     const members = ports.map((port, index) => {
       const settings = {
         port: String(port),
@@ -252,7 +258,7 @@ export class Valkey extends LocalSystem implements System {
         dir: this.folderOf(index),
         save: '',
         appendonly: 'yes',
-        appendfsync: 'always',
+        appendfsync: this.#appendfsync,
         'repl-diskless-sync-delay': '0',
       };
       const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);

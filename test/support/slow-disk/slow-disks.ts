@@ -116,13 +116,13 @@ export class SlowDisks {
     return volume;
   }
 
-  /** Applies the limits to all volumes while `act` runs. */
-  async limited<Value>(act: () => Promise<Value>): Promise<Value> {
-    for (const volume of this.#volumes) volume.limit();
+  /** Applies the limits to these volumes while `act` runs. */
+  async limited<Value>(act: () => Promise<Value>, volumes: readonly SlowVolume[] = this.#volumes): Promise<Value> {
+    for (const volume of volumes) volume.limit();
     try {
       return await act();
     } finally {
-      await Promise.all(this.#volumes.map((volume) => volume.lift()));
+      await Promise.all(volumes.map((volume) => volume.lift()));
     }
   }
 }
