@@ -120,7 +120,7 @@ function restoreNotes({ restoreInPlace, restoreDrill }: ClusterView): readonly s
 function readNotes({ reads }: ClusterView): readonly string[] {
   if (reads === undefined) return [];
   return reads === 'Lease'
-    ? [`the leader reads under a lease, so reads are up to date only if ${LEASE_ASSUMPTION}`]
+    ? [`members read under leases, so reads are up to date only if ${LEASE_ASSUMPTION}`]
     : ['spec.replication.reads is Lease, but the leader uses no lease: its pod is not updated yet'];
 }
 
