@@ -220,10 +220,10 @@ spec:
                       format: int32
                     reads:
                       description: >-
-                        How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one,
-                        which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's,
-                        or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica;
-                        status.reads shows what the leader uses.
+                        How members confirm reads. Quorum (the default): with a round trip. Lease: each member by itself, which is
+                        faster, but a read can be stale if a member's clock runs more than 25% faster than another's, or stops
+                        while its machine is paused. It has no effect with PrimaryReplica; status.reads shows what the leader
+                        uses.
                       type: string
                       enum:
                         - Quorum
@@ -4599,6 +4599,27 @@ spec:
                     - dataUsedPercent
                     - cacheHitPercent
                     - pageWaitPercent
+                localReads:
+                  description: >-
+                    With spec.replication.reads: Lease, the leases and reads in all shards at observedAt. Changes appear within
+                    about a minute.
+                  type: object
+                  properties:
+                    leaseHolders:
+                      description: Members that hold a lease, at most 128. A follower has one only while clients read through it.
+                      type: array
+                      maxItems: 128
+                      items:
+                        type: string
+                        maxLength: 253
+                    percent:
+                      description: Share of the reads in one minute that needed no round trip between members; absent if there were no reads.
+                      type: integer
+                      minimum: 0
+                      maximum: 100
+                      format: int32
+                  required:
+                    - leaseHolders
                 users:
                   description: The users, including the default user.
                   type: array

@@ -140,9 +140,7 @@ export const nodeSettings = z.strictObject({
   reads: z
     .enum(READ_MODES)
     .optional()
-    .describe(
-      'how this member confirms reads when it leads: Quorum (the default), or Lease, which is faster but relies on clocks',
-    ),
+    .describe('how this member confirms reads: Quorum (the default), or Lease, which is faster but relies on clocks'),
   stopDelayMs: wholeNumber(0)
     .default(0)
     .describe('how long a stopping member still accepts connections, until Kubernetes sends them to other members'),

@@ -249,6 +249,8 @@ const nodeStatus = z.object({
       free: count,
     })
     .optional(),
+  /** Only with `reads: Lease`: the reads of clients in the last minute, and those that needed no round trip. */
+  reads: z.object({ holdsLease: z.boolean(), all: count, local: count }).optional(),
   /** The cache of pages. Absent if no data is open. */
   cache: cache.optional(),
   diskFreeBytes: count.nullable(),

@@ -231,7 +231,7 @@ export const storageClusterSpecSchema = field(
             ),
             reads: field(
               z.enum(READ_MODES).optional(),
-              "How the leader confirms reads. Quorum (the default): with a round trip to a majority. Lease: without one, which is faster, but a read can be stale if a member's clock runs more than 25% faster than the leader's, or if the leader's clock stops while its machine is paused. It has no effect with PrimaryReplica; status.reads shows what the leader uses.",
+              "How members confirm reads. Quorum (the default): with a round trip. Lease: each member by itself, which is faster, but a read can be stale if a member's clock runs more than 25% faster than another's, or stops while its machine is paused. It has no effect with PrimaryReplica; status.reads shows what the leader uses.",
             ),
           })
           .prefault({}),

@@ -9,6 +9,7 @@ import { CONDITION_STATUSES, PHASES } from './conditions.ts';
 import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } from './conditions.ts';
 import { clusterId, memberId } from './identity.ts';
 import { endpointsField, interfacesStatusField } from './interfaces.ts';
+import { localReadsField } from './local-reads.ts';
 import { storageUsageField } from './storage-usage.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
@@ -287,6 +288,7 @@ export const storageClusterStatusSchema = field(
     endpoints: endpointsField,
     interfaces: interfacesStatusField,
     storage: storageUsageField,
+    localReads: localReadsField,
     users: userStatusesField,
     volumeChange: volumeChangeField,
     retainedVolumes: field(

@@ -59,6 +59,7 @@ export const CLUSTER_WIDE_STATUS = {
   binding: true,
   interfaces: true,
   storage: true,
+  localReads: true,
   users: true,
   sharding: true,
   crossSlotWarning: true,

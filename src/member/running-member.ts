@@ -23,6 +23,8 @@ import { isOutdatedVolume } from './membership/peer-memories.ts';
 import { ProtocolSwitch } from './membership/protocol-switch.ts';
 import type { PeerAddress, PeerHandler, NodePorts } from './ports.ts';
 import { CommitNotices } from './reads/commit-notices.ts';
+import { LocalReads } from './reads/local-reads.ts';
+import { ReadCounts } from './reads/read-counts.ts';
 import { ReadHandler } from './reads/read-handler.ts';
 import { shareUses } from './reads/shared-uses.ts';
 import { WaitingReads } from './reads/waiting-reads.ts';
@@ -163,6 +165,7 @@ export class RunningMember implements PeerHandler {
   readonly blocked: BlockedPart;
   readonly channels: ChannelPart;
   readonly reads: ReadHandler;
+  readonly readCounts = new ReadCounts();
   readonly waitingReads: WaitingReads;
   readonly replicas: WaitHandler;
   readonly admin: AdminHandler;
@@ -187,6 +190,7 @@ export class RunningMember implements PeerHandler {
   readonly #parts: RunningMemberParts;
   readonly #log: WriteAheadLog;
   readonly #pages: MemberPages;
+  readonly #localReads: LocalReads;
   readonly #hashes: StateHashes;
   readonly #subscribers: SubscriberCounts;
   readonly #delivery: DeliveryWatch;
@@ -288,6 +292,7 @@ export class RunningMember implements PeerHandler {
       space: this.space,
       borrowCache: () => this.memory.borrowCache(),
       damageKeeper: this.damageKeeper,
+      readCounts: this.readCounts,
     };
     this.leader = new Leader(leaderParts);
     this.#tidier = new Tidier({
@@ -309,7 +314,8 @@ export class RunningMember implements PeerHandler {
     this.commitTimes = new CommitTimes(clock);
     this.blocked = new BlockedPart(this.replica, this.commands, parts.ports.random.split());
     this.leader.probes.confirmOwn = (waiters, done) => this.blocked.confirm(waiters, done);
-    this.reads = new ReadHandler(this.leader, leaderParts, this.commands);
+    this.#localReads = new LocalReads(replica, clock, parts.config.reads === 'Lease');
+    this.reads = new ReadHandler(this.leader, leaderParts, this.commands, this.#localReads);
     this.waitingReads = new WaitingReads(this.replica, this.leader, this.reads, clock, parts.memory);
     this.#fullHandover = new FullHandover(this.replica, this.admin, clock);
     this.replicas = new WaitHandler(this.replica, numbers, clock);
@@ -487,6 +493,12 @@ export class RunningMember implements PeerHandler {
     return this.replica.appliedIndex > 0;
   }
 
+  /** Whether it has a lease now, as the leader or from the leader. */
+  get holdsLease(): boolean {
+    const { replica } = this;
+    return this.#parts.config.reads === 'Lease' && replica.protocol.isAsynchronous !== true && replica.localReadIndex !== null;
+  }
+
   get electionsStarted(): number {
     return this.#electionsStarted;
   }
@@ -602,12 +614,13 @@ export class RunningMember implements PeerHandler {
     if (code === 'higher-generation') this.#parts.events.higherGeneration(message);
   }
 
-  /** Waits until all calls are answered, including those forwarded by other members, for at most `graceMs`. */
+  /** Returns this member's lease, and waits until all calls are answered, including those forwarded by other members, for at most `graceMs`. */
   async drain(graceMs: number): Promise<void> {
-    const deadlineMs = this.#parts.ports.clock.monotonicMs() + graceMs;
-    while ((this.shards.release() || this.#parts.admission.calls > 0) && this.#parts.ports.clock.monotonicMs() < deadlineMs) {
-      await new Promise<void>((resolve) => this.#parts.ports.clock.schedule(TICK_MS, resolve));
-    }
+    const { clock } = this.#parts.ports;
+    const deadlineMs = clock.monotonicMs() + graceMs;
+    const tick = (): Promise<void> => new Promise((resolve) => clock.schedule(TICK_MS, resolve));
+    if (this.#localReads.giveUpLeases()) await tick();
+    while ((this.shards.release() || this.#parts.admission.calls > 0) && clock.monotonicMs() < deadlineMs) await tick();
   }
 
   async stop(): Promise<void> {
@@ -710,6 +723,7 @@ export class RunningMember implements PeerHandler {
     this.scrubber.check(nowMs);
     this.check.onSecond(nowMs);
     this.pageKeeper.onSecond();
+    this.readCounts.onSecond();
     this.#tidier.onSecond(nowMs);
     void this.#checkDisk();
   }

@@ -42,6 +42,10 @@ const keyspace = 'src/storage/keyspace/keyspace.ts';
 const stateMachine = 'src/storage/keyspace/state-machine.ts';
 const changes = 'src/storage/keyspace/changes/entry.ts';
 const leader = 'src/member/writes/leader.ts';
+const grants = 'src/replication/consensus/common/lease-grants.ts';
+const holder = 'src/replication/consensus/common/lease-holder.ts';
+const localReads = 'src/member/reads/local-reads.ts';
+const marks = 'src/storage/keyspace/changes/change-marks.ts';
 const rounds = 'src/member/writes/rounds.ts';
 
 /**
@@ -481,12 +485,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M100', changes, 'if (afterTerm !== link.term || afterCount !== link.count) return;', ''),
   one('M101', stateMachine, 'return this.drafts.committedFork();', 'return this.#keyspace.fork();'),
   one('M102', keyspace, 'this.#addInverse(this.#databases.inverseForTombstones(number));', ''),
-  one(
-    'M103',
-    'src/member/reads/read-handler.ts',
-    'if (this.#replica.state.drafts.isEmpty) {\n      done(outcome, part);',
-    'if (outcome) {\n      done(outcome, part);',
-  ),
+  one('M103', 'src/member/reads/read-handler.ts', 'if (drafts.isEmpty || (read &&', 'if (outcome || (read &&'),
   one('M104', rounds, 'state.hasHash(round.entry.hash) ? null : LOST', 'state ? LOST : null'),
   one('M105', rounds, 'state.hasHash(round.entry.hash) ? null : LOST', 'state ? null : LOST'),
   one('M106', keyspace, 'copy.parts = [...this.parts];', ''),
@@ -567,4 +566,34 @@ export const MUTANTS: readonly Mutant[] = [
     'of gaps.filter(isLost)) this.#onMissed(beforeMs);',
     'of gaps.filter(isLost)) void beforeMs;',
   ),
+  one('M139', holder, 'if (holding?.session !== message.session) return;', 'if (!holding) return;'),
+  one('M140', grants, 'Math.max(request.lastIndex, state.commitIndex)', 'request.lastIndex'),
+  one('M141', grants, 'Math.max(request.lastIndex, state.commitIndex)', 'state.commitIndex'),
+  one('M142', grants, 'state.promisedUntil = state.now + promiseTicks(state.options);', 'void promiseTicks;'),
+  one('M143', grants, 'if (clock < until) index = Math.min(index, receivedIndex);', 'void [clock, until, receivedIndex];'),
+  one('M144', grants, 'leaseTicksLeft(state, leadership) : 0;', '4 + 0 * leaseTicksLeft(state, leadership) : 0;'),
+  one('M145', grants, 'Math.ceil(ticks * CLOCK_SPEED_RATIO_MAX)', 'Math.min(ticks, ticks * CLOCK_SPEED_RATIO_MAX)'),
+  one('M146', holder, 'message.askedAt + message.ticks', 'state.leaseClock + message.ticks'),
+  one(
+    'M147',
+    'src/member/replica/replica.ts',
+    'this.#perform(host.reportClock(this.#clock.monotonicMs()));',
+    'if (this.#noted.length > 0) this.#perform(host.reportClock(this.#clock.monotonicMs()));',
+  ),
+  one('M148', 'src/replication/consensus/multi-paxos/state.ts', 'return this.confirmedIndex;', 'return this.log.topIndex;'),
+  one('M149', 'src/replication/consensus/common/transfer.ts', ' || leadership.grants.areRunning(state.leaseClock)', ''),
+  one('M150', grants, 'else if (grants.areRunning(state.leaseClock)) grants.heldChange = change;', ''),
+  one(
+    'M151',
+    ticking,
+    '  if (peer && peer.answeredAt !== null)',
+    '  for (const each of state.leadership?.grants.holders ?? []) each.until += 1;\n  if (peer && peer.answeredAt !== null)',
+  ),
+  one('M152', localReads, 'return index > commitIndex ? Infinity : index;', 'return Math.min(index, commitIndex);'),
+  one('M153', marks, 'if (reader?.isAtEnd !== true) this.#everything = this.latest;', ''),
+  one('M154', marks, 'if (!UNSEEN_KINDS.includes(kind)) this.#everything = this.latest;', 'void [UNSEEN_KINDS, kind];'),
+  one('M155', localReads, 'Math.max(leaderMs, this.#markThrough(index, term))', 'leaderMs + 0 * this.#markThrough(index, term)'),
+  one('M156', localReads, 'Math.floor(known.timeMs + ageMs)', '0'),
+  one('M157', 'src/storage/keyspace/changes/drafts.ts', 'if (this.#keyspace.expiry.mayBeBehind) return true;', ''),
+  one('M158', 'src/member/reads/read-handler.ts', 'waiting.size > 0 && waiting.has(read.connection)', 'waiting.size < 0'),
 ];

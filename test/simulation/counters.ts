@@ -41,6 +41,13 @@ export class Counters {
     };
   }
 
+  /** Call this while the members still run. Those that have restarted have forgotten their earlier reads. */
+  countLocalReads({ machines }: World): void {
+    for (const serving of machines.flatMap(({ node }) => node?.serving ?? []))
+      if (serving.leadershipsWon === 0 && serving.replica.protocol.isAsynchronous !== true)
+        this.count('local reads of followers', serving.readCounts.local);
+  }
+
   finish({ watcher, history, network }: World): void {
     this.unknownOutcomes = history.count('unknown');
     this.count('unknown outcomes', this.unknownOutcomes);

@@ -1,4 +1,5 @@
 /** Changes by users and the operator while other faults happen, and wrong clocks, one at a time. */
+import { CLOCK_SPEED_RATIO_MAX } from '../../src/replication/consensus/common/lease.ts';
 import { present } from '../../src/base/assert.ts';
 import { parseMemberId } from '../../src/base/ids.ts';
 import type { MemberId } from '../../src/base/ids.ts';
@@ -179,7 +180,9 @@ const jumpClock: InjectFault = (faults, random) => {
 const driftClock: InjectFault = (faults, random) => {
   const machine = wrongClock(faults, random);
   if (!machine) return false;
-  machine.time.drift(0.8 + random.fraction() * 0.4);
+  const share = random.fraction();
+  const bound = share < 0.5 ? 1 / CLOCK_SPEED_RATIO_MAX : CLOCK_SPEED_RATIO_MAX;
+  machine.time.drift(faults.world.plan.driftsToBound === true ? bound : 0.8 + share * 0.4);
   return true;
 };
 

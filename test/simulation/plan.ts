@@ -52,6 +52,8 @@ export interface Plan {
   readonly leaseShare?: number;
   /** Breaks the assumption of a lease: the clock of a suspended leader stops. No seed draws this. */
   readonly stopsClocks?: boolean;
+  /** A clock that drifts runs exactly as fast or as slow as leases allow. */
+  readonly driftsToBound?: boolean;
   readonly clients: ClientsOptions;
   /** Workers also share queues. Missing in plans that were stored before lists existed. */
   readonly hasQueues?: boolean;

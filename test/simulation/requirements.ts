@@ -28,6 +28,7 @@ export const MUST_BE_SEEN: readonly string[] = [
   'messages: subscribers disconnected',
   'clients: rejected commands retried',
   ...(process.env.PROTOCOL === 'PrimaryReplica' ? [] : ['etcd: writes', 'etcd: events']),
+  ...(process.env.PROTOCOL === 'PrimaryReplica' ? [] : ['local reads of followers']),
   'verb: add-learner',
   'verb: promote',
   'verb: remove',

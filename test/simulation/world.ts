@@ -221,6 +221,7 @@ export class World implements MachineWorld {
     const missed = deliveries?.messages.finding ?? null;
     hold(missed === null, missed ?? '');
     deliveries?.messages.close();
+    this.counters.countLocalReads(this);
     this.#checkProgress();
     await this.#untilIdle();
     await this.#readAllAfterPowerLoss();

@@ -69,6 +69,7 @@ export class NodeGroup {
   protocol: ProtocolName;
   /** The same for their settings for eviction. */
   eviction: EvictionChoice | undefined;
+  reads: 'Quorum' | 'Lease' = 'Quorum';
   hasOperator = false;
   readonly members: GroupMember[];
   /** Return false to drop the frame. */
@@ -114,19 +115,23 @@ export class NodeGroup {
     protocol?: ProtocolName,
     featureLevel = NEW_CLUSTER_FEATURE_LEVEL,
   ): Promise<NodeGroup> {
-    const group = new NodeGroup(size, limits, diskOptions, protocol);
-    for (const member of group.members) await group.start(member);
-    const members = group.members.map((member) => ({ id: group.idOf(member), name: member.name }));
-    for (const { node } of group.members) {
+    return new NodeGroup(size, limits, diskOptions, protocol).bootstrap(featureLevel);
+  }
+
+  /** The same for a group whose settings were changed first. */
+  async bootstrap(featureLevel = NEW_CLUSTER_FEATURE_LEVEL): Promise<this> {
+    for (const member of this.members) await this.start(member);
+    const members = this.members.map((member) => ({ id: this.idOf(member), name: member.name }));
+    for (const { node } of this.members) {
       await node?.bootstrap({ clusterId: CLUSTER, generation: FIRST_GENERATION, epoch: 1, members, featureLevel });
     }
-    await group.until('there is a leader that everybody follows', () => {
-      const leader = group.leader();
+    await this.until('there is a leader that everybody follows', () => {
+      const leader = this.leader();
       const isReady = (replica?: Replica): boolean =>
         replica?.status.leader?.name === leader?.name && (replica?.state.timeMs ?? 0) > 0;
-      return leader !== null && group.running().every(({ node }) => isReady(node?.serving?.replica));
+      return leader !== null && this.running().every(({ node }) => isReady(node?.serving?.replica));
     });
-    return group;
+    return this;
   }
 
   idOf(member: GroupMember): MemberId {
@@ -190,6 +195,7 @@ export class NodeGroup {
         minReplicasToAck: 0,
         stopDelayMs: 0,
         eviction: this.eviction,
+        reads: this.reads,
         hasOperator: this.hasOperator,
         limits: this.#limits,
       },

@@ -1,6 +1,7 @@
 /** Three cores that move one tick at a time. Messages arrive and disks sync at once, unless a test holds them back. */
 import type { Answer, CoreStatus, Event, Member, Protocol, ReplicationCore } from '../../src/replication/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../src/replication/consensus/options.ts';
+import type { LeaseMessage } from '../../src/replication/consensus/lease-message.ts';
 import type { CoreOptions } from '../../src/replication/consensus/options.ts';
 import { present } from '../../src/base/assert.ts';
 import { SeededRandom } from '../../src/base/random.ts';
@@ -21,6 +22,8 @@ export interface Letter {
   readonly from: SteppedMember;
   readonly to: SteppedMember;
   readonly message: unknown;
+  /** Set if the message is about a lease. */
+  readonly lease?: LeaseMessage;
 }
 
 export class SteppedGroup {
@@ -35,6 +38,7 @@ export class SteppedGroup {
   readonly #options: Partial<CoreOptions>;
   readonly #queue: (() => void)[] = [];
   #request = 0;
+  #starts = 0;
 
   /** Starts the members, and runs them until a leader has been in office for a while. */
   constructor(protocol: Protocol, options: Partial<CoreOptions> = {}) {
@@ -60,6 +64,7 @@ export class SteppedGroup {
   }
 
   restart(one: SteppedMember): void {
+    this.#starts += 1;
     one.core = this.#create(one.member, one.disk);
     one.clock = 0;
   }
@@ -88,8 +93,8 @@ export class SteppedGroup {
     return answers.some((answer) => answer.type === 'read-ready' && answer.request === request);
   }
 
-  deliver({ from, to, message }: Letter): void {
-    this.step(to, { type: 'receive', from: from.member, message });
+  deliver(letter: Letter): void {
+    this.step(letter.to, eventOf(letter));
   }
 
   /** Returns the answers of this step, and runs everything that follows from it. */
@@ -101,26 +106,34 @@ export class SteppedGroup {
 
   #perform(from: SteppedMember, event: Event): readonly Answer[] {
     const { codec, isGapless } = this.#protocol;
-    const { persist, messages, messagesAfterPersist, answers } = from.core.step(event);
+    const { persist, messages, messagesAfterPersist, leaseMessages, answers } = from.core.step(event);
     if (persist) {
       writeToDisk(from, persist, isGapless);
       this.#queue.push(() => this.#perform(from, { type: 'persisted', sequence: persist.sequence }));
     }
-    for (const envelope of [...messages, ...messagesAfterPersist]) {
-      const to = present(
-        this.members.find(({ member }) => member.id === envelope.to.id),
-        'messages go to members',
-      );
-      const message = codec.decode(encodeMessage(codec, envelope.message));
-      if (this.holds({ from, to, message })) this.held.push({ from, to, message });
-      else this.#queue.push(() => this.#perform(to, { type: 'receive', from: from.member, message }));
-    }
+    for (const { to, message } of [...messages, ...messagesAfterPersist])
+      this.#post(from, to, { message: codec.decode(encodeMessage(codec, message)) });
+    for (const { to, message } of leaseMessages) this.#post(from, to, { message, lease: message });
     this.answers.push(...answers);
     return answers;
   }
 
+  #post(from: SteppedMember, { id }: Member, content: Pick<Letter, 'message' | 'lease'>): void {
+    const to = present(
+      this.members.find(({ member }) => member.id === id),
+      'messages go to members',
+    );
+    const letter = { from, to, ...content };
+    if (this.holds(letter)) this.held.push(letter);
+    else this.#queue.push(() => this.#perform(to, eventOf(letter)));
+  }
+
   #create({ id, name }: Member, disk: SteppedMember['disk']): ReplicationCore {
     const options = { ...CORE_OPTIONS_DEFAULT, ...this.#options, id, name };
-    return this.#protocol.createCore(options, disk, new SeededRandom(Number.parseInt(id, 16)));
+    return this.#protocol.createCore(options, disk, new SeededRandom(Number.parseInt(id, 16) + 1000 * this.#starts));
   }
+}
+
+function eventOf({ from: { member }, message, lease }: Letter): Event {
+  return lease ? { type: 'lease-message', from: member.id, message: lease } : { type: 'receive', from: member, message };
 }

@@ -17,6 +17,7 @@ import type { Command } from '../../storage/keyspace/commands/command.ts';
 import { UNBLOCKED } from '../../storage/keyspace/commands/errors.ts';
 import type { Key } from '../../storage/keyspace/keys/key.ts';
 import type { SpaceOperation } from '../../storage/keyspace/commands/operation.ts';
+import type { SpaceName } from '../../base/space.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
@@ -38,8 +39,8 @@ import type {
   Write,
 } from './command-service.ts';
 import { HOLD_CHECK_MS, HOLD_MS, RESEND_MS } from '../settings/limits.ts';
-import { isReadCall } from '../reads/read-handler.ts';
-import type { ReadCall } from '../reads/read-handler.ts';
+import { isReadCall } from '../reads/read-call.ts';
+import type { ReadCall } from '../reads/read-call.ts';
 import type { WriteGaps } from './write-gaps.ts';
 import { Run } from '../../storage/keyspace/commands/run.ts';
 
@@ -56,6 +57,8 @@ export interface RequestTarget extends Pick<
   readonly writeGaps: WriteGaps;
   /** See `ShardService.executeNow`. */
   executeNow(request: Arrival, done: OutcomeCallback, ticket: Ticket): Executed | null;
+  /** Whether reads probably need no round trip now. */
+  readsLocally(): boolean;
   /** The term in which requests can be executed now; null while there is no leader for them. */
   leaderTerm(): number | null;
   /** A change of term can discard writes (`Protocol.isAsynchronous`). */
@@ -133,6 +136,9 @@ export class ClientCalls implements ShardService {
   executeNow(request: Arrival, done: OutcomeCallback): Executed | null {
     const term = this.#target.leaderTerm();
     if (term === null || !this.#keepsOrder(term) || this.#executed < this.#inFlight) return null;
+    // In order with the writes, it would wait for all of them (rule S39).
+    const onlyReads = request.type === 'run' ? request.run.writes === 0 : request.type === 'read-after-write';
+    if (onlyReads && this.#inFlight === 0 && this.#target.readsLocally()) return null;
     const call = this.#callOf(request, operationBytes(request), done, Infinity);
     const onOutcome: OutcomeCallback = (outcome, part) => {
       this.#executed -= part?.count ?? 1;
@@ -160,9 +166,9 @@ export class ClientCalls implements ShardService {
     this.#begin({ type: 'last-touches', keys }, keysBytes(keys), done);
   }
 
-  /** Replies once this member has applied every write that was acknowledged before the call. It asks the leader with every protocol. */
-  catchUp(done: OutcomeCallback): void {
-    this.#begin({ type: 'last-touches', keys: [], followsWrites: true }, 0, done);
+  /** Replies once this member has applied every write to this space that was acknowledged before the call, with every protocol. */
+  catchUp(space: SpaceName, done: OutcomeCallback): void {
+    this.#begin({ type: 'last-touches', keys: [], space, followsWrites: true }, 0, done);
   }
 
   waitForReplicas(count: number, timeoutMs: number, done: (held: number) => void): () => void {

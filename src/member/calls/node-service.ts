@@ -29,7 +29,7 @@ import type { StorageNode } from '../storage-node.ts';
 import type { Zones } from '../zones.ts';
 import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
-import { isReadCall } from '../reads/read-handler.ts';
+import { isReadCall } from '../reads/read-call.ts';
 
 export class NodeService implements RequestTarget, LocalNode {
   readonly shard: number;
@@ -66,6 +66,11 @@ export class NodeService implements RequestTarget, LocalNode {
 
   executeNow(request: Arrival, done: OutcomeCallback, ticket: Ticket): Executed | null {
     return this.#node.serving?.commands.executeNow(request, done, ticket) ?? null;
+  }
+
+  readsLocally(): boolean {
+    const replica = this.#node.serving?.replica;
+    return replica !== undefined && (replica.protocol.isAsynchronous === true || replica.localReadIndex !== null);
   }
 
   leaderTerm(): number | null {

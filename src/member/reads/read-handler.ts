@@ -8,6 +8,8 @@
  * valid for every earlier read. After a change of leader or term, the member asks again with a new request number, and drops
  * answers to old request numbers or from old terms.
  *
+ * Reads that need no round trip (local-reads.ts) go before the waiting reads of other connections.
+ *
  * With an asynchronous protocol, every member confirms reads itself, based on the last message from the leader. Only a connection that
  * has just written asks the leader, so that it sees its own writes.
  */
@@ -43,19 +45,11 @@ import type { Reply } from '../../base/reply.ts';
 import { Attempts } from '../../storage/pages/attempts.ts';
 import { ColdRequests } from '../cache/cold-requests.ts';
 import { COLD } from '../../storage/keyspace/keys/read-ahead.ts';
-
-export type ReadCall = (
-  | { readonly type: 'read'; readonly command: Command; readonly replyBytesMax?: (() => number) | undefined }
-  | ReadRun
-  | { readonly type: 'last-touches'; readonly keys: readonly Key[] }
-) & {
-  /** This member may not have applied all writes of the connection yet. */
-  readonly followsWrites?: boolean;
-};
-
-export function isReadCall(request: { readonly type: string }): request is ReadCall {
-  return request.type === 'read' || request.type === 'read-run' || request.type === 'last-touches';
-}
+import { TIME_CALL } from './local-reads.ts';
+import type { LocalReads } from './local-reads.ts';
+import { countOf } from './read-call.ts';
+import type { Confirmation, ReadCall } from './read-call.ts';
+import type { ReadCounts } from './read-counts.ts';
 
 interface Read {
   readonly call: ReadCall;
@@ -76,13 +70,6 @@ interface Unanswered {
 interface ColdRead {
   readonly read: Read;
   readonly group: ReadGroup;
-}
-
-/** The index that must be applied before the reads are answered, and the log time when it was confirmed. */
-interface Confirmation {
-  readonly index: number;
-  readonly timeMs: number;
-  readonly term: number;
 }
 
 /** An open request for an index. `leader` is null if this member confirms it itself: as the leader, or with an asynchronous protocol. */
@@ -132,7 +119,12 @@ export class ReadHandler implements ReplicaComponent {
   /** The leader is answering a read that has met damage here. Later ones wait, to keep the order. */
   #isForwarding = false;
   readonly #memory: MemoryBudget;
+  readonly #local: LocalReads;
+  readonly #counts: ReadCounts;
+  #asksForTime = false;
   #heldBytes = 0;
+  /** For each connection, how many of its replies wait for a commit. */
+  readonly #held = new Map<unknown, number>();
   #arrived: Read[] = [];
   #queue: ReadGroup[] = [];
   readonly #cold: ColdRequests<ColdRead>;
@@ -147,9 +139,12 @@ export class ReadHandler implements ReplicaComponent {
 
   constructor(
     leader: Leader,
-    { replica, numbers, ports: { clock }, watchdog, memory, damageKeeper }: LeaderParts,
+    { replica, numbers, ports: { clock }, watchdog, memory, damageKeeper, readCounts }: LeaderParts,
     commands: Pick<CommandHandler, 'write'>,
+    local: LocalReads,
   ) {
+    this.#local = local;
+    this.#counts = readCounts;
     this.#memory = memory;
     this.#leader = leader;
     this.#watchdog = watchdog;
@@ -191,7 +186,9 @@ export class ReadHandler implements ReplicaComponent {
     const position = this.#queue.findIndex(({ question }) => question?.request === answer.request && question.leader === from);
     if (position === -1 || !isCurrentTerm) return;
     if (answer.index === null) return;
-    this.#confirm(position, { index: answer.index, timeMs: answer.timeMs, term: answer.term });
+    const confirmation = { index: answer.index, timeMs: answer.timeMs, term: answer.term };
+    this.#confirm(position, confirmation);
+    this.#local.onLeaderConfirmed(confirmation);
     this.#replica.wake();
   }
 
@@ -202,6 +199,10 @@ export class ReadHandler implements ReplicaComponent {
 
   /** Called on every tick. */
   expire(nowMs: number): void {
+    if (this.#local.keepLease(nowMs) && !this.#asksForTime) {
+      this.#asksForTime = true;
+      this.read(TIME_CALL, () => (this.#asksForTime = false));
+    }
     this.#forget(({ leader, askedAtMs }) => leader !== null && nowMs - askedAtMs >= READ_INDEX_RETRY_MS);
     // Wait longer for a slow leader than for a missing one.
     const patienceMs = this.#replica.status.leader ? READ_TIMEOUT_MS : HOLD_MS;
@@ -237,7 +238,7 @@ export class ReadHandler implements ReplicaComponent {
     );
     if (this.#isAsynchronous) this.#forgetDiscarded(status.term);
     if (arrived.length > 0) {
-      if (status.leader) this.#enqueue(arrived);
+      if (status.leader) this.#enqueue(arrived, status);
       else refuse(arrived, 'this member currently has no leader');
     }
     if (!isLeader) {
@@ -333,9 +334,40 @@ export class ReadHandler implements ReplicaComponent {
       this.#queue = [...cold.map(({ read, group }) => ({ ...group, reads: [read], arrivedAtMs })), ...this.#queue];
   }
 
-  #enqueue(reads: Read[]): void {
-    const isLocal = this.#isAsynchronous && !reads.some(({ call }) => call.followsWrites === true);
-    this.#queue.push({ reads, arrivedAtMs: this.#clock.monotonicMs(), isLocal, question: null, confirmation: null });
+  #enqueue(arrived: Read[], status: CoreStatus): void {
+    const arrivedAtMs = this.#clock.monotonicMs();
+    const count = countReads(arrived);
+    this.#counts.all += count;
+    if (count > 0) this.#local.onClientRead(arrivedAtMs);
+    const reads = this.#confirmLocally(arrived, status, arrivedAtMs);
+    const isLocal = this.#isAsynchronous && (status.role === 'leader' || !reads.some(({ call }) => call.followsWrites === true));
+    if (isLocal || reads !== arrived) this.#counts.local += isLocal ? count : count - countReads(reads);
+    if (reads.length > 0) this.#queue.push({ reads, arrivedAtMs, isLocal, question: null, confirmation: null });
+  }
+
+  /** Returns the other reads. */
+  #confirmLocally(arrived: Read[], status: CoreStatus, arrivedAtMs: number): Read[] {
+    const confirmation = this.#isAsynchronous ? null : this.#local.confirm(status);
+    if (!confirmation) return arrived;
+    const waiting = new Set<unknown>();
+    for (const { reads } of this.#queue) for (const { connection } of reads) waiting.add(connection);
+    const [reads, others]: [Read[], Read[]] = [[], []];
+    let { index } = confirmation;
+    for (const read of arrived) {
+      const needed = waiting.size > 0 && waiting.has(read.connection) ? Infinity : this.#local.indexFor(read.call, status);
+      if (needed === Infinity) {
+        others.push(read);
+        waiting.add(read.connection);
+      } else {
+        reads.push(read);
+        index = Math.max(index, needed);
+      }
+    }
+    // Reads that only lacked time in the last turn keep their place.
+    const place = this.#isExhausted ? this.#queue.findLastIndex((group) => group.confirmation) + 1 : 0;
+    const group = { reads, arrivedAtMs, isLocal: false, question: null, confirmation: { ...confirmation, index } };
+    if (reads.length > 0) this.#queue.splice(place, 0, group);
+    return others;
   }
 
   /** Drops matching requests in flight, so that they are sent again under a new number. */
@@ -425,7 +457,7 @@ export class ReadHandler implements ReplicaComponent {
     if (state.mustTickBeforeWatch(keys, nowMs)) return { read };
     const outcome = { type: 'replied', reply: arrayReply(keys.map((key) => integerReply(state.modRevision(key)))) } as const;
     if (keys.length === 0) read.done(outcome);
-    else this.#release(outcome, read.done);
+    else this.#release(read.connection, null, outcome, read.done);
     return null;
   }
 
@@ -438,7 +470,7 @@ export class ReadHandler implements ReplicaComponent {
       return { read: { call: { ...whole, run: rest }, done: forPart(done, rest), connection }, cold };
     };
     let cold: Attempts | undefined;
-    const cursor = new RunCursor(run, (outcome, part) => this.#release(outcome, done, part));
+    const cursor = new RunCursor(run, (outcome, part) => this.#release(connection, part, outcome, done, part));
     let bytesMax = 0;
     while (cursor.next && state.work < workMax && !this.#mustWait) {
       if (cursor.isBetweenParts) bytesMax = replyBytesMax?.() ?? REPLY_BYTES_MAX;
@@ -459,7 +491,7 @@ export class ReadHandler implements ReplicaComponent {
         cursor.endPart();
         // A leader sends all of them on, to keep their order.
         const end = this.#replica.status.role === 'leader' ? run.count : cursor.done + 1;
-        this.#readElsewhere(command, forPart(done, run.slice(cursor.done, end)));
+        this.#readElsewhere(connection, command, forPart(done, run.slice(cursor.done, end)));
         return restFrom(end);
       }
       const outcome = outcomeOfRead(reply, bytesMax);
@@ -484,16 +516,16 @@ export class ReadHandler implements ReplicaComponent {
 
   #read(read: Read, command: Command, nowMs: number, limit?: () => number): Unanswered | null {
     const { state } = this.#replica;
-    const { done, attempts } = read;
+    const { done, attempts, connection } = read;
     let replyBytesMax = REPLY_BYTES_MAX;
     const reply = this.#attempt(command, nowMs, () => (replyBytesMax = limit?.() ?? REPLY_BYTES_MAX), attempts);
     if (reply === 'tick') return { read };
     if (reply instanceof Attempts) return { read, cold: reply };
-    if (!reply) this.#readElsewhere(command, done);
-    else if (reply !== SCRIPT_TIMED_OUT) this.#release(outcomeOfRead(reply, replyBytesMax), done);
+    if (!reply) this.#readElsewhere(connection, command, done);
+    else if (reply !== SCRIPT_TIMED_OUT) this.#release(connection, command, outcomeOfRead(reply, replyBytesMax), done);
     else {
       const paused = state.startRead(command, nowMs);
-      this.#release({ type: 'replied', reply }, (outcome) => {
+      this.#release(connection, null, { type: 'replied', reply }, (outcome) => {
         this.#watchdog.continueRead(paused, outcome.type === 'replied' ? null : outcome, done);
       });
     }
@@ -509,9 +541,9 @@ export class ReadHandler implements ReplicaComponent {
     return status.role !== 'leader' || this.#damageKeeper.expectsHandover ? null : reply;
   }
 
-  #readElsewhere(command: Command, done: OutcomeCallback): void {
+  #readElsewhere(connection: unknown, command: Command, done: OutcomeCallback): void {
     if (this.#replica.status.role === 'leader') {
-      this.#release(HANDING_OVER, done);
+      this.#release(connection, null, HANDING_OVER, done);
       return;
     }
     this.#isForwarding = true;
@@ -524,24 +556,33 @@ export class ReadHandler implements ReplicaComponent {
     });
   }
 
-  /** On the leader, the read may have seen changes that aren't committed yet (rule S27). */
-  #release(outcome: Outcome, done: OutcomeCallback, part?: Run): void {
-    if (this.#replica.state.drafts.isEmpty) {
+  /**
+   * On the leader, the read may have seen changes that aren't committed yet (rules S27, S39). If those are lost, it runs again, so the later
+   * reads of its connection wait, too.
+   *
+   * @param read null if any change may concern it
+   */
+  #release(connection: unknown, read: Command | Run | null, outcome: Outcome, done: OutcomeCallback, part?: Run): void {
+    const { drafts } = this.#replica.state;
+    if (drafts.isEmpty || (read && !drafts.concern(read) && !this.#held.has(connection))) {
       done(outcome, part);
       return;
     }
     const bytes = outcome.type === 'replied' ? replyBytes(outcome.reply) : 0;
-    this.#hold(bytes);
+    this.#hold(connection, 1, bytes);
     this.#leader.whenCommitted((failure) => {
       if (this.#mustWait) this.#replica.wake();
-      this.#hold(-bytes);
+      this.#hold(connection, -1, bytes);
       done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome, part);
     });
   }
 
-  #hold(bytes: number): void {
-    this.#heldBytes += bytes;
-    this.#memory.add('replies', bytes);
+  #hold(connection: unknown, change: 1 | -1, bytes: number): void {
+    const count = (this.#held.get(connection) ?? 0) + change;
+    if (count > 0) this.#held.set(connection, count);
+    else this.#held.delete(connection);
+    this.#heldBytes += change * bytes;
+    this.#memory.add('replies', change * bytes);
   }
 
   get #mustWait(): boolean {
@@ -559,6 +600,12 @@ export class ReadHandler implements ReplicaComponent {
     this.#tickedAtMs = nowMs;
     this.#commands.write({ type: 'tick' }, () => undefined);
   }
+}
+
+function countReads(reads: readonly Read[]): number {
+  let count = 0;
+  for (const { call } of reads) count += countOf(call);
+  return count;
 }
 
 /** XREAD with BLOCK. */

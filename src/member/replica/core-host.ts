@@ -8,6 +8,7 @@ import type {
   CoreStatus,
   DurableState,
   Effects,
+  Entry,
   Event,
   LogBase,
   Member,
@@ -120,6 +121,14 @@ export class CoreHost {
     return this.#inForce.core.termAt(index);
   }
 
+  localReadIndex(): number | null {
+    return this.#inForce.core.localReadIndex();
+  }
+
+  entries(from: number, through: number): readonly Entry[] {
+    return this.#inForce.core.entries(from, through);
+  }
+
   onPersisted(sequence: number): void {
     this.#durableSequence = Math.max(this.#durableSequence, sequence);
     if (this.#durable && this.#durableSequence >= this.#durable.sequence) this.#durable.resolve();
@@ -133,6 +142,7 @@ export class CoreHost {
     if (persist)
       this.#write(this.#earlierSequences === 0 ? persist : { ...persist, sequence: persist.sequence + this.#earlierSequences });
     for (const { to, message } of effects.messages) this.#send(to, message);
+    for (const { to, message } of effects.leaseMessages) this.#network?.send(to, 'control', { type: 'lease', message });
     if (effects.messagesAfterPersist.length > 0) this.#hold(effects.messagesAfterPersist);
     return effects;
   }

@@ -53,6 +53,7 @@ export interface FrameTargets {
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
   switch (frame.type) {
     case 'protocol':
+    case 'lease':
       return;
     case 'forward-request':
       targets.watchdog.expect(frame.bytes.length * FORWARDED_BYTE_MS);

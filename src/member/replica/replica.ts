@@ -228,11 +228,29 @@ export class Replica {
     return this.#host.termAt(index);
   }
 
+  /** See `ReplicationCore.localReadIndex`. The clock was read when this turn began. */
+  get localReadIndex(): number | null {
+    return this.#host.localReadIndex();
+  }
+
+  /** The entries that aren't applied yet, committed or not, at most up to `localReadIndex`. */
+  unapplied(from: number, through: number): readonly Entry[] {
+    const committed = this.#backlog.entries;
+    const next = this.#appliedIndex + 1;
+    const uncommitted = this.#host.entries(Math.max(from, next + committed.length), through);
+    return [...committed.slice(Math.max(0, from - next)), ...uncommitted];
+  }
+
   /** Processes a frame from an authenticated peer. @throws MalformedBytesError; the caller must then close the connection */
   onFrame(from: PeerAddress, frame: PeerFrame, sentAtMs: number): void {
     if (this.#stopped) return;
     // Log time uses only the clocks of members. Otherwise a replaced machine would count twice, with its old and its new id.
     if (findMember(this.#status.configuration, from.id)) this.#time.observe(from.id, sentAtMs, this.#clock.monotonicMs());
+    if (frame.type === 'lease') {
+      this.#noted.push({ type: 'lease-message', from: from.id, message: frame.message });
+      this.#scheduleTurn();
+      return;
+    }
     if (frame.type !== 'protocol') {
       this.#events.frame(from, frame);
       return;

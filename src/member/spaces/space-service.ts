@@ -63,7 +63,7 @@ export class SpaceService {
   async read<Value>(space: SpaceName, read: (view: SpaceView) => Value): Promise<SpaceReadOutcome<Value>> {
     if (this.node.config.shard !== 0 && space !== 'objects') return OTHER_SHARD;
     const { serving } = this.node;
-    const outcome = await new Promise<Outcome>((resolve) => this.#connect().catchUp(resolve));
+    const outcome = await new Promise<Outcome>((resolve) => this.#connect().catchUp(space, resolve));
     if (outcome.type !== 'replied') return refusal(outcome.message);
     const confirmed = serving ?? this.node.serving;
     return this.patiently((): SpaceReadOutcome<Value> => {

@@ -15,6 +15,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
   const { ready, reason } = node.readiness();
   const bootstrap = identity.membership?.bootstrap ?? null;
   const { guarantees } = PROTOCOLS[identity.protocol ?? config.protocol];
+  const usesLeases = config.reads === 'Lease' && guarantees.consistency === 'linearizable';
   return {
     formatVersion: 1,
     name: config.name,
@@ -33,6 +34,7 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
     replication: serving && describeReplication(serving),
     guarantees: config.reads === 'Lease' ? underLease(guarantees) : guarantees,
     confirmed,
+    ...(serving && usesLeases && { reads: { holdsLease: serving.holdsLease, ...serving.readCounts.recent } }),
     keys: serving?.replica.state.keys ?? 0,
     ...(serving ? dataSizeOf(serving.replica.state) : { dataBytes: 0 }),
     dataBytesMax: serving?.space.dataBytesMax ?? node.capacity.incomingBytesMax,

@@ -18,6 +18,7 @@ import type { Executed, Outcome, OutcomeCallback } from '../calls/command-servic
 import { GATHER_MS_MAX, PROPOSED_BYTES_PER_TURN, WORK_PER_TURN } from '../settings/limits.ts';
 import type { Log } from '../status/log.ts';
 import type { NodePorts } from '../ports.ts';
+import type { ReadCounts } from '../reads/read-counts.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { Watchdog } from '../replica/watchdog.ts';
@@ -66,6 +67,7 @@ export interface LeaderParts {
   readonly borrowCache: () => void;
   readonly damageKeeper: DamageKeeper;
   readonly watchdog: Watchdog;
+  readonly readCounts: ReadCounts;
   readonly log: Log;
 }
 
@@ -394,6 +396,7 @@ export class Leader implements ReplicaComponent {
 
     if (!call.command.isWrite) {
       if (!state.readDirectly(call, cursor.output, (this.#readTimeMs ??= this.#replica.timeMs()))) return false;
+      this.#parts.readCounts.all += 1;
     } else {
       this.#openFor(false);
       try {
@@ -431,6 +434,7 @@ export class Leader implements ReplicaComponent {
     const nowMs = this.#timeForRead(command);
     const { damageCount } = state.pages.cache;
     const reply = state.read(command, nowMs, replyBytesMax);
+    this.#parts.readCounts.all += 1;
     if (state.pages.cache.damageCount === damageCount || reply.type !== 'error') return reply;
     return this.#parts.damageKeeper.expectsHandover ? READ_ELSEWHERE : reply;
   }

@@ -4,6 +4,7 @@
  */
 import { BLOCKED_BY_MAX, phaseOf } from '../../api/storage-cluster.ts';
 import type { BlockedBy, StorageClusterStatus } from '../../api/storage-cluster.ts';
+import { localReadsOf } from '../../api/local-reads.ts';
 import { storageUsageOf } from '../../api/storage-usage.ts';
 import { withWithdrawals } from '../plan/annotations.ts';
 import { confirmationsOf } from '../plan/confirmations.ts';
@@ -59,7 +60,8 @@ export function deriveStatus(
   const conditions = conditionsOf({ facts, plan, outcome, gates, archive, ...site, shared, users: ofCluster.users ?? [] }, nowMs);
   const blockedBy = gates.slice(0, BLOCKED_BY_MAX).map((gate) => blockedByOf(gate, previous, nowMs));
   const confirmations = [...confirmationsOf(facts, nowMs), ...siteConfirmationsOf(facts.shard, site.sites, nowMs)];
-  const storage = storageUsageOf(observation.members.flatMap((member) => answerOf(member) ?? []));
+  const answers = observation.members.flatMap((member) => answerOf(member) ?? []);
+  const [storage, localReads] = [storageUsageOf(answers), localReadsOf(answers)];
   const next: StorageClusterStatus = {
     ...identityOf(facts, outcome),
     ...countsOf(facts),
@@ -72,6 +74,7 @@ export function deriveStatus(
     ...endpointsOf(observation),
     ...interfacesStatusOf(observation),
     ...(storage && { storage }),
+    ...(localReads && { localReads }),
     ...keptOf(facts, outcome),
     ...rolledBackOf(observation, previous),
     ...provenOf(facts, previous),
@@ -99,17 +102,19 @@ function sharedStatusOf(seen: SharedObservation, nowMs: number): StorageClusterS
 }
 
 export function withObservedAt(previous: StorageClusterStatus, next: StorageClusterStatus, nowMs: number): StorageClusterStatus {
-  const { observedAt, interfaces, sites, storage } = previous;
+  const { observedAt, interfaces, sites, storage, localReads } = previous;
   const isRecent = nowMs - Date.parse(observedAt ?? '') < INTERFACES_REFRESH_MS;
   const keepsNumbers = interfaces !== undefined && isRecent && differsOnlyInNumbers(interfaces, next.interfaces);
   const keepsLag = sites !== undefined && isRecent && differsOnlyInLag(sites, next.sites);
   const keepsUsage = storage !== undefined && isRecent && next.storage !== undefined;
+  const keepsReads = localReads !== undefined && isRecent && next.localReads !== undefined;
   const unchanged = {
     ...next,
     observedAt,
     ...(keepsNumbers && { interfaces }),
     ...(keepsLag && { sites }),
     ...(keepsUsage && { storage }),
+    ...(keepsReads && { localReads }),
   };
   return isFresh(previous, unchanged, nowMs) ? unchanged : { ...next, observedAt: timestampOf(nowMs) };
 }

@@ -15,6 +15,7 @@ import { PROGRESS_DEADLINE_MS, stallingGates } from './convergence.ts';
 import { blockedByOf, withObservedAt } from './derive.ts';
 import { truncate } from './text.ts';
 import { sharesNode } from './warnings.ts';
+import { localReadsOf } from '../../api/local-reads.ts';
 import { storageUsageOf } from '../../api/storage-usage.ts';
 import { answerOf } from '../plan/observation.ts';
 import { interfacesStatusOf } from './interfaces.ts';
@@ -89,11 +90,13 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     ...shards.flatMap(({ status }) => status.confirmations ?? []),
     ...armedAssignment(snapshot, nowMs),
   ].slice(-CONFIRMATIONS_MAX);
+  const answers = shards.flatMap(({ facts }) => facts.observation.members.flatMap((member) => answerOf(member) ?? []));
   const next = {
     ...shards[0]?.status,
     ready,
     interfaces: shardedInterfaces(shards.map(({ facts }) => facts)),
-    storage: storageUsageOf(shards.flatMap(({ facts }) => facts.observation.members.flatMap((member) => answerOf(member) ?? []))),
+    storage: storageUsageOf(answers),
+    localReads: localReadsOf(answers),
     quorum: weakestQuorum(shards.filter(hasDataIn(snapshot))),
     version: versions.sort((left, right) => left.localeCompare(right, 'en', { numeric: true }))[0],
     sharding,

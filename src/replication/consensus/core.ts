@@ -18,6 +18,7 @@ import type { MemberId } from '../../base/ids.ts';
 import type { ProtocolName } from '../../base/protocol-name.ts';
 import type { Random } from '../../base/random.ts';
 import type { Guarantees } from './guarantees.ts';
+import type { LeaseMessage } from './lease-message.ts';
 import type { CoreOptions } from './options.ts';
 import type { ByteWriter } from '../../base/bytes.ts';
 
@@ -142,8 +143,16 @@ export interface Envelope<Message = unknown> {
 
 export type { ConfigurationChange };
 
-/** The host chooses request ids. They are unique since its start and never reused (trap: ReadIndex id reuse). */
+/** All protocols handle the events about followers' leases alike (rule S38). */
 export type Event<Message = unknown> =
+  | ProtocolEvent<Message>
+  /** The host sends this with every tick while it wants this follower to hold a lease. */
+  | { readonly type: 'renew-lease' }
+  | { readonly type: 'return-lease' }
+  | { readonly type: 'lease-message'; readonly from: MemberId; readonly message: LeaseMessage };
+
+/** The host chooses request ids. They are unique since its start and never reused (trap: ReadIndex id reuse). */
+export type ProtocolEvent<Message = unknown> =
   | { readonly type: 'tick' }
   /**
    * The ticks that should have passed since the start, by the host's monotonic clock. Unlike the number of `tick` events, this also
@@ -243,6 +252,8 @@ export interface Effects<Message = unknown> {
   readonly persist: Persist | null;
   readonly messages: readonly Envelope<Message>[];
   readonly messagesAfterPersist: readonly Envelope<Message>[];
+  /** Sent at once, like `messages`. They arrive as `lease-message`. */
+  readonly leaseMessages: readonly Envelope<LeaseMessage>[];
   /**
    * Newly committed entries to apply, in order and without gaps, each exactly once since the start, beginning after the base.
    * Asynchronous protocols return them earlier, and may have to discard some later (`mustRestart`).
@@ -318,6 +329,13 @@ export interface ReplicationCore<Message = unknown> {
   configurationAt(index: number): Configuration;
   /** The term of the entry at `index`; null before the base and after the end. */
   termAt(index: number): number | null;
+  /**
+   * Null unless this member can read without asking another. Otherwise, no client could have seen an entry after this index at the last
+   * `clock` event. On a follower, the last entries up to it may not be committed yet.
+   */
+  localReadIndex(): number | null;
+  /** Entries after the commit index, and at most up to `localReadIndex`. */
+  entries(from: number, through: number): readonly Entry[];
 }
 
 /** Encodes and decodes messages. Decoded messages are always well-formed. */
@@ -343,7 +361,7 @@ export interface Protocol<Message = unknown> {
    */
   readonly isAsynchronous?: boolean;
   readonly codec: MessageCodec<Message>;
-  /** Creates a member with the state that was on its disk. `random` is only used for election timeouts. */
+  /** Creates a member with the state that was on its disk. `random` is for election timeouts and the sessions of leases. */
   createCore(options: CoreOptions, durable: DurableState, random: Random): ReplicationCore<Message>;
 }
 

@@ -44,7 +44,7 @@ export interface CoreOptions {
   readonly formerLeader?: Member | null;
   /** Asynchronous protocols acknowledge an entry once this many other voters have it; 0 by default. Never more than a majority needs. */
   readonly minReplicasToAck?: number;
-  /** As leader, answer reads without a round of heartbeats while a lease holds (common/lease.ts). Not for asynchronous protocols. */
+  /** Answer reads without a round trip while a lease holds (common/lease.ts). Not for asynchronous protocols. */
   readonly readsUnderLease?: boolean;
   /** An earlier process of this member may have promised a lease just before it ended. The disk doesn't record that. */
   readonly mayHavePromised?: boolean;

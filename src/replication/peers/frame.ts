@@ -6,6 +6,8 @@
  * are rejected with an error that names them.
  */
 import type { LogPosition } from '../consensus/core.ts';
+import { readLeaseMessage, writeLeaseMessage } from '../consensus/lease-message.ts';
+import type { LeaseMessage } from '../consensus/lease-message.ts';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../base/bytes.ts';
 import { FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import { parseMemberId } from '../../base/ids.ts';
@@ -212,6 +214,8 @@ export type PeerFrame =
   | HealthFrame
   | DigestFrame
   | WaiterProbe
+  /** From feature level 6. */
+  | { readonly type: 'lease'; readonly message: LeaseMessage }
   | { readonly type: 'waiter-answer'; readonly request: number; readonly isAlive: boolean }
   /** The keys that clients have used: see src/member/reads/shared-uses.ts. */
   | { readonly type: 'key-uses'; readonly bytes: Uint8Array }
@@ -295,6 +299,7 @@ const typeCodes = {
   digest: 27,
   'waiter-probe': 30,
   'waiter-answer': 31,
+  lease: 34,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -403,6 +408,9 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
       return;
     case 'waiter-answer':
       writer.uint53(frame.request).boolean(frame.isAlive);
+      return;
+    case 'lease':
+      writeLeaseMessage(writer, frame.message);
       return;
     case 'busy':
       writer.uint32(frame.forMs);
@@ -516,6 +524,8 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return readWaiterProbe(reader);
     case typeCodes['waiter-answer']:
       return { type: 'waiter-answer', request: reader.uint53(), isAlive: reader.boolean() };
+    case typeCodes.lease:
+      return { type: 'lease', message: readLeaseMessage(reader) };
     case typeCodes.busy:
       return { type: 'busy', forMs: reader.uint32() };
     case typeCodes['snapshot-request']:

@@ -34,6 +34,10 @@ export abstract class GaplessState<Message = unknown, PeerType extends GaplessPe
     return this.log.lastIndex;
   }
 
+  get receivedIndex(): number {
+    return this.log.lastTerm === this.term ? this.log.lastIndex : this.commitIndex;
+  }
+
   get position(): LogPosition {
     return this.log.highestPosition;
   }

@@ -6,7 +6,7 @@
  * has promised, no other leader exists for a while after that heartbeat was sent. Members promise regardless of their own setting.
  *
  * Members count the promise in ticks, which can only be late. The leader counts the lease on the host's clock, which keeps running while
- * the process is suspended.
+ * the process is suspended. It shares the lease with followers that ask for it (lease-grants.ts).
  */
 import type { CoreOptions } from '../options.ts';
 import { isQuorum } from '../quorum.ts';
@@ -17,6 +17,8 @@ import type { MemberState } from './state.ts';
 const ASKED = 2 ** 50;
 const PROMISED = 2 * ASKED;
 
+/** No member's clock runs faster than this many times another's. */
+export const CLOCK_SPEED_RATIO_MAX = 1.25;
 /** The lease ends before the promises do, because clocks don't run at the same speed. */
 const LEASE_SHARE = 3 / 4;
 
@@ -33,6 +35,7 @@ function leaseTicks(options: CoreOptions): number {
 /** Starts a new round whenever the clock advances, so that the round in an answer tells when the heartbeat was sent at the earliest. */
 export function onClock(state: MemberState, clock: number): void {
   const { leadership, options } = state;
+  state.leaseClock = clock;
   if (!leadership?.lease) return;
   state.readRound += 1;
   const recent = leadership.lease.filter(({ startedAt }) => clock - startedAt < leaseTicks(options));
@@ -58,11 +61,20 @@ export function recordRound(peer: Peer, answered: number): void {
 }
 
 /** True if no other leader existed when the host last reported its clock. */
-export function holdsLease(state: MemberState, { lease, peers }: Leadership): boolean {
-  const oldest = lease?.[0];
-  if (!oldest) return false;
+export function holdsLease(state: MemberState, leadership: Leadership): boolean {
+  const oldest = leadership.lease?.[0];
+  return oldest !== undefined && isPromisedSince(state, leadership, oldest.round);
+}
+
+/** For how many whole ticks the lease still holds. The current one may be about to end, so it doesn't count. */
+export function leaseTicksLeft(state: MemberState, leadership: Leadership): number {
+  const newest = leadership.lease?.findLast(({ round }) => isPromisedSince(state, leadership, round));
+  return newest ? newest.startedAt + leaseTicks(state.options) - (state.leaseClock + 1) : 0;
+}
+
+function isPromisedSince(state: MemberState, { peers }: Leadership, round: number): boolean {
   const { configuration, options } = state;
   // A remaining sole voter, or the next protocol, chooses a leader without regard to promises.
   if (configuration.index > state.commitIndex || state.isSwitchingProtocol) return false;
-  return isQuorum(configuration, (id) => id === options.id || (peers.get(id)?.promisedRound ?? 0) >= oldest.round);
+  return isQuorum(configuration, (id) => id === options.id || (peers.get(id)?.promisedRound ?? 0) >= round);
 }

@@ -1,6 +1,7 @@
 /** What a leader knows about the other members, and its own state while it leads. */
 import type { MemberId } from '../../../base/ids.ts';
 import type { Entry, Member } from '../core.ts';
+import type { Grants } from './lease-grants.ts';
 
 export abstract class Peer {
   member: Member;
@@ -28,6 +29,8 @@ export abstract class Peer {
   ackedRound = 0;
   /** The newest round that was answered with the promise of a lease. */
   promisedRound = 0;
+  /** In ticks: how often it has kept writes waiting as the holder of a lease, and until when it therefore gets none. */
+  readonly lateness = { forgivenAt: 0, barredUntil: 0, barredTicks: 0 };
   /**
    * Index of the entry that removes the member, if any. The member still receives its commit, but no longer counts toward the
    * quorum.
@@ -76,6 +79,7 @@ export interface Leadership<PeerType extends Peer = Peer> {
   quickest: readonly MemberId[] | null;
   /** The rounds that are recent enough for a lease, oldest first, with the host's clock. Null if this leader uses no lease. */
   lease: readonly { readonly round: number; readonly startedAt: number }[] | null;
+  readonly grants: Grants;
 }
 
 /**

@@ -30,6 +30,11 @@ export function hasCommittedInTerm(state: MemberState, leadership: Leadership): 
   return state.commitIndex >= leadership.noopIndex;
 }
 
+/** True if the leader is sure of its leadership without asking anyone: it holds a lease, or is the only voter. */
+export function needsNoRound(state: MemberState, leadership: Leadership): boolean {
+  return hasCommittedInTerm(state, leadership) && (state.isSoleVoter || holdsLease(state, leadership));
+}
+
 /** Answers a confirmed round and starts the next one. A single voter confirms itself. */
 export function advanceReads(state: MemberState, leadership: Leadership): void {
   if (!hasCommittedInTerm(state, leadership)) return;

@@ -26,12 +26,15 @@ import type {
   Role,
   SnapshotToSend,
 } from '../core.ts';
+import type { LeaseMessage } from '../lease-message.ts';
 import { assertOptions } from '../options.ts';
 import type { CoreOptions } from '../options.ts';
 import { voterIds } from '../quorum.ts';
 import { DiskLedger } from './disk-ledger.ts';
 import { LeaderSilence } from './leader-silence.ts';
 import { promiseTicks } from './lease.ts';
+import { Grants } from './lease-grants.ts';
+import type { Holding } from './lease-holder.ts';
 import { ENTRIES_PER_APPEND_MAX, entryBytes, totalBytes } from './log.ts';
 import type { Log } from './log.ts';
 import type { LeadershipTransfer, Leadership, Peer } from './peer.ts';
@@ -75,6 +78,10 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   exitedLeader: { readonly id: MemberId; readonly until: number } | null = null;
   /** Until this tick, a leader may rely on this member not to vote or campaign (lease.ts). */
   promisedUntil: number;
+  /** What the host has last reported with `clock`. */
+  leaseClock = 0;
+  /** The lease that this follower has, or has asked for. */
+  holding: Holding | null = null;
   /** The leader has reportedly exited, but our promise to it still holds. */
   deferredExit: MemberId | null = null;
   /** The newest round of reads. It only increases, so that no number is reused. */
@@ -84,6 +91,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   #emittedIndex: number;
   #messages: Envelope<Message>[] = [];
   #messagesAfterPersist: Envelope<Message>[] = [];
+  #leaseMessages: Envelope<LeaseMessage>[] = [];
   #answers: Answer[] = [];
   #snapshotsToSend: SnapshotToSend[] = [];
   #entriesToRead: EntriesToRead[] = [];
@@ -111,6 +119,8 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
 
   abstract readonly log: Log;
   abstract readonly lastIndex: number;
+  /** Up to here, the log is known to equal that of the current term's leader. It may not be on disk yet. */
+  abstract readonly receivedIndex: number;
   /** As `CoreStatus` defines it. */
   abstract readonly position: LogPosition;
   /** Entries that this member acknowledged may be missing, so it doesn't take part in elections (rule S11). */
@@ -287,6 +297,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       // Leadership was never confirmed for these reads: another member may already have been the leader when they arrived.
       for (const request of [...(leadership.readRound?.requests ?? []), ...leadership.waitingReads])
         this.refuse(request, 'not-leader');
+      if (leadership.grants.heldChange) this.refuse(leadership.grants.heldChange.request, 'not-leader');
     }
     if (!leader) return;
     this.deferredExit = null;
@@ -313,6 +324,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       readRound: null,
       quickest: null,
       lease: this.options.readsUnderLease === true ? [] : null,
+      grants: new Grants(),
     };
     settleTransfer(this, this.self);
     this.appendAsLeader(this.leadership, 'noop', NO_PAYLOAD);
@@ -326,6 +338,10 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
   /** For messages that make a promise. They are sent only after everything they promise is on disk (rule S10). */
   sendAfterPersist(to: Member, message: Message): void {
     this.#messagesAfterPersist.push({ to, message });
+  }
+
+  sendAboutLease(to: Member, message: LeaseMessage): void {
+    this.#leaseMessages.push({ to, message });
   }
 
   answer(answer: Answer): void {
@@ -392,8 +408,10 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     this.commitIndex = index;
   }
 
-  /** Commits entries that a majority has. */
-  commitAsLeader(leadership: Leadership, index: number): void {
+  /** Commits entries that a majority has, as far as all holders of leases have received them (rule S38). */
+  commitAsLeader(leadership: Leadership, chosenIndex: number): void {
+    const index = leadership.grants.committable(chosenIndex, this.leaseClock);
+    if (index <= this.commitIndex) return;
     leadership.uncommittedBytes -= totalBytes(this.log.slice(this.commitIndex + 1, index));
     leadership.stalledTicks = 0;
     this.commitThrough(index);
@@ -452,6 +470,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
       persist,
       messages: termIsDurable ? orNone(immediate) : NONE,
       messagesAfterPersist: termIsDurable ? orNone(afterPersist) : [...immediate, ...afterPersist],
+      leaseMessages: orNone(this.#leaseMessages),
       committed: orNone(this.#committed),
       answers: orNone(this.#answers),
       snapshotsToSend: orNone(this.#snapshotsToSend),
@@ -462,6 +481,7 @@ export abstract class MemberState<Message = unknown, PeerType extends Peer = Pee
     if (this.#committed.length > 0) this.#committed = [];
     if (immediate.length > 0) this.#messages = [];
     if (afterPersist.length > 0) this.#messagesAfterPersist = [];
+    if (this.#leaseMessages.length > 0) this.#leaseMessages = [];
     if (this.#answers.length > 0) this.#answers = [];
     if (this.#entriesToRead.length > 0) this.#entriesToRead = [];
     if (this.#snapshotsToSend.length > 0) this.#snapshotsToSend = [];

@@ -1,5 +1,6 @@
 /** One tick of a member, which is the same for all protocols except for elections and heartbeats. */
 import type { MemberId } from '../../../base/ids.ts';
+import { tickGrants } from './lease-grants.ts';
 import { hasActiveQuorum, tickPeers } from './membership.ts';
 import type { MemberState } from './state.ts';
 import { tickStall, tickTransfer } from './transfer.ts';
@@ -27,6 +28,7 @@ export function tickMember<State extends MemberState>(
   }
   tickPeers(state, leadership);
   tickReads(state, leadership);
+  tickGrants(state, leadership);
   if (gaveUp || !hasActiveQuorum(state, leadership) || tickStall(state, leadership)) state.becomeFollower(state.term, null);
   else lead(state, leadership);
 }

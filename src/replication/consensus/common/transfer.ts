@@ -59,7 +59,7 @@ export function sendTakeOverIfReady(state: MemberState, leadership: Leadership):
   const { transfer: handover, options, now } = state;
   if (!handover || (handover.takeOverSentAt !== null && now - handover.takeOverSentAt < options.heartbeatTicks)) return;
   const peer = leadership.peers.get(handover.target.id);
-  if (!peer || !state.canTakeOver(peer)) return;
+  if (!peer || !state.canTakeOver(peer) || leadership.grants.areRunning(state.leaseClock)) return;
   handover.takeOverSentAt = now;
   // Members vote for the target despite their promises, and the message may arrive at any time, even after the transfer has failed.
   leadership.lease = null;

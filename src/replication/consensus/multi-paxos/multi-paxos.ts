@@ -14,7 +14,7 @@ import { advanceReads, hasCommittedInTerm, onCommitAwaited } from '../common/rea
 import { onRequest } from '../common/requests.ts';
 import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
-import type { Event, Member, Protocol } from '../core.ts';
+import type { Member, Protocol, ProtocolEvent } from '../core.ts';
 import { onAccept, onHeartbeat, onChosen, onSnapshotReceived } from './accepting.ts';
 import {
   countOwnPromiseIfDurable,
@@ -53,15 +53,10 @@ export const MULTI_PAXOS: Protocol<PaxosMessage> = {
   },
   isGapless: false,
   codec: paxosCodec,
-  createCore: (options, durable, random) => new MemberCore(new PaxosState(options, durable, random), step),
+  createCore: (options, durable, random) => new MemberCore(new PaxosState(options, durable, random), { handle, lead }),
 };
 
-function step(state: PaxosState, event: Event<PaxosMessage>): void {
-  handle(state, event);
-  if (state.leadership) lead(state, state.leadership);
-}
-
-function handle(state: PaxosState, event: Event<PaxosMessage>): void {
+function handle(state: PaxosState, event: ProtocolEvent<PaxosMessage>): void {
   switch (event.type) {
     case 'tick':
       tickMember(state, tickElection, tickHeartbeats);
@@ -127,7 +122,6 @@ function handle(state: PaxosState, event: Event<PaxosMessage>): void {
   }
 }
 
-/** The leader's tasks after any event. Each depends on the state, not on the event. */
 function lead(state: PaxosState, leadership: PaxosLeadership): void {
   advanceCommit(state, leadership);
   if (stepDownIfRemoved(state, leadership)) return;

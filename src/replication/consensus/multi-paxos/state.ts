@@ -50,6 +50,11 @@ export class PaxosState extends MemberState<PaxosMessage, PaxosPeer> {
     this.#findLogEnd(this.commitIndex + 1);
   }
 
+  /** Values after a gap don't count. */
+  get receivedIndex(): number {
+    return this.confirmedIndex;
+  }
+
   /** Slots don't depend on each other, so the index alone decides. */
   get position(): LogPosition {
     return { term: 0, index: this.log.contiguousIndex };

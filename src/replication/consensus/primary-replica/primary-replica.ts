@@ -13,7 +13,7 @@ import { advanceReads, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
 import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
-import type { Event, Member, Protocol } from '../core.ts';
+import type { Member, Protocol, ProtocolEvent } from '../core.ts';
 import { replicationCodec } from './codec.ts';
 import {
   countOwnSupportIfDurable,
@@ -47,15 +47,10 @@ export const PRIMARY_REPLICA: Protocol<ReplicationMessage> = {
   isGapless: true,
   isAsynchronous: true,
   codec: replicationCodec,
-  createCore: (options, durable, random) => new MemberCore(new ReplicationState(options, durable, random), step),
+  createCore: (options, durable, random) => new MemberCore(new ReplicationState(options, durable, random), { handle, lead }),
 };
 
-function step(state: ReplicationState, event: Event<ReplicationMessage>): void {
-  handle(state, event);
-  if (state.leadership) lead(state, state.leadership);
-}
-
-function handle(state: ReplicationState, event: Event<ReplicationMessage>): void {
+function handle(state: ReplicationState, event: ProtocolEvent<ReplicationMessage>): void {
   switch (event.type) {
     case 'tick':
       state.clock += 1;

@@ -14,7 +14,7 @@ import { advanceReads, onCommitAwaited } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
 import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
-import type { Event, Member, Protocol } from '../core.ts';
+import type { Member, Protocol, ProtocolEvent } from '../core.ts';
 import { decodeRaftMessage, raftMessageLane, writeRaftMessage } from './codec.ts';
 import {
   countOwnVoteIfDurable,
@@ -51,15 +51,10 @@ export const RAFT: Protocol<RaftMessage> = {
   },
   isGapless: true,
   codec: { write: writeRaftMessage, decode: decodeRaftMessage, lane: raftMessageLane },
-  createCore: (options, durable, random) => new MemberCore(new RaftState(options, durable, random), step),
+  createCore: (options, durable, random) => new MemberCore(new RaftState(options, durable, random), { handle, lead }),
 };
 
-function step(state: RaftState, event: Event<RaftMessage>): void {
-  handle(state, event);
-  if (state.leadership) lead(state, state.leadership);
-}
-
-function handle(state: RaftState, event: Event<RaftMessage>): void {
+function handle(state: RaftState, event: ProtocolEvent<RaftMessage>): void {
   switch (event.type) {
     case 'tick':
       tickMember(state, tickElection, tickHeartbeats);
@@ -114,7 +109,6 @@ function handle(state: RaftState, event: Event<RaftMessage>): void {
   }
 }
 
-/** The leader's tasks after any event. Each depends on the state, not on the event. */
 function lead(state: RaftState, leadership: RaftLeadership): void {
   advanceCommit(state, leadership);
   if (stepDownIfRemoved(state, leadership)) return;

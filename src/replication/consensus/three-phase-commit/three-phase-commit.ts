@@ -14,7 +14,7 @@ import { advanceReads, hasCommittedInTerm } from '../common/reads.ts';
 import { onRequest } from '../common/requests.ts';
 import { excuseSilence, tickMember } from '../common/tick.ts';
 import { sendTakeOverIfReady } from '../common/transfer.ts';
-import type { Event, Member, Protocol } from '../core.ts';
+import type { Member, Protocol, ProtocolEvent } from '../core.ts';
 import { advanceCommit, broadcast, onAcknowledgement, onCommit, onPing, onPong, onProposal, tickPings } from './broadcast.ts';
 import { zabCodec } from './codec.ts';
 import { countOwnPromiseIfDurable, onEpochAccepted, onNewEpoch, onRefusal } from './discovery.ts';
@@ -36,15 +36,10 @@ export const THREE_PHASE_COMMIT: Protocol<ZabMessage> = {
   },
   isGapless: true,
   codec: zabCodec,
-  createCore: (options, durable, random) => new MemberCore(new ZabState(options, durable, random), step),
+  createCore: (options, durable, random) => new MemberCore(new ZabState(options, durable, random), { handle, lead }),
 };
 
-function step(state: ZabState, event: Event<ZabMessage>): void {
-  handle(state, event);
-  if (state.leadership) lead(state, state.leadership);
-}
-
-function handle(state: ZabState, event: Event<ZabMessage>): void {
+function handle(state: ZabState, event: ProtocolEvent<ZabMessage>): void {
   const { leadership } = state;
   switch (event.type) {
     case 'tick':
@@ -105,7 +100,6 @@ function handle(state: ZabState, event: Event<ZabMessage>): void {
   }
 }
 
-/** The leader's tasks after any event. Each depends on the state, not on the event. */
 function lead(state: ZabState, leadership: ZabLeadership): void {
   advanceCommit(state, leadership);
   if (stepDownIfRemoved(state, leadership)) return;

@@ -46,7 +46,7 @@ export interface RowName {
 export type ValueChange = Stored &
   (
     | { readonly kind: 'putTrees'; readonly type: ValueType; readonly header: Buffer; readonly treeCount: number }
-    | { readonly kind: 'editTrees'; readonly header: Buffer }
+    | { readonly kind: 'editTrees'; readonly header: Buffer; readonly treeCount: number | null }
     | { readonly kind: 'patch'; readonly patches: readonly Patch[] }
     | {
         readonly kind: 'splice';
@@ -100,7 +100,7 @@ export function decodeChange(reader: ChangeReader, outcomes: ForwardedOutcome[] 
   const code = reader.byte();
   if (code === CHANGE.nextRevision) return NEXT_REVISION;
   if (code === CHANGE.put) return decodePut(reader);
-  if (code <= CHANGE.patch) return decodeValue(code, reader);
+  if (code <= CHANGE.patch || code === CHANGE.editCountedTrees) return decodeValue(code, reader);
   if (code !== CHANGE.outcome) return decodeOther(code, reader);
   readOutcome(reader, outcomes);
   return OUTCOME;
@@ -134,7 +134,9 @@ function decodeValue(code: number, reader: ChangeReader): ValueChange {
       header: reader.bytes(),
       treeCount: reader.number(),
     };
-  if (code === CHANGE.editTrees) return { kind: 'editTrees', key, deadlineMs, header: reader.bytes() };
+  if (code === CHANGE.editTrees) return { kind: 'editTrees', key, deadlineMs, header: reader.bytes(), treeCount: null };
+  if (code === CHANGE.editCountedTrees)
+    return { kind: 'editTrees', key, deadlineMs, header: reader.bytes(), treeCount: reader.number() };
   if (code === CHANGE.patch)
     return {
       kind: 'patch',

@@ -10,7 +10,8 @@ import type { Announcement } from '../listeners/announcement.ts';
 import type { ChangedKeys } from '../listeners/changed-keys.ts';
 import { sealEntry } from './entry.ts';
 import type { ChainLink } from './entry.ts';
-import { CHANGE } from './kinds.ts';
+import { Run } from '../commands/run.ts';
+import { CHANGE, COUNTED_TREES_LEVEL } from './kinds.ts';
 import { ChangeRecorder, encodedReply } from './recorder.ts';
 import { UndoLog } from './undo-log.ts';
 import type { Command } from '../commands/command.ts';
@@ -81,6 +82,8 @@ type Uncommitted = Readonly<Record<'undoBytes' | 'loggedBytes', number>>;
 type Sizes = Readonly<Record<'dataBytes' | 'warmedCount', number>>;
 
 interface Draft extends Uncommitted {
+  /** See `ChangeMarks.latest`. */
+  readonly mark: number;
   readonly undo: UndoLog;
   readonly facts: EntryFacts;
   readonly lastPayload: Buffer | undefined;
@@ -163,6 +166,15 @@ export class Drafts {
     return this.#earlierBytes + this.#recorder.out.length;
   }
 
+  /** Whether the reply to this read may differ from what the committed state would give (rule S39). */
+  concern(read: Command | Run): boolean {
+    if (this.isEmpty) return false;
+    // Their time can hide keys that they haven't removed yet.
+    if (this.#keyspace.expiry.mayBeBehind) return true;
+    const { marks } = this.#recorder;
+    return (read instanceof Run ? marks.ofRun(read) : marks.ofCommand(read)) >= (this.#sealed[0]?.mark ?? marks.latest);
+  }
+
   get committed(): EntryFacts {
     return this.#committed ?? this.#keyspace;
   }
@@ -178,6 +190,8 @@ export class Drafts {
     const undo = this.#spareUndo ?? new UndoLog();
     this.#spareUndo = null;
     this.#changedBytesBefore = this.#warmth.changedBytes;
+    this.#recorder.marks.latest += 1;
+    this.#recorder.countsTrees = keyspace.featureLevel >= COUNTED_TREES_LEVEL;
     keyspace.beginRecording(undo, this.#recorder);
     keyspace.entrySpace.begin(start.room ?? ANY_ROOM);
     this.#open = { undo, term: start.term };
@@ -260,6 +274,7 @@ export class Drafts {
     const facts = factsOf(keyspace);
     const loggedBytes = payloads.reduce((sum, { length }) => sum + length, 0);
     this.#sealed.push({
+      mark: this.#recorder.marks.latest,
       undo,
       facts,
       lastPayload: payloads.at(-1),

@@ -119,6 +119,11 @@ export function changesOf(payload: Uint8Array): ChangeReader | null {
   return reader;
 }
 
+/** The log time of a whole entry of changes; 0 for any other payload. */
+export function timeOf(payload: Uint8Array): number {
+  return payload[0] === WHOLE ? new ChangeReader(asBuffer(payload).subarray(1)).number() : 0;
+}
+
 /** The time, the term, and the link. */
 const HEADER_NUMBERS = 4;
 

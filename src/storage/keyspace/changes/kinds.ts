@@ -75,7 +75,11 @@ export const CHANGE = {
   sweep: 45,
   /** Database, and what its damaged pages held (content/loss.ts). */
   giveUp: 46,
+  /** From level 6: like `editTrees`, with the number of trees after the header. So it can be read without the collection. */
+  editCountedTrees: 47,
 } as const;
+
+export const COUNTED_TREES_LEVEL = 6;
 
 /** The edits of one tree, which end with `end`. */
 export const EDIT = {

@@ -21,6 +21,7 @@ import type { ScriptKind } from '../commands/scripts.ts';
 import { LargeValue } from '../values/value.ts';
 import type { Value } from '../values/value.ts';
 import type { Waiter } from '../listeners/waiters.ts';
+import { ChangeMarks } from './change-marks.ts';
 import { ChangeWriter } from './bytes.ts';
 import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
 import type { KeyCursor } from '../keys/key-cursor.ts';
@@ -29,10 +30,14 @@ import type { EditFormat } from '../values/element-tree.ts';
 
 export class ChangeRecorder {
   readonly out = new ChangeWriter();
+  readonly marks = new ChangeMarks();
+  /** See `CHANGE.editCountedTrees`. */
+  countsTrees = false;
 
   /** For a change that consists of its kind and some numbers. */
   record(kind: number, ...numbers: readonly number[]): void {
     this.out.byte(kind);
+    this.marks.markKind(kind);
     for (const number of numbers) this.out.number(number);
   }
 
@@ -61,6 +66,7 @@ export class ChangeRecorder {
 
   /** The same as `put`, for a short string. */
   putShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
+    this.marks.markKey(key.position);
     const out = this.out.byte(CHANGE.put).number(key.database).number(key.position).part(key.keyBytes, key.keyStart, key.keyEnd);
     if (deadlineMs === null) out.byte(0);
     else out.byte(1).number(deadlineMs);
@@ -82,7 +88,8 @@ export class ChangeRecorder {
     const { out } = this;
     const { type, header, trees } = collection;
     const isEdit = collection.hasEditsSince(before);
-    if (isEdit) this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
+    if (isEdit && this.countsTrees) this.#begin(CHANGE.editCountedTrees, key, deadlineMs).bytes(header).number(trees.length);
+    else if (isEdit) this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
     else this.#begin(CHANGE.putTrees, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(header).number(trees.length);
     for (const tree of trees) {
       if (isEdit && tree.edits) out.append(tree.edits);
@@ -130,6 +137,7 @@ export class ChangeRecorder {
 
   row(space: SpaceName, table: string, key: Buffer, value: Buffer | null): void {
     this.record(value ? CHANGE.putRow : CHANGE.removeRow, SPACE_NAMES.indexOf(space));
+    this.marks.markSpace(space);
     // Spaces may reuse their buffers.
     this.out.text(table).bytes(Buffer.from(key));
     if (value) this.out.bytes(Buffer.from(value));
@@ -137,10 +145,12 @@ export class ChangeRecorder {
 
   copyRow(space: SpaceName, from: RowName, to: RowName): void {
     this.record(CHANGE.copyRow, SPACE_NAMES.indexOf(space));
+    this.marks.markSpace(space);
     for (const { table, key } of [from, to]) this.out.text(table).bytes(Buffer.from(key));
   }
 
   text(kind: number, text: string): void {
+    this.marks.markKind(kind);
     this.out.byte(kind).text(text);
   }
 
@@ -201,6 +211,7 @@ export class ChangeRecorder {
   }
 
   #key({ database, position, bytes }: Key): ChangeWriter {
+    this.marks.markKey(position);
     return this.out.number(database).number(position).bytes(bytes);
   }
 

@@ -41,6 +41,10 @@ class Scene implements RequestTarget {
     return null;
   }
 
+  readsLocally(): boolean {
+    return false;
+  }
+
   leaderTerm(): number | null {
     return this.term;
   }
