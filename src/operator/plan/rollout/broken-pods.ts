@@ -18,9 +18,13 @@ import { outdatedMembers } from './outdated.ts';
 /** A gate reports pods that are pending for longer than this. Scheduling and pulling an image take some time. */
 export const PENDING_REPORTED_MS = 60_000;
 
+/** A pod with the held template would only get it again. */
+export function membersWithNewTemplate(facts: Facts): readonly MemberObservation[] {
+  return (outdatedMembers(facts) ?? []).filter(({ pod }) => pod?.revision !== facts.statefulSet?.heldRevision);
+}
+
 export function planBrokenPods(facts: Facts, nowMs: number): Proposal {
-  // A pod with the held template would only get it again.
-  const outdated = (outdatedMembers(facts) ?? []).filter(({ pod }) => pod?.revision !== facts.statefulSet?.heldRevision);
+  const outdated = membersWithNewTemplate(facts);
   const blockedBy: Gate[] = [];
   for (const member of facts.observation.members) {
     const { pod, name } = member;

@@ -3,6 +3,7 @@ import type { Facts } from '../facts.ts';
 import type { MemberObservation } from '../observation.ts';
 import { gate, NOTHING, proposal } from '../proposal.ts';
 import type { Proposal } from '../proposal.ts';
+import { membersWithNewTemplate } from '../rollout/broken-pods.ts';
 
 /** Time for a cluster autoscaler to add a node. */
 export const ROOM_SECONDS_MAX = 300;
@@ -22,10 +23,13 @@ export function planExtraMember(facts: Facts, nowMs: number): Proposal {
   const { replicas, update } = cluster.spec;
   if (volumeChange?.needsExtraMember !== true || !statefulSet?.updateRevision || leader === null) return NOTHING;
   if (statefulSet.replicas <= replicas) return NOTHING;
+  // These pods are replaced, and say nothing about the room for the new template.
+  const outdated = membersWithNewTemplate(facts);
   // If the template is the cause, its rollback brings the member back.
   const member = observation.members.find(
     (each) =>
       each.ordinal <= replicas &&
+      !outdated.includes(each) &&
       withoutRoomSinceMs(facts, each) !== null &&
       (each.ordinal === replicas || each.name !== shard.status.canary?.member),
   );
