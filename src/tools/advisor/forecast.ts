@@ -50,6 +50,8 @@ export interface Forecast extends Setup {
   /** Mean latency for clients; infinite if the members can't handle the workload. */
   readonly writeMs: number;
   readonly readMs: number;
+  /** With `reads: Lease`; null if reads need no round trip anyway. Writes take no longer, because all members are equally far apart. */
+  readonly leaseReadMs: number | null;
   /** Time without an acknowledged write. */
   readonly blockedMsPerYear: number;
   readonly loss: Loss;
@@ -104,11 +106,13 @@ export function forecast(setup: Setup, workload: Workload, site: Site): Forecast
   const load = writesPerMs * writeCostMs + workload.readsPerSecond / 1_000 / MEASURED.readsPerMs / members;
   const waiting = load < 1 ? 1 / (1 - load) : Number.POSITIVE_INFINITY;
   const syncs = groupCommit(writesPerMs, site.syncMs, writeCostMs);
+  const localReadMs = MEASURED.readMs * waiting;
   const asksOthers = members > 1 && !isAsynchronous(setup);
   return {
     ...setup,
     writeMs: MEASURED.writeMs * waiting + syncs.busyShare * syncs.syncMs + acknowledgedMs(setup, site.roundTripMs, syncs),
-    readMs: MEASURED.readMs * waiting + (asksOthers ? site.roundTripMs : 0),
+    readMs: localReadMs + (asksOthers ? site.roundTripMs : 0),
+    leaseReadMs: asksOthers ? localReadMs : null,
     blockedMsPerYear: YEAR_MS * blockedShare(setup, site),
     loss: lossOf(setup, writesPerMs, site),
     stalenessMsMax: isAsynchronous(setup) ? ISOLATED.readsMs : 0,

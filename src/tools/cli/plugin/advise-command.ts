@@ -12,6 +12,7 @@ import type { DataSet, Sizes } from '../../advisor/sizes.ts';
 import { present } from '../../../base/assert.ts';
 import { BUILD_VERSION, CHART_SCRIPT } from '../../../base/build.ts';
 import { errorMessage } from '../../../base/error-message.ts';
+import { isJsonObject, valueAt } from '../../../base/json.ts';
 import { CommandError, EXIT_FAILED, UsageError } from '../../../system/command.ts';
 import type { CommandContext } from '../../../system/command.ts';
 import { withAccess } from '../../inspect/access.ts';
@@ -195,7 +196,9 @@ function manifestOf(
   isCache: boolean,
   sizes: Sizes | null,
 ): object {
-  const replication = minReplicasToAck > 0 ? { protocol, minReplicasToAck } : { protocol };
+  const current = valueAt(cluster?.spec, 'replication');
+  const { minReplicasToAck: _, ...kept } = isJsonObject(current) ? current : {};
+  const replication = { ...kept, protocol, ...(minReplicasToAck > 0 && { minReplicasToAck }) };
   const metadata = cluster ? { name: cluster.name, namespace: cluster.namespace } : { name: 'my-cluster' };
   const fresh = {
     replicas,

@@ -1,6 +1,7 @@
 /** `kubectl quorate advise`: the ranked choices, the reason for the first one, and the YAML to apply. */
 import { dump } from 'js-yaml';
 import { assertNever } from '../../../base/assert.ts';
+import { LEASE_ASSUMPTION } from '../../../base/lease-assumption.ts';
 import type { Choice, Exceeded, Improvement, Needs, Setting } from '../../advisor/advice.ts';
 import type { Loss } from '../../advisor/forecast.ts';
 import type { Sizes } from '../../advisor/sizes.ts';
@@ -47,6 +48,7 @@ export function adviceText({ needs, choices, reason, improvement, live, sizes, m
     ...choiceTable(shortList(choices), paint),
     '',
     paint('strong', reason),
+    ...leaseLines(choices[0]),
     ...(sizes === null ? [] : ['', ...sizeLines(sizes, paint)]),
     ...(live === null ? [] : ['', ...liveLines(live, paint)]),
     ...(improvement === null ? [] : ['', improvement]),
@@ -54,6 +56,18 @@ export function adviceText({ needs, choices, reason, improvement, live, sizes, m
     dump(manifest, { lineWidth: -1, noRefs: true }).trimEnd(),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** The manifest doesn't turn leases on, because only the user can judge the clocks. */
+function leaseLines(best: Choice | undefined): readonly string[] {
+  const leaseReadMs = best?.leaseReadMs ?? Infinity;
+  if (best === undefined || !Number.isFinite(leaseReadMs)) return [];
+  return [
+    '',
+    `With spec.replication.reads: Lease, each member answers reads itself, in ${latencyText(leaseReadMs)} instead of ${latencyText(best.readMs)}.`,
+    'Writes then also wait until every lease holder has received them. One that freezes pauses them once, for up to 400 ms.',
+    `Reads are then up to date only if ${LEASE_ASSUMPTION}.`,
+  ];
 }
 
 function sizeLines(sizes: Sizes, paint: Paint): readonly string[] {

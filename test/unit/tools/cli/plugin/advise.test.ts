@@ -82,6 +82,18 @@ test('distance makes writes slower, and values of 1Mi need more than 1Ki', async
   );
 });
 
+test('leases save the round trip of a read, and are only mentioned where reads have one', async () => {
+  const [best] = (await advice('--latency', '2ms')).choices;
+  expect((best?.readMs ?? 0) - (best?.leaseReadMs ?? 0)).toBeCloseTo(2);
+  const mentions = async (...words: readonly string[]): Promise<boolean> =>
+    (await runQuorate(['advise', ...words])).out.includes('reads: Lease');
+  expect([await mentions('--zones', '3'), await mentions('--members', '1'), await mentions('--cache')]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
 describe('an error names the option and a valid value', () => {
   test.each([
     [['--latency', '5'], '--latency <DURATION>', '1.5ms'],
