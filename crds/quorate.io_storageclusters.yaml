@@ -218,6 +218,14 @@ spec:
                       minimum: 0
                       maximum: 3
                       format: int32
+                    preferredLeaderZone:
+                      description: >-
+                        Zone in which the leader of each shard should run, as in the nodes' label topology.kubernetes.io/zone. The
+                        operator transfers leadership to a healthy member there while nothing else is changing. Failovers ignore
+                        it, and a change restarts no member.
+                      type: string
+                      maxLength: 63
+                      pattern: ^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                     reads:
                       description: >-
                         How members confirm reads. Quorum (the default): with a round trip. Lease: each member by itself, which is
@@ -642,6 +650,17 @@ spec:
                           - IPv4
                           - IPv6
                       x-kubernetes-list-type: atomic
+                    trafficDistribution:
+                      description: >-
+                        Which members get new connections. PreferSameZone (the default, also called PreferClose): those in the
+                        client's zone if one is ready, otherwise all. It has no effect before Kubernetes 1.31. PreferSameNode:
+                        first one on the client's node; needs Kubernetes 1.34. None: all members.
+                      type: string
+                      enum:
+                        - PreferSameZone
+                        - PreferClose
+                        - PreferSameNode
+                        - None
                     publishSentinel:
                       description: >-
                         With NodePort or LoadBalancer: whether the Service has the port of Sentinel, which tells the addresses of
@@ -3895,6 +3914,43 @@ spec:
                   maxLength: 1024
                 placementWarning:
                   description: Present if so many members share a node or a zone that its failure would make the cluster unavailable.
+                  type: string
+                  maxLength: 1024
+                leaderZone:
+                  description: Whether the leader of this shard runs in spec.replication.preferredLeaderZone.
+                  type: object
+                  properties:
+                    zone:
+                      description: The preferred zone.
+                      type: string
+                      maxLength: 63
+                    state:
+                      description: 'Met: the last confirmed leader runs there. Waiting: a member there can take over. Blocked: none can.'
+                      type: string
+                      enum:
+                        - Met
+                        - Waiting
+                        - Blocked
+                    since:
+                      description: When this state began. An election restarts the state Waiting.
+                      type: string
+                      format: date-time
+                    attempts:
+                      description: Recent transfers to this zone. Each one makes the pause before the next one longer.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    notBefore:
+                      description: The end of that pause.
+                      type: string
+                      format: date-time
+                  required:
+                    - zone
+                    - state
+                    - since
+                    - attempts
+                leaderZoneWarning:
+                  description: Present while a leader runs outside of spec.replication.preferredLeaderZone, and says why.
                   type: string
                   maxLength: 1024
                 autoscale:

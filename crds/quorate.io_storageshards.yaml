@@ -273,6 +273,43 @@ spec:
                   description: Present if so many members share a node or a zone that its failure would make the cluster unavailable.
                   type: string
                   maxLength: 1024
+                leaderZone:
+                  description: Whether the leader of this shard runs in spec.replication.preferredLeaderZone.
+                  type: object
+                  properties:
+                    zone:
+                      description: The preferred zone.
+                      type: string
+                      maxLength: 63
+                    state:
+                      description: 'Met: the last confirmed leader runs there. Waiting: a member there can take over. Blocked: none can.'
+                      type: string
+                      enum:
+                        - Met
+                        - Waiting
+                        - Blocked
+                    since:
+                      description: When this state began. An election restarts the state Waiting.
+                      type: string
+                      format: date-time
+                    attempts:
+                      description: Recent transfers to this zone. Each one makes the pause before the next one longer.
+                      type: integer
+                      minimum: 0
+                      format: int32
+                    notBefore:
+                      description: The end of that pause.
+                      type: string
+                      format: date-time
+                  required:
+                    - zone
+                    - state
+                    - since
+                    - attempts
+                leaderZoneWarning:
+                  description: Present while a leader runs outside of spec.replication.preferredLeaderZone, and says why.
+                  type: string
+                  maxLength: 1024
                 phase:
                   description: Summary of the conditions in one word. Scripts should use the conditions.
                   type: string

@@ -86,6 +86,10 @@ export const serviceField = field(
         'The IP families of all Services of the cluster. Kubernetes allows no change of the first one.',
         { listType: 'atomic' },
       ),
+      trafficDistribution: field(
+        z.enum(['PreferSameZone', 'PreferClose', 'PreferSameNode', 'None']).optional(),
+        "Which members get new connections. PreferSameZone (the default, also called PreferClose): those in the client's zone if one is ready, otherwise all. It has no effect before Kubernetes 1.31. PreferSameNode: first one on the client's node; needs Kubernetes 1.34. None: all members.",
+      ),
       publishSentinel: field(
         z.boolean().optional(),
         'With NodePort or LoadBalancer: whether the Service has the port of Sentinel, which tells the addresses of the members without a password. By default it does not, unless it already has.',

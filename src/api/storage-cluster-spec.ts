@@ -11,6 +11,7 @@ import { evictionField, evictionRules } from './eviction-field.ts';
 import { clusterId } from './identity.ts';
 import { inheritedMetadataField } from './inherited-metadata.ts';
 import { interfaceRules, interfacesField } from './interfaces.ts';
+import { preferredLeaderZoneField } from './leader-zone.ts';
 import { networkPolicyField, serviceField } from './network.ts';
 import { podTemplateSchema } from './pod-template.ts';
 import { bytes } from './quantity-field.ts';
@@ -229,6 +230,7 @@ export const storageClusterSpecSchema = field(
               'With PrimaryReplica: how many replicas must also have a write on disk before it is acknowledged; 0 by default. With half of the other members, a failover loses nothing.',
               { format: 'int32' },
             ),
+            preferredLeaderZone: preferredLeaderZoneField,
             reads: field(
               z.enum(READ_MODES).optional(),
               "How members confirm reads. Quorum (the default): with a round trip. Lease: each member by itself, which is faster, but a read can be stale if a member's clock runs more than 25% faster than another's, or stops while its machine is paused. It has no effect with PrimaryReplica; status.reads shows what the leader uses.",

@@ -10,6 +10,7 @@ import type { BlockingGate, ConditionReason, ConditionStatus, ConditionType } fr
 import { clusterId, memberId } from './identity.ts';
 import { endpointsField, interfacesStatusField } from './interfaces.ts';
 import { localReadsField } from './local-reads.ts';
+import { leaderZoneStatusField, leaderZoneWarningField } from './leader-zone.ts';
 import { storageUsageField } from './storage-usage.ts';
 import { field } from './schema.ts';
 import type { DeepReadonly } from './schema.ts';
@@ -268,6 +269,8 @@ export const storageClusterStatusSchema = field(
       z.string().max(1024).optional(),
       'Present if so many members share a node or a zone that its failure would make the cluster unavailable.',
     ),
+    leaderZone: leaderZoneStatusField,
+    leaderZoneWarning: leaderZoneWarningField,
     autoscale: autoscaleStatusField,
     tls: tlsStatus,
     phase: field(z.enum(PHASES).optional(), 'Summary of the conditions in one word. Scripts should use the conditions.'),

@@ -17,7 +17,7 @@ import { executeCluster, executePlan, targetOf } from './execute/plan.ts';
 import { giveVolumesBack } from './execute/volumes.ts';
 import type { DeletedCluster } from './execute/volumes.ts';
 import { patchStatus } from './execute/status.ts';
-import { LeaderSpreadPauses } from './leader-spread-pauses.ts';
+import { LeaderMovePauses } from './leader-move-pauses.ts';
 import { ApiOutage } from './observe/api-outage.ts';
 import { ChildrenCache } from './observe/children.ts';
 import { objectsFromCaches, objectsLive } from './observe/cluster-objects.ts';
@@ -77,7 +77,7 @@ export function createReconciler(parts: ReconcilerParts): Reconciler {
     tls: new TlsCache(),
     zones: new ZonesCache(),
     apiOutage: new ApiOutage(),
-    leaderSpread: new LeaderSpreadPauses(parts.clock),
+    leaderMoves: new LeaderMovePauses(parts.clock),
   };
   return {
     reconcile: (key, signal) => reconcile(world, key, signal),

@@ -18,6 +18,7 @@ import { numberOf } from './plan/shards/sharding.ts';
 import type { PlannedShard } from './plan/shards/sharding.ts';
 import { withShared } from './plan/shared/shared.ts';
 import type { SharedObservation } from './plan/shared/shared-observation.ts';
+import type { Step } from './plan/step.ts';
 import { BUSY_REQUEUE_MS, IDLE_REQUEUE_MS, requeueAfterMs } from './requeue.ts';
 import { firstShard } from './shard.ts';
 import type { Shard } from './shard.ts';
@@ -59,7 +60,10 @@ export async function report(
     const shared = number === 0 ? plan.shared : null;
     const shard = shared ? { ...planned, plan: withShared(planned.plan, shared.plan) } : planned;
     const result = shared ? withStepsOf(executed.shared, own) : own;
-    const outcome = shared ? outcomeOf(result, failed, companions.rejections) : outcomeOf(result, [], []);
+    const outcome = {
+      ...(shared ? outcomeOf(result, failed, companions.rejections) : outcomeOf(result, [], [])),
+      triedLeaderZone: plan.leaderMove?.purpose === 'zone' && hasTried(own, plan.leaderMove.step),
+    };
     return { ...shard, number, result, status: statusOfShard(world, shard, shared?.observation, outcome, nowMs) };
   });
   const [first, ...others] = shards;
@@ -96,6 +100,10 @@ async function reportWithoutShards(
 
 function withStepsOf({ done, failed }: Executed, own: Executed): Executed {
   return { ...own, done: [...done, ...own.done], failed: [...failed, ...own.failed] };
+}
+
+function hasTried({ done, failed }: Executed, step: Step): boolean {
+  return done.includes(step) || failed.some((each) => each.step === step);
 }
 
 function nothingDone({ holder: { resourceVersion } }: Shard): Executed {

@@ -16,7 +16,7 @@ import type { TlsCache } from './observe/tls.ts';
 import type { ArchiverClient } from './observe/archiver.ts';
 import type { ObjectCache, StoredObject } from '../system/kubernetes/object-store.ts';
 import type { Deployment, StorageShard } from '../system/kubernetes/objects.ts';
-import type { LeaderSpreadPauses } from './leader-spread-pauses.ts';
+import type { LeaderMovePauses } from './leader-move-pauses.ts';
 import type { KubernetesLogEvent } from '../system/kubernetes/log.ts';
 import type { StructuredLog } from '../base/structured-log.ts';
 
@@ -53,7 +53,7 @@ export interface ReconcileContext extends ReconcilerParts {
   readonly tls: TlsCache;
   readonly zones: ZonesCache;
   readonly apiOutage: ApiOutage;
-  readonly leaderSpread: LeaderSpreadPauses;
+  readonly leaderMoves: LeaderMovePauses;
 }
 
 export interface ReconcileMetrics {

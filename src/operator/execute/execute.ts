@@ -518,6 +518,10 @@ async function applyChild(api: KubernetesApi, wanted: RenderedObject, signal: Ab
   try {
     return await api.apply(resource, wanted, { signal });
   } catch (error) {
+    const { trafficDistribution, ...spec } = wanted.spec;
+    // Kubernetes 1.29 rejects the field with a plain 500, whereas 1.30 drops it. The hash stays, so the Service counts as applied.
+    const isUnknown = isKubernetesApiError(error) && error.message.includes('.spec.trafficDistribution: field not declared');
+    if (trafficDistribution !== undefined && isUnknown) return applyChild(api, { ...wanted, spec }, signal);
     const repair = isKubernetesApiError(error, 'invalid') ? await repairOf(api, wanted, signal) : null;
     if (repair === null) throw error;
     await api.mergePatch(resource, wanted.metadata, repair, { signal });

@@ -50,9 +50,9 @@ export async function executeCluster(
         [numberOf(shard), await executePlan(world, targetFor(numberOf(shard)), shard.plan, signal, mayChangePods)] as const,
     ),
   ]);
-  if (plan.spreadsLeaders) {
+  if (plan.leaderMove !== null) {
     const hasFailed = shards.some(([, { failed }]) => failed.some(({ step }) => step.type === 'transfer-leadership'));
-    world.leaderSpread.pause(cluster.metadata.uid, hasFailed ? 'failed' : 'done');
+    world.leaderMoves.pause(cluster.metadata.uid, hasFailed ? 'failed' : 'done');
   }
   const sequences = await mapShards(plan.sequences, (steps) =>
     executePlan(world, targetFor(calledShardOf(steps)), { steps, events: [] }, signal),

@@ -85,10 +85,10 @@ async function observeShards(
   const observations = shards.map(({ observation }) => observation);
   if (!hasSeveral && observations.some(sharesSlots))
     return observeShards(world, objects, cluster, { reuse, hasSeveral: true }, signal);
-  const maySpreadLeaders = world.leaderSpread.isDue(cluster.metadata.uid);
-  const sharding = hasSeveral ? { list, remains: new Map(remains), maySpreadLeaders } : null;
+  const mayMoveLeaders = world.leaderMoves.isDue(cluster.metadata.uid);
+  const sharding = hasSeveral ? { list, remains: new Map(remains) } : null;
   return {
-    observation: { cluster, shared: shared.objects, shards: observations, sharding, companions },
+    observation: { cluster, shared: shared.objects, shards: observations, sharding, companions, mayMoveLeaders },
     shards: new Map(shards.map((shard) => [shard.observation.shard.number, shard])),
   };
 }

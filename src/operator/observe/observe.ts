@@ -62,7 +62,7 @@ export async function observeShard(
     missingPodsReason(world, objects, signal),
     // Shard 0 has the role of the site.
     shard.number === 0 ? cluster.spec.sites && world.links?.linkReport(cluster, companions(), token, all) : undefined,
-    world.zones.observe(world.api, pods, signal),
+    world.zones.observe(world, pods, cluster.spec.replication.preferredLeaderZone !== undefined, signal),
     observeResizes(world.api, objects, signal),
   ]);
   const own = observationOf(world, objects, shard, { children, surroundings, podCreationFailure }, answers);

@@ -17,6 +17,8 @@ export interface ClusterObservation {
   /** Null if shard 0 is alone, and will stay alone. */
   readonly sharding: SeveralShards | null;
   readonly companions: CompanionsObservation;
+  /** Enough time has passed since the last transfer that placed a leader. */
+  readonly mayMoveLeaders?: boolean;
   /** Only while a restore in place deletes the members. */
   readonly remains?: Remains | undefined;
 }
@@ -32,8 +34,6 @@ export interface SeveralShards {
   readonly list: ShardList;
   /** Of the first shards in `list.removing`, by number. */
   readonly remains: ReadonlyMap<number, Remains>;
-  /** Enough time has passed since the last transfer that spread the leaders. */
-  readonly maySpreadLeaders: boolean;
 }
 
 export interface CompanionsObservation {

@@ -12,7 +12,8 @@ import { planCompanions } from './backups/companions.ts';
 import { factsOf } from './facts.ts';
 import { conversionSteps, oldMembersOf } from './rollout/full-stop.ts';
 import { nextHibernationState } from './backups/last-writes.ts';
-import { planLeaderSpread } from './shards/leader-spread.ts';
+import { planLeaderMove } from './leaders/placement.ts';
+import type { LeaderMove } from './leaders/placement.ts';
 import { isEndpoint } from './observation.ts';
 import type { Observation, OtherShards } from './observation.ts';
 import { plan } from './plan.ts';
@@ -37,8 +38,8 @@ export interface ClusterPlan {
   /** They follow the steps of the shards. The lists are independent of each other. */
   readonly sequences: readonly (readonly Step[])[];
   readonly events: readonly PlannedEvent[];
-  /** The steps of one shard include a transfer that spreads the leaders. */
-  readonly spreadsLeaders: boolean;
+  /** Its step is among those of its shard. */
+  readonly leaderMove: LeaderMove | null;
   /** The progress of a restore in place while the cluster has no members. */
   readonly withoutMembers: RestoreInPlaceStatus | null;
 }
@@ -49,7 +50,7 @@ const NO_PLAN: ClusterPlan = {
   sharding: null,
   sequences: [],
   events: [],
-  spreadsLeaders: false,
+  leaderMove: null,
   withoutMembers: null,
 };
 
@@ -74,12 +75,12 @@ export function planCluster(seen: ClusterObservation, nowMs: number): ClusterPla
   const members =
     sharding === null
       ? { ...NO_PLAN, shards: seen.shards.map((observation) => planShard(observation, nowMs)) }
-      : planSeveral(seen, { ...sharding, maySpreadLeaders: sharding.maySpreadLeaders && shared.plan.activity === null }, nowMs);
+      : planSeveral(seen, sharding, nowMs);
   const companions = planCompanions(hasOldMembers ? NO_COMPANIONS : seen.companions);
   const limited: readonly PlannedEvent[] =
     autoscale === null ? [] : [{ type: 'Warning', reason: 'AutoscaleLimited', action: 'Autoscale', note: autoscale.because }];
   return {
-    ...members,
+    ...(seen.mayMoveLeaders === true && shared.plan.activity === null ? withLeaderMove(members, nowMs) : members),
     shared,
     sequences: [...members.sequences, ...companions.sequences],
     events: [...limited, ...companions.events],
@@ -117,7 +118,7 @@ function planShard(observation: Observation, nowMs: number): PlannedShard {
 }
 
 function planSeveral({ cluster, shards: observed }: ClusterObservation, several: SeveralShards, nowMs: number): ClusterPlan {
-  const { list, maySpreadLeaders } = several;
+  const { list } = several;
   const contextOf = otherShardsOf(cluster, observed);
   const shards = observed.map((observation) => {
     const { number } = observation.shard;
@@ -126,19 +127,18 @@ function planSeveral({ cluster, shards: observed }: ClusterObservation, several:
   });
   const sharding = planSharding({ ...list, cluster, shards, removing: list.removing.map(({ number }) => number) });
   const steps = sharding.steps.flatMap((step) => withTargets(step, cluster, shards, several));
-  const isQuiet = sharding.isDone && sharding.disrupted.length === 0;
-  const transfer = maySpreadLeaders && isQuiet ? planLeaderSpread(shards, nowMs) : null;
-  const withTransfer = (shard: PlannedShard): PlannedShard =>
-    numberOf(shard) === transfer?.shard
-      ? { ...shard, plan: { ...shard.plan, steps: [...shard.plan.steps, transfer.step] } }
+  return { ...NO_PLAN, shards, sharding, sequences: steps.map((step) => [step]) };
+}
+
+function withLeaderMove(planned: ClusterPlan, nowMs: number): ClusterPlan {
+  const { shards, sharding } = planned;
+  const isQuiet = sharding === null || (sharding.isDone && sharding.disrupted.length === 0);
+  const leaderMove = isQuiet ? planLeaderMove(shards, nowMs) : null;
+  const withStep = (shard: PlannedShard): PlannedShard =>
+    numberOf(shard) === leaderMove?.shard
+      ? { ...shard, plan: { ...shard.plan, steps: [...shard.plan.steps, leaderMove.step] } }
       : shard;
-  return {
-    ...NO_PLAN,
-    shards: shards.map(withTransfer),
-    sharding,
-    sequences: steps.map((step) => [step]),
-    spreadsLeaders: transfer !== null,
-  };
+  return { ...planned, shards: shards.map(withStep), leaderMove };
 }
 
 export function teardownOfShard({ spec }: StorageCluster, number: number, remains: Remains): Teardown {

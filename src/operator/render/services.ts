@@ -41,7 +41,16 @@ export function clientService(cluster: StorageCluster, keepsSentinel = false): R
   // Clients reach the port for replicas at the addresses of single members.
   const sentinel = sentinelPortsOf(spec).filter((port) => mayHaveSentinel && port === 'sentinel');
   const ports = [clientPort, clusterPort, ...namedPorts([...interfacesOf(spec), ...sentinel])] as const;
-  return exposedService(cluster, name, memberLabels(name), ports, spec.service);
+  return exposedService(cluster, name, memberLabels(name), ports, spec.service, distributionOf(cluster));
+}
+
+/**
+ * PreferClose means the same as PreferSameZone, which Kubernetes rejects before 1.34. Only the main Service has a preference: the
+ * leaders of several shards would get uneven shares, and the other Services don't choose between members.
+ */
+function distributionOf({ spec }: StorageCluster): JsonObject {
+  const wanted = spec.service?.trafficDistribution ?? 'PreferSameZone';
+  return wanted === 'None' ? {} : { trafficDistribution: wanted === 'PreferSameZone' ? 'PreferClose' : wanted };
 }
 
 function namedPorts(names: readonly (keyof typeof PORTS)[]): readonly JsonObject[] {
@@ -61,11 +70,12 @@ export function exposedService(
   selector: JsonObject,
   [mainPort, ...otherPorts]: readonly [JsonObject, ...JsonObject[]],
   exposure: Exposure = {},
+  routing: JsonObject = {},
 ): RenderedObject {
   const { type, nodePort, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges } = exposure;
   const ports = [{ ...mainPort, nodePort }, ...otherPorts];
   const spec = { type, selector, ports, externalTrafficPolicy, loadBalancerClass, loadBalancerSourceRanges };
-  return renderedObject(cluster, { ...serviceType, name }, { ...spec, ...familiesOf(cluster) }, exposure);
+  return renderedObject(cluster, { ...serviceType, name }, { ...spec, ...routing, ...familiesOf(cluster) }, exposure);
 }
 
 function familiesOf({ spec: { service } }: StorageCluster): JsonObject {

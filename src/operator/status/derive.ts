@@ -22,6 +22,7 @@ import { selectorLabels, selectorText } from '../render/names.ts';
 import { desiredMembers, conditionsOf, isReadyMember } from './conditions.ts';
 import { statusPatch } from './difference.ts';
 import { differsOnlyInNumbers, endpointsOf, INTERFACES_REFRESH_MS, interfacesStatusOf } from './interfaces.ts';
+import { leaderZoneOf } from './leader-zone.ts';
 import { memberStatuses } from './members.ts';
 import type { Outcome } from './outcome.ts';
 import {
@@ -83,6 +84,7 @@ export function deriveStatus(
     ...site,
     ...(confirmations.length === 0 ? {} : { confirmations }),
     ...placementWarningOf(facts),
+    ...leaderZoneOf({ facts, plan }, outcome.triedLeaderZone === true, nowMs),
     blockedBy,
     conditions,
     phase: phaseOf(conditions),

@@ -16,6 +16,8 @@ export interface Outcome {
   } | null;
   /** Lists that were written to status while executing the plan (S9); absent: unchanged. */
   readonly written: WrittenLists;
+  /** A transfer to the preferred zone was requested, with whatever result. */
+  readonly triedLeaderZone?: boolean;
   /** Why steps had to wait. */
   readonly blockedBy: readonly Gate[];
   /** The failed step and its error, unless the next reconcile will resolve it. */

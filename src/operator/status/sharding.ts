@@ -104,6 +104,7 @@ export function shardedStatus(snapshot: ShardingSnapshot, nowMs: number): Storag
     restore: restoreOf(snapshot, nowMs),
     ...(sharding === undefined && { slots: undefined }),
     placementWarning: firstPlacementWarning(shards),
+    leaderZoneWarning: firstLeaderZoneWarning(shards),
     blockedBy: gatesOf(shards, ownGates),
     conditions,
     phase: phaseOf(conditions),
@@ -116,6 +117,13 @@ function firstPlacementWarning(shards: readonly ShardStatus[]): string | undefin
   const crowded = warned.find(({ status }) => sharesNode(status)) ?? warned[0];
   const warning = crowded?.status.placementWarning;
   return crowded === undefined || crowded.number === 0 ? warning : `Shard ${crowded.number}: ${warning}`;
+}
+
+/** A shard that is blocked may be the one that the others wait for. */
+function firstLeaderZoneWarning(shards: readonly ShardStatus[]): string | undefined {
+  const warned = shards.filter(({ status }) => status.leaderZoneWarning !== undefined);
+  const first = warned.find(({ status }) => status.leaderZone?.state === 'Blocked') ?? warned[0];
+  return first && `Shard ${first.number}: ${first.status.leaderZoneWarning}`;
 }
 
 /** Its value names the epoch of the slots, so it can't apply to a later incident, and needs no record once it is used. */

@@ -29,6 +29,7 @@ const OBSERVED_FIELDS = [
   'updatedReplicas',
   'leader',
   'term',
+  'leaderZoneWarning',
   'quorum',
   'users',
   'version',

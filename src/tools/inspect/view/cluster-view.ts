@@ -222,6 +222,7 @@ function notesOn(
     );
   }
   if (changePending) notes.push('the operator has not processed the latest change of the spec yet');
-  if (!isStale) notes.push(...[status.sentinelWarning, status.networkPolicyWarning].filter((note) => note !== undefined));
+  const warnings = [status.sentinelWarning, status.networkPolicyWarning, status.leaderZoneWarning];
+  if (!isStale) notes.push(...warnings.filter((note) => note !== undefined));
   return notes;
 }

@@ -1,10 +1,10 @@
-/** Spaces out the transfers that spread the leaders of a cluster: each pauses the writes of a shard for a moment. */
+/** Spaces out the transfers that place the leaders of a cluster: each pauses the writes of a shard for a moment. */
 import type { Clock } from '../base/clock.ts';
 
 const PAUSE_MS = { done: 10_000, failed: 600_000 } as const;
 const CLUSTERS_MAX = 10_000;
 
-export class LeaderSpreadPauses {
+export class LeaderMovePauses {
   readonly #clock: Clock;
   /** Monotonic times, by cluster UID. */
   readonly #endsAtMs = new Map<string, number>();
