@@ -42,6 +42,7 @@ import { scaleInDeletesVolumes } from './scale-in-deletes-volumes.ts';
 import { scaleInOnSlowDisks } from './scale-in-on-slow-disks.ts';
 import { scaleInWithoutQuorum } from './scale-in-without-quorum.ts';
 import { scaleInBesideAPartition } from './scale-in-beside-a-partition.ts';
+import { leaderZone } from './leader-zone.ts';
 import { leaderCutOff } from './leader-cut-off.ts';
 import { archiveOutage, restoreInPlace, restoreOfShards } from './restores.ts';
 import { canaryRejected, everyKindRejected } from './rejections.ts';
@@ -116,4 +117,5 @@ export const SCENARIOS: readonly Scenario[] = [
   editsWithoutRoom,
   staleManifest,
   damageAndRestore,
+  leaderZone,
 ];
