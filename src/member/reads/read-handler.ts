@@ -130,8 +130,8 @@ export class ReadHandler implements ReplicaComponent {
   readonly #cold: ColdRequests<ColdRead>;
   #askers: Requester[] = [];
   readonly #confirming = new Map<number, { readonly term: number; readonly askers: readonly Requester[] }>();
-  /** When an entry that advances log time was last requested; null while no read needs one. */
-  #tickedAtMs: number | null = null;
+  /** When an entry that advances log time was last requested, and for which reads; null while no read needs one. */
+  #ticked: { readonly atMs: number; readonly group: ReadGroup } | null = null;
   /** The last turn reached WORK_PER_TURN, so confirmed reads wait for the next turn. */
   #isExhausted = false;
   /** The confirmation of the last read that timed out. */
@@ -207,14 +207,14 @@ export class ReadHandler implements ReplicaComponent {
     // Wait longer for a slow leader than for a missing one.
     const patienceMs = this.#replica.status.leader ? READ_TIMEOUT_MS : HOLD_MS;
     const isLate = (group: ReadGroup): boolean => nowMs - group.arrivedAtMs >= patienceMs;
-    if (this.#tickedAtMs !== null) this.#replica.wake();
+    if (this.#ticked) this.#replica.wake();
     // A slow command is no failure, so reads wait for its end.
     const isSlow = this.#leader.hasPausedScript || this.#watchdog.isBusy(this.#replica.status.leader?.id);
     if (isSlow) for (const group of this.#queue) group.arrivedAtMs = nowMs;
     if (this.#isExhausted || !this.#queue.some(isLate)) return;
     const late = this.#queue.filter(isLate);
     this.#queue = this.#queue.filter((group) => !isLate(group));
-    this.#tickedAtMs = null;
+    this.#ticked = null;
     this.#missed = late[0]?.confirmation ?? this.#missed;
     for (const group of late) refuse(group.reads, this.#causeOfDelay(group));
   }
@@ -304,10 +304,10 @@ export class ReadHandler implements ReplicaComponent {
       this.#isExhausted = state.work >= workMax;
       if (left.length > 0 && this.#mustWait) return;
       if (left.length > 0 && !this.#isExhausted) {
-        this.#advanceLogTime();
+        this.#advanceLogTime(head);
         return;
       }
-      this.#tickedAtMs = null;
+      if (this.#ticked?.group === head) this.#ticked = null;
       if (left.length === 0) this.#queue.shift();
       if (this.#isExhausted) {
         // Writes, heartbeats and other connections come first.
@@ -363,8 +363,9 @@ export class ReadHandler implements ReplicaComponent {
         index = Math.max(index, needed);
       }
     }
-    // Reads that only lacked time in the last turn keep their place.
-    const place = this.#isExhausted ? this.#queue.findLastIndex((group) => group.confirmation) + 1 : 0;
+    // If these have to wait themselves, earlier reads keep their place. Otherwise a steady load would starve them.
+    const mustQueue = this.#isExhausted || this.#mustWait || index > this.#replica.appliedIndex;
+    const place = mustQueue ? this.#queue.findLastIndex((group) => group.confirmation) + 1 : 0;
     const group = { reads, arrivedAtMs, isLocal: false, question: null, confirmation: { ...confirmation, index } };
     if (reads.length > 0) this.#queue.splice(place, 0, group);
     return others;
@@ -594,10 +595,10 @@ export class ReadHandler implements ReplicaComponent {
    * the read do not change, so one entry is enough even if more keys expire meanwhile. The request for this entry may get lost,
    * so we repeat it until log time has advanced here.
    */
-  #advanceLogTime(): void {
+  #advanceLogTime(group: ReadGroup): void {
     const nowMs = this.#clock.monotonicMs();
-    if (this.#tickedAtMs !== null && nowMs - this.#tickedAtMs < READ_INDEX_RETRY_MS) return;
-    this.#tickedAtMs = nowMs;
+    if (this.#ticked && nowMs - this.#ticked.atMs < READ_INDEX_RETRY_MS) return;
+    this.#ticked = { atMs: nowMs, group };
     this.#commands.write({ type: 'tick' }, () => undefined);
   }
 }

@@ -5,6 +5,7 @@ import type { SpaceMachine, SpaceName } from '../../../../src/base/space.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 import { SpaceService } from '../../../../src/member/spaces/space-service.ts';
 import { describeNode } from '../../../../src/member/status/describe.ts';
+import { commandOf } from '../../../support/commands.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
@@ -103,7 +104,44 @@ describe.each([
   });
 });
 
+test('reads that wait for the memory of uncommitted replies keep their order, so that none starves', async () => {
+  const { group, leader, beginWrite } = await start(1, { reads: 'Quorum' });
+  const value = 'x'.repeat(200_000);
+  const finish = await beginWrite(`SET a ${value}`);
+  const { reads } = group.servingOf(leader);
+  const command = commandOf('GET', 'a');
+  const answered: number[] = [];
+  const turns = [0, 1, 2, 3];
+  for (const turn of turns) {
+    for (let bytes = 0; bytes <= leader.node!.memory.poolBytes / 8; bytes += value.length)
+      reads.read({ type: 'read', command }, () => answered.push(turn));
+    await group.time.advance(1);
+  }
+  await finish();
+  expect([...new Set(answered)]).toEqual(turns);
+});
+
 describe('S38: the holder of a lease', () => {
+  test('asks for one entry to remove an expired key, however many reads overtake the one that waits for it', async () => {
+    const { group, leader, follower, atOnce, write, beginWrite } = await start(3);
+    await write('SET a old PX 200');
+    const finish = await beginWrite();
+    // Otherwise the holder would find the key in the leader's next entry, and ask the leader.
+    await group.time.advance(70);
+    group.passes = ({ frame }) => frame.type !== 'protocol';
+    await group.time.advance(25);
+    const { replica } = group.servingOf(leader);
+    const { lastIndex } = replica;
+    const expired = group.begin(follower, 'EXISTS', 'a');
+    await group.time.advance(0.5);
+    for (let count = 0; count < 20; count += 1) expect(await atOnce(follower, 'EXISTS b')).toEqual([':0']);
+    // The leader may have added one by itself.
+    expect(replica.lastIndex - lastIndex).toBeLessThanOrEqual(2);
+    expect(expired()).toBeFalsy();
+    group.passes = () => true;
+    await finish();
+  });
+
   test('sees every acknowledged write, although it has not learned of the commit', async () => {
     const { group, leader, follower } = await start(3);
     for (let count = 1; count <= 20; count += 1) {
