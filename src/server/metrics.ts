@@ -47,7 +47,7 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
     check: 'often 0 on a member with reads: it is slow, or the network is', read: ({ holdsLease }) => (holdsLease ? 1 : 0) },
   quorate_local_reads_total: { kind: 'counter', help: 'Reads of all interfaces that this member answered without a round trip.',
     read: ({ readCounts }) => readCounts.local },
-  quorate_round_trip_reads_total: { kind: 'counter', help: 'Reads of all interfaces for which it needed another member, or a commit.',
+  quorate_round_trip_reads_total: { kind: 'counter', help: 'Reads of all interfaces for which it asked another member, or that followed a pending write of their connection.',
     read: ({ readCounts }) => readCounts.all - readCounts.local },
   quorate_discarded_commands: { kind: 'counter',
     help: 'With PrimaryReplica: log entries with commands that this member discarded because a new primary lacked them, since it last opened its data.',
