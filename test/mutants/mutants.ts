@@ -485,7 +485,7 @@ export const MUTANTS: readonly Mutant[] = [
   one('M100', changes, 'if (afterTerm !== link.term || afterCount !== link.count) return;', ''),
   one('M101', stateMachine, 'return this.drafts.committedFork();', 'return this.#keyspace.fork();'),
   one('M102', keyspace, 'this.#addInverse(this.#databases.inverseForTombstones(number));', ''),
-  one('M103', 'src/member/reads/read-handler.ts', 'if (drafts.isEmpty || (read &&', 'if (outcome || (read &&'),
+  one('M103', 'src/member/reads/read-handler.ts', 'if (!isConcerned && ', 'if ((isConcerned || outcome) && '),
   one('M104', rounds, 'state.hasHash(round.entry.hash) ? null : LOST', 'state ? LOST : null'),
   one('M105', rounds, 'state.hasHash(round.entry.hash) ? null : LOST', 'state ? null : LOST'),
   one('M106', keyspace, 'copy.parts = [...this.parts];', ''),

@@ -22,6 +22,8 @@ const UNAPPLIED_BYTES_MAX = 4 * 1024 * 1024;
 /** A holder takes log time from the leader this often, and advances it with its own clock in between (rule S13). */
 const TIME_REFRESH_MS = 250;
 const TIME_AGE_MS_MAX = 1000;
+/** The time in a slower answer may be outdated. */
+const TIME_DELAY_MS_MAX = 100;
 
 /** It stands for the call that only asks for the leader's time. */
 export const TIME_CALL: ReadCall = { type: 'last-touches', keys: [] };
@@ -88,8 +90,9 @@ export class LocalReads {
     this.#readAtMs = nowMs;
   }
 
-  onLeaderConfirmed(confirmation: Confirmation): void {
-    if (this.#usesLeases) this.#fromLeader = { ...confirmation, atMs: this.#clock.monotonicMs() };
+  onLeaderConfirmed(confirmation: Confirmation, askedAtMs: number): void {
+    const atMs = this.#clock.monotonicMs();
+    if (this.#usesLeases && atMs - askedAtMs <= TIME_DELAY_MS_MAX) this.#fromLeader = { ...confirmation, atMs };
   }
 
   /** Called on every tick. True if the leader should be asked for its time. */
@@ -97,6 +100,7 @@ export class LocalReads {
     const replica = this.#replica;
     const isFit =
       this.#usesLeases &&
+      replica.protocol.isAsynchronous !== true &&
       replica.status.role === 'follower' &&
       replica.state.featureLevel >= LEASES_LEVEL &&
       replica.unappliedBytes <= UNAPPLIED_BYTES_MAX;

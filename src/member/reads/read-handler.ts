@@ -22,7 +22,6 @@ import { REPLY_BYTES_MAX } from '../../storage/keyspace/limits.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { arrayReply, integerReply } from '../../base/reply.ts';
 import { replyBytes } from '../../base/reply-size.ts';
-import type { MemoryBudget } from '../../base/memory/budget.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { ReadIndexAnswer, ReadIndexRequest } from '../../replication/peers/frame.ts';
 import { forPart, outcomeOfRead } from '../calls/command-service.ts';
@@ -45,6 +44,7 @@ import type { Reply } from '../../base/reply.ts';
 import { Attempts } from '../../storage/pages/attempts.ts';
 import { ColdRequests } from '../cache/cold-requests.ts';
 import { COLD } from '../../storage/keyspace/keys/read-ahead.ts';
+import { HeldReplies } from './held-replies.ts';
 import { TIME_CALL } from './local-reads.ts';
 import type { LocalReads } from './local-reads.ts';
 import { countOf } from './read-call.ts';
@@ -103,9 +103,6 @@ interface Requester {
  */
 export const ASKERS_MAX = 1024;
 
-/** The share of the memory pool for replies that wait for a commit. Their connections don't know of them yet. */
-const HELD_SHARE = 1 / 8;
-
 export class ReadHandler implements ReplicaComponent {
   /** Members that have ever asked this one for a read that may wait for a stream. Such a read can wait forever. */
   readonly streamReaders = new Set<MemberId>();
@@ -118,13 +115,10 @@ export class ReadHandler implements ReplicaComponent {
   readonly #damageKeeper: DamageKeeper;
   /** The leader is answering a read that has met damage here. Later ones wait, to keep the order. */
   #isForwarding = false;
-  readonly #memory: MemoryBudget;
   readonly #local: LocalReads;
   readonly #counts: ReadCounts;
   #asksForTime = false;
-  #heldBytes = 0;
-  /** For each connection, how many of its replies wait for a commit. */
-  readonly #held = new Map<unknown, number>();
+  readonly #held: HeldReplies;
   #arrived: Read[] = [];
   #queue: ReadGroup[] = [];
   readonly #cold: ColdRequests<ColdRead>;
@@ -145,7 +139,10 @@ export class ReadHandler implements ReplicaComponent {
   ) {
     this.#local = local;
     this.#counts = readCounts;
-    this.#memory = memory;
+    this.#held = new HeldReplies(leader, memory, {
+      hasRoom: () => replica.wake(),
+      refused: (connection, message) => this.#refuseUnanswered(connection, message),
+    });
     this.#leader = leader;
     this.#watchdog = watchdog;
     this.#replica = replica;
@@ -187,8 +184,8 @@ export class ReadHandler implements ReplicaComponent {
     if (position === -1 || !isCurrentTerm) return;
     if (answer.index === null) return;
     const confirmation = { index: answer.index, timeMs: answer.timeMs, term: answer.term };
+    this.#local.onLeaderConfirmed(confirmation, this.#queue[position]?.question?.askedAtMs ?? -Infinity);
     this.#confirm(position, confirmation);
-    this.#local.onLeaderConfirmed(confirmation);
     this.#replica.wake();
   }
 
@@ -558,36 +555,37 @@ export class ReadHandler implements ReplicaComponent {
   }
 
   /**
-   * On the leader, the read may have seen changes that aren't committed yet (rules S27, S39). If those are lost, it runs again, so the later
-   * reads of its connection wait, too.
+   * On the leader, the read may have seen changes that aren't committed yet (rules S27, S39).
    *
    * @param read null if any change may concern it
    */
   #release(connection: unknown, read: Command | Run | null, outcome: Outcome, done: OutcomeCallback, part?: Run): void {
     const { drafts } = this.#replica.state;
-    if (drafts.isEmpty || (read && !drafts.concern(read) && !this.#held.has(connection))) {
+    const isConcerned = read ? drafts.concern(read) : !drafts.isEmpty;
+    if (!isConcerned && !this.#held.has(connection)) {
       done(outcome, part);
       return;
     }
-    const bytes = outcome.type === 'replied' ? replyBytes(outcome.reply) : 0;
-    this.#hold(connection, 1, bytes);
-    this.#leader.whenCommitted((failure) => {
-      if (this.#mustWait) this.#replica.wake();
-      this.#hold(connection, -1, bytes);
-      done(failure ? { type: 'refused', code: 'LOADING', message: failure.message } : outcome, part);
+    this.#held.add(connection, {
+      bytes: outcome.type === 'replied' ? replyBytes(outcome.reply) : 0,
+      finish: (message) => done(message === null ? outcome : { type: 'refused', code: 'LOADING', message }, part),
     });
   }
 
-  #hold(connection: unknown, change: 1 | -1, bytes: number): void {
-    const count = (this.#held.get(connection) ?? 0) + change;
-    if (count > 0) this.#held.set(connection, count);
-    else this.#held.delete(connection);
-    this.#heldBytes += change * bytes;
-    this.#memory.add('replies', change * bytes);
+  /** They must not overtake an earlier read of their connection, which runs again. */
+  #refuseUnanswered(connection: unknown, message: string): void {
+    const later = this.#cold.take(({ read }) => read.connection === connection).map(({ read }) => read);
+    const others = (reads: readonly Read[]): Read[] => {
+      for (const read of reads) if (read.connection === connection) later.push(read);
+      return reads.filter((read) => read.connection !== connection);
+    };
+    for (const group of this.#queue) group.reads = others(group.reads);
+    this.#arrived = others(this.#arrived);
+    refuse(later, message);
   }
 
   get #mustWait(): boolean {
-    return this.#isForwarding || this.#heldBytes > HELD_SHARE * this.#memory.poolBytes;
+    return this.#isForwarding || this.#held.isFull;
   }
 
   /**

@@ -1,11 +1,12 @@
 /** Reads without a round trip: on the holders of leases, and on a single member (rules S38, S39). */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { ProtocolName } from '../../../../src/base/protocol-name.ts';
 import type { SpaceMachine, SpaceName } from '../../../../src/base/space.ts';
 import { CATALOG } from '../../../../src/catalog.ts';
 import { SpaceService } from '../../../../src/member/spaces/space-service.ts';
 import { describeNode } from '../../../../src/member/status/describe.ts';
 import { commandOf } from '../../../support/commands.ts';
+import { NoSpaceForEntry } from '../../../../src/storage/keyspace/budgets/entry-space.ts';
 import { MemberClient } from '../../../support/member-client.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
@@ -119,6 +120,34 @@ test('reads that wait for the memory of uncommitted replies keep their order, so
   }
   await finish();
   expect([...new Set(answered)]).toEqual(turns);
+});
+
+test.each([
+  ['has run', true],
+  ['has just arrived', false],
+])('S14: if the write that a read has seen is undone, the next read of its pipeline waits, whether it %s', async (_, hasRun) => {
+  const { group, leader, beginWrite, write } = await start(1, { reads: 'Quorum' });
+  await write('SET a old', 'SET b other');
+  const finish = await beginWrite();
+  const [writer, reader] = [new MemberClient(group, leader), new MemberClient(group, leader)];
+  const { drafts } = group.servingOf(leader).replica.state;
+  // With an earlier entry, the undone one runs again only after that is committed.
+  if (hasRun) writer.write('SET x y');
+  else jest.spyOn(group.servingOf(leader).replica, 'isWriting', 'get').mockReturnValue(true);
+  await group.time.advance(0.1);
+  writer.write('SET a new');
+  reader.write('MGET a');
+  await group.time.advance(0.1);
+  jest.spyOn(drafts, 'run').mockImplementationOnce(() => {
+    throw new NoSpaceForEntry(true);
+  });
+  writer.write('MSET c d');
+  reader.write('MGET b');
+  await group.time.advance(0.1);
+  jest.restoreAllMocks();
+  await finish();
+  await group.time.advance(500);
+  expect(reader.take()).toEqual(['new', 'other']);
 });
 
 describe('S38: the holder of a lease', () => {
