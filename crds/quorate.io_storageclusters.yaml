@@ -4668,6 +4668,7 @@ spec:
                       items:
                         type: string
                         maxLength: 253
+                      x-kubernetes-list-type: atomic
                     percent:
                       description: Share of the reads in one minute that needed no round trip between members; absent if there were no reads.
                       type: integer

@@ -10,6 +10,7 @@ const localReads = z.object({
   leaseHolders: field(
     z.array(z.string().max(253)).max(HOLDERS_MAX),
     `Members that hold a lease, at most ${HOLDERS_MAX}. A follower has one only while clients read through it.`,
+    { listType: 'atomic' },
   ),
   percent: field(
     z.int().min(0).max(100).optional(),
