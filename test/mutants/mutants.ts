@@ -596,4 +596,13 @@ export const MUTANTS: readonly Mutant[] = [
   one('M156', localReads, 'Math.floor(known.timeMs + ageMs)', '0'),
   one('M157', 'src/storage/keyspace/changes/drafts.ts', 'if (this.#keyspace.expiry.mayBeBehind) return true;', ''),
   one('M158', 'src/member/reads/read-handler.ts', 'waiting.size > 0 && waiting.has(read.connection)', 'waiting.size < 0'),
+  one(
+    'M180',
+    'src/storage/keyspace/changes/replaced.ts',
+    'writeReplaced(out: ChangeWriter, replaced: Replaced): void {',
+    "writeReplaced(out: ChangeWriter, replaced: Replaced): void {\n  if (replaced !== 'missing') replaced = { type: replaced.type, length: replaced.length, deadlineMs: replaced.deadlineMs, fieldDeadlineMs: null };",
+  ),
+  one('M181', 'src/storage/layers/table.ts', 'if (unreadBytes > 0) this.#addDead(key, unreadBytes);', ''),
+  one('M182', 'src/storage/keyspace/keyspace.ts', ' && this.mayLack === null', ''),
+  one('M183', 'src/storage/keyspace/content/recount.ts', '> SLOT_KEYS_MAX', '> 0 * SLOT_KEYS_MAX'),
 ];

@@ -111,7 +111,7 @@ export class ContentCheck implements ReplicaComponent {
   }
 
   applied({ kind, index }: Entry): void {
-    const { replica, walker, votes } = this.#parts;
+    const { replica, walker, votes, log } = this.#parts;
     const { state } = replica;
     const note = kind === 'command' && state.announcements.length > 0 ? checkNoteIn(state.announcements) : null;
     if (!note) return;
@@ -124,6 +124,8 @@ export class ContentCheck implements ReplicaComponent {
     const walked = progress.next && walker.walk(progress.next, progress.isRequested || state.isStandby);
     this.#named = walked && { stateHash, walked };
     void walked?.then((range) => {
+      for (const miscount of range?.miscounts ?? [])
+        log.error({ event: 'keys-miscounted', ...miscount }, 'the counts of some slots differ from their keys');
       if (range) votes.onWalked(stateHash, index, range);
     });
   }
@@ -153,12 +155,12 @@ export class ContentCheck implements ReplicaComponent {
     return { ...progress, startedAtMs, next: CONTENT_START, doneBytes: 0, isRequested: this.#isRequested, isUnanimous: true };
   }
 
-  #after(progress: CheckProgress, { next, pageBytes }: WalkedRange, hasAllAgreed: boolean): CheckProgress {
+  #after(progress: CheckProgress, { next, pageBytes, miscounts }: WalkedRange, hasAllAgreed: boolean): CheckProgress {
     const later = {
       ...progress,
       next,
       doneBytes: progress.doneBytes + pageBytes,
-      isUnanimous: progress.isUnanimous && hasAllAgreed,
+      isUnanimous: progress.isUnanimous && hasAllAgreed && miscounts.length === 0,
     };
     const endedAtMs = Math.floor(this.#parts.replica.timeMs());
     return next

@@ -7,6 +7,7 @@ import { isPageError } from '../../storage/pages/page-file.ts';
 import { readSlowly } from '../../storage/pages/walk-reads.ts';
 import { keyHeadOf, shownKey, walkRange } from '../../storage/keyspace/content/walk.ts';
 import type { ContentGap, ContentMark, WalkedContent } from '../../storage/keyspace/content/walk.ts';
+import type { Miscount } from '../../storage/keyspace/content/recount.ts';
 import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
 import type { Replica } from '../replica/replica.ts';
 
@@ -24,6 +25,7 @@ const RANGES_WAITING_MAX = 3;
 
 export interface WalkedRange extends WalkedContent {
   readonly pageBytes: number;
+  readonly miscounts: readonly Miscount[];
   /** For people: that of the part, and each record's by its checksum. */
   readonly partName: string;
   readonly names: ReadonlyMap<number, string>;
@@ -100,8 +102,10 @@ export class RangeWalker {
   ): Promise<{ readonly range: WalkedRange; readonly pauseMs: number }> {
     const { clock, bytesPerSecond, onGap } = this.#parts;
     const found = { pageBytes: 0, partName: 'the number of keys or rows', names: new Map<number, string>() };
+    const miscounts: Miscount[] = [];
     const reading = walkRange(fork, from, {
       gap: onGap,
+      miscount: (miscount) => miscounts.push(miscount),
       record: ({ name }, place, checksum) => {
         found.partName = name;
         found.names.set(checksum, shownKey(keyHeadOf(place)));
@@ -120,6 +124,9 @@ export class RangeWalker {
       sliceMs = Math.max(SLICE_MS_MIN, Math.min(SLICE_MS_MAX, sinceMs - nowMs));
     });
     const dueMs = Math.max(workedMs / WORKING_SHARE, isUrgent ? 0 : (1000 * readBytes) / bytesPerSecond);
-    return { range: { ...walked, ...found }, pauseMs: Math.min(PAUSE_MS_MAX, dueMs - (clock.monotonicMs() - startedMs)) };
+    return {
+      range: { ...walked, ...found, miscounts },
+      pauseMs: Math.min(PAUSE_MS_MAX, dueMs - (clock.monotonicMs() - startedMs)),
+    };
   }
 }

@@ -54,6 +54,7 @@ export type LogEvent =
   | 'pages-not-repaired'
   | 'volume-too-large'
   | 'keys-given-up'
+  | 'keys-miscounted'
   | 'pages-repaired'
   | 'pages-repairing'
   | 'pages-reopening'

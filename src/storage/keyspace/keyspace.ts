@@ -14,6 +14,7 @@ import { ChangedKeys } from './listeners/changed-keys.ts';
 import type { ChainLink } from './changes/entry.ts';
 import { CHANGE } from './changes/kinds.ts';
 import type { ChangeRecorder } from './changes/recorder.ts';
+import type { Replaced } from './changes/replaced.ts';
 import type { UndoLog } from './changes/undo-log.ts';
 import { Collection } from './values/collection.ts';
 import type { ValueType } from './values/collections.ts';
@@ -22,7 +23,7 @@ import type { Database, DatabaseRoots } from './keys/database.ts';
 import { Databases } from './keys/databases.ts';
 import type { DatabasesInverse } from './keys/databases.ts';
 import { buildRecord, Entry, typeOfTag } from './keys/entry.ts';
-import type { KeyRecord, RecordFacts } from './keys/entry.ts';
+import type { KeyRecord, RecordFacts, StoredValue } from './keys/entry.ts';
 import { KeyUsage } from './eviction/key-usage.ts';
 import { Expiry } from './expiry/expiry.ts';
 import { hasNoFieldLeft } from './expiry/field-expiry.ts';
@@ -599,11 +600,37 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     const hasInverse = before?.revision === this.revision && before.type !== 'string' && value instanceof Collection;
     if (!hasInverse) this.#undo?.addRecord(key, before);
     if (before?.isCold) this.entrySpace.warmedCount += 1;
-    const stored = this.#values.store(value, before);
-    this.#replace(key, before, buildRecord(stored, deadlineMs, this.revision));
+    this.#storeRecord(key, before, this.#values.store(value, before), deadlineMs, false);
+    return before !== undefined;
+  }
+
+  #storeRecord(
+    key: Key,
+    before: RecordFacts | undefined,
+    stored: StoredValue,
+    deadlineMs: number | null,
+    isUnread: boolean,
+  ): void {
+    this.#replace(key, before, buildRecord(stored, deadlineMs, this.revision), isUnread);
     this.#changed(before ? REPLACED : ADDED, key, stored.content, deadlineMs);
     this.#noteForEviction(key, before !== undefined, deadlineMs);
-    return before !== undefined;
+  }
+
+  /** Whether to take an entry's word for what this key holds, instead of asking the layers (rule S41). Salvaged data may lack the key. */
+  mayLeaveUnread(database: number, position: number, bytes: Buffer, start = 0, end = bytes.length): boolean {
+    return this.databaseAt(database).records.isBelowTop(position, bytes, start, end) && this.mayLack === null;
+  }
+
+  /** Like `store`, after `mayLeaveUnread`. It is never undone. A record in a layer has no pages to free. */
+  storeUnread(key: Key, replaced: Replaced, value: Value, deadlineMs: number | null): void {
+    this.#recorder()?.put(key, undefined, value, deadlineMs);
+    this.#storeRecord(key, replaced === 'missing' ? undefined : replaced, this.#values.store(value, undefined), deadlineMs, true);
+  }
+
+  /** The same for `discard`. */
+  discardUnread(key: Key, replaced: RecordFacts, kind: number): void {
+    this.#recorder()?.remove(kind, key, replaced);
+    this.#removeRecord(key, replaced, kind, true);
   }
 
   /** For a collection with the same elements in other pages. The key keeps its revision, and the caller records the change. */
@@ -617,8 +644,8 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.changes?.out.number(count);
   }
 
-  #replace(key: Key, before: KeyRecord | undefined, after: RecordFacts | undefined): void {
-    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after);
+  #replace(key: Key, before: RecordFacts | undefined, after: RecordFacts | undefined, isUnread = false): void {
+    this.#databases.dataBytes += this.databaseAt(key.database).replace(key, before, after, isUnread);
     if (!after) return;
     const { deadlineMs, fieldDeadlineMs } = after;
     if (deadlineMs !== null) this.expiry.expect(deadlineMs);
@@ -652,15 +679,19 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     if (!before) return undefined;
     if (this.#undo && this.pages.cache.damaged.size > 0)
       this.databaseAt(key.database).records.probeRemoval(key.position, key.bytes);
-    this.#recorder()?.keys(kind, key);
+    this.#recorder()?.remove(kind, key, before);
     this.#undo?.addRecord(key, before);
     this.#values.release(before);
-    this.#replace(key, before, undefined);
+    this.#removeRecord(key, before, kind, false);
+    return before;
+  }
+
+  #removeRecord(key: Key, before: RecordFacts, kind: number, isUnread: boolean): void {
+    this.#replace(key, before, undefined, isUnread);
     this.#tombstonesForChange(key.database).add(key.position, this.revision);
     this.#changed(REMOVED, key, EMPTY_VALUE, null);
     if (kind === CHANGE.evict) this.evictedKeys += 1;
     else this.#usage?.forget(key);
-    return before;
   }
 
   #tombstonesForChange(number: number): Database['tombstones'] {

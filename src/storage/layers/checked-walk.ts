@@ -1,5 +1,5 @@
 /** The checking walk through a table. It visits the same records and ends at the same marks wherever the records are (rule S33). */
-import { MARK_BYTES_MAX } from '../pages/walk.ts';
+import { MARK_BYTES_MAX, TREE_START, walkTree } from '../pages/walk.ts';
 import { CheckedLayer, CheckedRanges, CheckedTop } from './checked-sources.ts';
 import { DELETED } from './block.ts';
 import type { CheckedSource, OnGap, TableGap } from './checked-sources.ts';
@@ -9,6 +9,7 @@ import { compareKeys, copyOfRange } from '../pages/record.ts';
 import { copyBytes } from '../../base/bytes.ts';
 import { KEY_HEAD_BYTES } from '../pages/leaf.ts';
 import type { Pages } from '../pages/pages.ts';
+import { BUCKET_ORDERS, BUCKETS } from './table.ts';
 import type { Table } from './table.ts';
 import { LAST_ORDER } from './layer.ts';
 import type { Place } from '../pages/place.ts';
@@ -32,6 +33,23 @@ export function* walkTable(table: Table, from: TreeMark, visitor: TableVisitor):
     if (!(yield* walkMerged([top, ...layers], last, record, ranges.gaps))) return marks.current;
   }
   return null;
+}
+
+/** Like `Table.countIn`, but it asks for its pages. Null if one is bad. */
+export function* claimedCountIn(table: Table, first: number, last: number): Reading<number | null> {
+  const [start, end] = [yield* rankOfBucket(table, first), yield* rankOfBucket(table, last + 1)];
+  return start === null || end === null ? null : end - start + table.surplusIn(first, last);
+}
+
+function* rankOfBucket({ top }: Table, bucket: number): Reading<number | null> {
+  if (bucket === 0 || bucket === BUCKETS) return bucket === 0 ? 0 : top.size;
+  const found = { rank: top.size, hasGap: false };
+  const record = (_: Place, rank: number): boolean => {
+    found.rank = rank;
+    return false;
+  };
+  yield* walkTree(top, { ...TREE_START, order: bucket * BUCKET_ORDERS }, { record, gap: () => void (found.hasGap = true) });
+  return found.hasGap ? null : found.rank;
 }
 
 export function* openLayers(pages: Pages, layers: readonly StoredLayer[], first: number, onGap: OnGap): Reading<CheckedSource[]> {

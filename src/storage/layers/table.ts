@@ -157,6 +157,17 @@ export class Table {
     );
   }
 
+  /** Whether a lookup would have to ask the layers. */
+  isBelowTop(order: number, key: Buffer, start: number, end: number): boolean {
+    return !this.directory.isEmpty && end - start <= SHORT_KEY_BYTES_MAX && !this.top.locateAgain(order, key, start, end);
+  }
+
+  /** For the read-ahead: the pages that note an outdated record of this order. */
+  readRangeAt(order: number): void {
+    const { tree } = this.directory;
+    tree.locateRank(tree.rankOf(order));
+  }
+
   #locateCold(order: number, key: Buffer, start: number, end: number, mayStop = false): Place | null {
     if (this.directory.isEmpty || end - start > SHORT_KEY_BYTES_MAX) return null;
     const version = this.#version;
@@ -230,10 +241,14 @@ export class Table {
     );
   }
 
-  /** Like `put`, for any record that fits into a leaf. The caller looks after the pages of the old and the new one. */
+  /**
+   * Like `put`, for any record that fits into a leaf. The caller looks after the pages of the old and the new one.
+   * @param unreadBytes for a key that `isBelowTop`, if the caller knows what its record takes in the layers; 0 if it has none
+   */
   putRecord(
     key: TableKey,
     { tag, bytes, payloadStart, end, references }: Pick<Place, 'tag' | 'bytes' | 'payloadStart' | 'end' | 'references'>,
+    unreadBytes: number | null = null,
   ): void {
     const length = end - payloadStart;
     const weight = weightOf(
@@ -241,17 +256,18 @@ export class Table {
       length,
       references === 0 ? 0 : this.format.pageBytesOf(tag, bytes, payloadStart),
     );
-    const place = this.putInTop(key, tag, length, references, weight, this.#outdate(key) ? 0 : 1);
+    const place = this.putInTop(key, tag, length, references, weight, this.#outdate(key, unreadBytes) ? 0 : 1);
     copyBytes(bytes, payloadStart, place.bytes, place.payloadStart, length);
   }
 
-  remove(key: TableKey): void {
+  /** @param unreadBytes see `putRecord` */
+  remove(key: TableKey, unreadBytes: number | null = null): void {
     const { directory } = this;
     const mayBeCold =
       !directory.isEmpty &&
       key.keyEnd - key.keyStart <= SHORT_KEY_BYTES_MAX &&
-      unlessDamaged(true, () => directory.search(key.position, () => true));
-    if (!this.#outdate(key)) return;
+      (unreadBytes !== null || unlessDamaged(true, () => directory.search(key.position, () => true)));
+    if (!this.#outdate(key, unreadBytes)) return;
     if (mayBeCold) this.mark(key, -1);
     else this.removeFromTop(key, -1);
   }
@@ -263,15 +279,22 @@ export class Table {
   }
 
   /** Call this before a key changes. Returns whether it exists. */
-  #outdate(key: TableKey): boolean {
+  #outdate(key: TableKey, unreadBytes: number | null = null): boolean {
+    if (unreadBytes !== null) {
+      if (unreadBytes > 0) this.#addDead(key, unreadBytes);
+      return unreadBytes > 0;
+    }
     const place = this.locateInTop(key);
     if (place && !place.isCopy) return place.tag !== DELETED;
     const cold = place ?? this.#locateCold(key.position, key.keyBytes, key.keyStart, key.keyEnd);
     if (!cold) return false;
     this.warmth.coldChanges += 1;
-    const bytes = bytesInBlock(cold) + (this.#pageBytesOf(cold) ?? 0);
-    unlessDamaged(undefined, () => this.directory.addDead(key.position, bytes));
+    this.#addDead(key, bytesInBlock(cold) + (this.#pageBytesOf(cold) ?? 0));
     return true;
+  }
+
+  #addDead({ position }: TableKey, bytes: number): void {
+    unlessDamaged(undefined, () => this.directory.addDead(position, bytes));
   }
 
   /** See `Tree.probeRemoval`. */
@@ -285,7 +308,12 @@ export class Table {
     const { top } = this;
     const rankOf = (bucket: number): number =>
       bucket === BUCKETS ? top.size : bucket === 0 ? 0 : top.rankOf(bucket * BUCKET_ORDERS);
-    let count = rankOf(last + 1) - rankOf(first);
+    return rankOf(last + 1) - rankOf(first) + this.surplusIn(first, last);
+  }
+
+  /** How many more keys these buckets have than records in the top. */
+  surplusIn(first: number, last: number): number {
+    let count = 0;
     for (const surplus of this.#surplus?.subarray(first, last + 1) ?? []) count += surplus;
     return count;
   }

@@ -7,7 +7,8 @@ import { CHANGE } from '../../../storage/keyspace/changes/kinds.ts';
 import { ChangeRecorder } from '../../../storage/keyspace/changes/recorder.ts';
 import { UndoLog } from '../../../storage/keyspace/changes/undo-log.ts';
 import { Collection } from '../../../storage/keyspace/values/collection.ts';
-import type { Entry } from '../../../storage/keyspace/keys/entry.ts';
+import { KeyRecord } from '../../../storage/keyspace/keys/entry.ts';
+import type { Entry, RecordFacts } from '../../../storage/keyspace/keys/entry.ts';
 import { EvictionSettings } from '../../../storage/keyspace/eviction/settings.ts';
 import { slotAt } from '../../../storage/keyspace/keys/key.ts';
 import { Key } from '../../../storage/keyspace/keys/key.ts';
@@ -87,11 +88,10 @@ export class Translator extends ChangeRecorder {
     this.put(key, undefined, value.subarray(start, end), deadlineMs);
   }
 
-  /** Applying an entry only calls this for a key that is about to be removed. */
-  override keys(_kind: number, key: Key): void {
+  override remove(_kind: number, key: Key, before: RecordFacts): void {
     this.#sendRemoval();
     this.changedKeys += 1;
-    if (this.#isOwn(key)) this.#removed = { key, serial: this.keyspace.held(key)?.serial ?? 0 };
+    if (this.#isOwn(key)) this.#removed = { key, serial: before instanceof KeyRecord ? before.serial : 0 };
   }
 
   override record(kind: number, first = 0, second = 0): void {

@@ -21,7 +21,7 @@ import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
 import { sweep } from '../expiry/sweeps.ts';
 import { applyLoss } from '../content/loss.ts';
 import { decodeChange, decodeEdit, keyOfPut, known } from './decode.ts';
-import type { Change, Put, RowName, ValueChange } from './decode.ts';
+import type { Change, Put, Removal, RowName, ValueChange } from './decode.ts';
 import { assertNever } from '../../../base/assert.ts';
 import type { SpaceName } from '../../../base/space.ts';
 
@@ -42,14 +42,26 @@ export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes:
 
 /** Most changes store a short string, which goes from the entry to its page without any object. */
 function applyPut(keyspace: Keyspace, put: Put, reader: ChangeReader): void {
-  const { database, position, keyStart, keyEnd, deadlineMs, type, start, end } = put;
+  const { database, position, keyStart, keyEnd, deadlineMs, type, start, end, replaced } = put;
+  if (replaced && keyspace.mayLeaveUnread(database, position, reader.input, keyStart, keyEnd)) {
+    keyspace.storeUnread(keyOfPut(put, reader), replaced, valueOfPut(keyspace, put, reader), deadlineMs);
+    return;
+  }
   const isShort = type === 'string' && end - start <= COMPACT_VALUE_BYTES_MAX && keyEnd - keyStart <= CURSOR_KEY_BYTES_MAX;
   const at = isShort && keyspace.storesInPlace ? keyspace.cursorAt(database, position, reader.input, keyStart, keyEnd) : null;
   if (at?.isShortOrMissing) keyspace.storeShort(at, reader.input, start, end, deadlineMs);
-  else {
-    const value = known(storedValue(type, reader.view(start, end), keyspace.pages));
-    keyspace.store(keyOfPut(put, reader), value, deadlineMs);
-  }
+  else keyspace.store(keyOfPut(put, reader), valueOfPut(keyspace, put, reader), deadlineMs);
+}
+
+function valueOfPut({ pages }: Keyspace, { type, start, end }: Put, reader: ChangeReader): Value {
+  return known(storedValue(type, reader.view(start, end), pages));
+}
+
+function applyRemoval(keyspace: Keyspace, { kind, key, replaced }: Removal): void {
+  if (replaced && keyspace.mayLeaveUnread(key.database, key.position, key.bytes))
+    keyspace.discardUnread(key, replaced, CHANGE[kind]);
+  else known(keyspace.discard(key, CHANGE[kind]) ?? keyspace.mayLack);
+  if (kind === 'expire') keyspace.expiredKeys += 1;
 }
 
 function changedValue(keyspace: Keyspace, change: ValueChange, reader: ChangeReader): Value {
@@ -113,8 +125,7 @@ function applyOther(keyspace: Keyspace, change: Exclude<Change, Put>, reader: Ch
     case 'remove':
     case 'expire':
     case 'evict':
-      known(keyspace.discard(change.key, CHANGE[change.kind]) ?? keyspace.mayLack);
-      if (change.kind === 'expire') keyspace.expiredKeys += 1;
+      applyRemoval(keyspace, change);
       return;
     case 'move':
     case 'copy':

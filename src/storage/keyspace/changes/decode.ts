@@ -18,6 +18,8 @@ import type { ValueType } from '../values/collections.ts';
 import type { Patch } from '../values/value.ts';
 import { SPACE_NAMES } from '../../../base/space.ts';
 import type { ChainLink } from './entry.ts';
+import { readReplaced } from './replaced.ts';
+import type { Replaced } from './replaced.ts';
 
 /** A `put`, as offsets into the entry. Most changes are puts, so one object serves all of them in turn. */
 export interface Put {
@@ -30,7 +32,17 @@ export interface Put {
   type: ValueType;
   start: number;
   end: number;
+  /** Null if the entry doesn't say. */
+  replaced: Replaced | null;
 }
+
+export interface Removal {
+  readonly kind: (typeof REMOVALS)[number];
+  readonly key: Key;
+  readonly replaced: Exclude<Replaced, 'missing'> | null;
+}
+
+const REMOVALS = ['remove', 'expire', 'evict'] as const;
 
 interface Stored {
   readonly key: Key;
@@ -59,7 +71,7 @@ export type Change =
   | Put
   | ValueChange
   | { readonly kind: 'nextRevision' | 'outcome' | 'touchMissing' | 'clear' }
-  | { readonly kind: 'remove' | 'expire' | 'evict'; readonly key: Key }
+  | Removal
   | { readonly kind: 'move' | 'copy'; readonly from: Key; readonly to: Key }
   | { readonly kind: 'sweep'; readonly key: Key; readonly count: number }
   | { readonly kind: 'flush'; readonly database: number }
@@ -93,20 +105,35 @@ const put: Put = {
   type: 'string',
   start: 0,
   end: 0,
+  replaced: null,
 };
 
 /** @param outcomes receives those of forwarded operations; null if nobody waits for them. @throws MalformedBytesError */
 export function decodeChange(reader: ChangeReader, outcomes: ForwardedOutcome[] | null): Change {
   const code = reader.byte();
   if (code === CHANGE.nextRevision) return NEXT_REVISION;
-  if (code === CHANGE.put) return decodePut(reader);
+  if (code === CHANGE.put) return decodePut(reader, null);
+  if (code === CHANGE.replaces) return decodeReplacing(reader);
   if (code <= CHANGE.patch || code === CHANGE.editCountedTrees) return decodeValue(code, reader);
   if (code !== CHANGE.outcome) return decodeOther(code, reader);
   readOutcome(reader, outcomes);
   return OUTCOME;
 }
 
-function decodePut(reader: ChangeReader): Put {
+function decodeReplacing(reader: ChangeReader): Put | Removal {
+  const replaced = readReplaced(reader);
+  const code = reader.byte();
+  return code === CHANGE.put
+    ? decodePut(reader, replaced)
+    : decodeRemoval(code, reader, known(replaced === 'missing' ? null : replaced));
+}
+
+function decodeRemoval(code: number, reader: ChangeReader, replaced: Removal['replaced']): Removal {
+  return { kind: known(REMOVALS.find((kind) => CHANGE[kind] === code)), key: readKey(reader), replaced };
+}
+
+function decodePut(reader: ChangeReader, replaced: Replaced | null): Put {
+  put.replaced = replaced;
   put.database = readDatabase(reader);
   put.position = readPosition(reader);
   put.keyStart = reader.skip();
@@ -175,11 +202,9 @@ export function decodeEdit(reader: ChangeReader): Edit | null {
 function decodeOther(code: number, reader: ChangeReader): Change {
   switch (code) {
     case CHANGE.remove:
-      return { kind: 'remove', key: readKey(reader) };
     case CHANGE.expire:
-      return { kind: 'expire', key: readKey(reader) };
     case CHANGE.evict:
-      return { kind: 'evict', key: readKey(reader) };
+      return decodeRemoval(code, reader, null);
     case CHANGE.move:
     case CHANGE.copy:
       return { kind: code === CHANGE.move ? 'move' : 'copy', from: readKey(reader), to: readKey(reader) };

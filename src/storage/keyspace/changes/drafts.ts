@@ -11,7 +11,7 @@ import type { ChangedKeys } from '../listeners/changed-keys.ts';
 import { sealEntry } from './entry.ts';
 import type { ChainLink } from './entry.ts';
 import { Run } from '../commands/run.ts';
-import { CHANGE, COUNTED_TREES_LEVEL } from './kinds.ts';
+import { CHANGE } from './kinds.ts';
 import { ChangeRecorder, encodedReply } from './recorder.ts';
 import { UndoLog } from './undo-log.ts';
 import type { Command } from '../commands/command.ts';
@@ -191,7 +191,7 @@ export class Drafts {
     this.#spareUndo = null;
     this.#changedBytesBefore = this.#warmth.changedBytes;
     this.#recorder.marks.latest += 1;
-    this.#recorder.countsTrees = keyspace.featureLevel >= COUNTED_TREES_LEVEL;
+    this.#recorder.featureLevel = keyspace.featureLevel;
     keyspace.beginRecording(undo, this.#recorder);
     keyspace.entrySpace.begin(start.room ?? ANY_ROOM);
     this.#open = { undo, term: start.term };

@@ -77,9 +77,12 @@ export const CHANGE = {
   giveUp: 46,
   /** From level 6: like `editTrees`, with the number of trees after the header. So it can be read without the collection. */
   editCountedTrees: 47,
+  /** From level 6: what the leader has found for the key of the next change, which is a `put` or a removal (replaced.ts). */
+  replaces: 48,
 } as const;
 
 export const COUNTED_TREES_LEVEL = 6;
+export const REPLACES_LEVEL = 6;
 
 /** The edits of one tree, which end with `end`. */
 export const EDIT = {

@@ -1,5 +1,5 @@
 /** Looks up what an entry is going to change, so that its pages are loaded together before it is applied. */
-import { readValue, readRemoved, readSwept } from '../keys/lookups.ts';
+import { readValue, readRemoved, readSwept, readWritten } from '../keys/lookups.ts';
 import { changesOf, isPart, joinParts, withPart } from './entry.ts';
 import type { Key } from '../keys/key.ts';
 import { orderOf } from '../expiry/deadlines.ts';
@@ -33,7 +33,8 @@ function searchChange(keyspace: Keyspace, reader: ChangeReader): boolean {
   const change = decodeChange(reader, null);
   if ('deadlineMs' in change) {
     const [key, deadlineMs] = [change.kind === 'put' ? keyOfPut(change, reader) : change.key, change.deadlineMs];
-    readAhead.hasKey(key, true);
+    const replaced = change.kind === 'put' ? change.replaced : null;
+    readAhead.has(() => readWritten(keyspace, key, replaced));
     if (deadlineMs !== null)
       readAhead.has(() => keyspace.databaseAt(key.database).deadlines.tree.locate(orderOf(deadlineMs), key.bytes));
   }
@@ -50,7 +51,7 @@ function searchChange(keyspace: Keyspace, reader: ChangeReader): boolean {
     case 'remove':
     case 'expire':
     case 'evict':
-      readAhead.has(() => readRemoved(keyspace, change.key));
+      readAhead.has(() => readRemoved(keyspace, change.key, change.replaced));
       break;
     case 'move':
     case 'copy':

@@ -12,7 +12,7 @@ import { Collection } from '../values/collection.ts';
 import type { CollectionType } from '../values/collection.ts';
 import { TYPES } from '../values/collections.ts';
 import type { Element } from '../values/element-tree.ts';
-import type { Entry } from '../keys/entry.ts';
+import type { Entry, RecordFacts } from '../keys/entry.ts';
 import type { Key } from '../keys/key.ts';
 import type { Origin } from '../commands/operation.ts';
 import type { Packed } from '../values/packed.ts';
@@ -23,7 +23,9 @@ import type { Value } from '../values/value.ts';
 import type { Waiter } from '../listeners/waiters.ts';
 import { ChangeMarks } from './change-marks.ts';
 import { ChangeWriter } from './bytes.ts';
-import { ANNOUNCEMENTS, CHANGE, EDIT } from './kinds.ts';
+import { ANNOUNCEMENTS, CHANGE, COUNTED_TREES_LEVEL, EDIT, REPLACES_LEVEL } from './kinds.ts';
+import { writeReplaced } from './replaced.ts';
+import type { Replaced } from './replaced.ts';
 import type { KeyCursor } from '../keys/key-cursor.ts';
 import { DIRECT_BYTES_MAX } from '../commands/direct.ts';
 import type { EditFormat } from '../values/element-tree.ts';
@@ -31,8 +33,8 @@ import type { EditFormat } from '../values/element-tree.ts';
 export class ChangeRecorder {
   readonly out = new ChangeWriter();
   readonly marks = new ChangeMarks();
-  /** See `CHANGE.editCountedTrees`. */
-  countsTrees = false;
+  /** It records only what members of this level can apply (rule S16). */
+  featureLevel = 0;
 
   /** For a change that consists of its kind and some numbers. */
   record(kind: number, ...numbers: readonly number[]): void {
@@ -57,16 +59,19 @@ export class ChangeRecorder {
     if (patches) {
       this.#begin(CHANGE.patch, key, deadlineMs).number(patches.length);
       for (const { offset, bytes } of patches) this.out.number(offset).bytes(bytes);
-    } else if (value instanceof LargeValue)
-      this.#begin(CHANGE.put, key, deadlineMs).byte(0).inPieces(value.length, value.pieces());
-    else if (value.length > DIRECT_BYTES_MAX) this.#begin(CHANGE.put, key, deadlineMs).byte(0).bytes(value);
+      return;
+    }
+    const out = this.#beginPut(key, before, deadlineMs).byte(0);
+    if (value instanceof LargeValue) out.inPieces(value.length, value.pieces());
+    else if (value.length > DIRECT_BYTES_MAX) out.bytes(value);
     // A view of a short value would keep the whole input of its connection in memory.
-    else this.#begin(CHANGE.put, key, deadlineMs).byte(0).part(value, 0, value.length);
+    else out.part(value, 0, value.length);
   }
 
   /** The same as `put`, for a short string. */
   putShort(key: KeyCursor, value: Buffer, start: number, end: number, deadlineMs: number | null): void {
     this.marks.markKey(key.position);
+    this.#replaces(key.exists ? key.shortFacts : 'missing');
     const out = this.out.byte(CHANGE.put).number(key.database).number(key.position).part(key.keyBytes, key.keyStart, key.keyEnd);
     if (deadlineMs === null) out.byte(0);
     else out.byte(1).number(deadlineMs);
@@ -76,7 +81,7 @@ export class ChangeRecorder {
   #putPacked(key: Key, before: Entry | undefined, { type }: Collection, packed: Packed, deadlineMs: number | null): void {
     const splices = before?.type === type ? packed.splicesSince((bytes) => before.hasBytes(bytes)) : null;
     if (!splices) {
-      this.#begin(CHANGE.put, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(packed.bytes);
+      this.#beginPut(key, before, deadlineMs).byte(TYPES.indexOf(type)).bytes(packed.bytes);
       return;
     }
     this.#begin(CHANGE.splice, key, deadlineMs).number(splices.length);
@@ -88,7 +93,8 @@ export class ChangeRecorder {
     const { out } = this;
     const { type, header, trees } = collection;
     const isEdit = collection.hasEditsSince(before);
-    if (isEdit && this.countsTrees) this.#begin(CHANGE.editCountedTrees, key, deadlineMs).bytes(header).number(trees.length);
+    if (isEdit && this.featureLevel >= COUNTED_TREES_LEVEL)
+      this.#begin(CHANGE.editCountedTrees, key, deadlineMs).bytes(header).number(trees.length);
     else if (isEdit) this.#begin(CHANGE.editTrees, key, deadlineMs).bytes(header);
     else this.#begin(CHANGE.putTrees, key, deadlineMs).byte(TYPES.indexOf(type)).bytes(header).number(trees.length);
     for (const tree of trees) {
@@ -127,6 +133,12 @@ export class ChangeRecorder {
   #element(type: CollectionType, rank: number, { order, key, value }: Element): void {
     if (type === 'list') this.out.byte(EDIT.insertAt).number(rank).bytes(value);
     else this.out.byte(EDIT.set).number(order).bytes(key).bytes(value);
+  }
+
+  /** @param kind `remove`, `expire` or `evict` */
+  remove(kind: number, key: Key, before: RecordFacts): void {
+    this.#replaces(before);
+    this.keys(kind, key);
   }
 
   keys(kind: number, first: Key, second?: Key): void {
@@ -202,6 +214,15 @@ export class ChangeRecorder {
       default:
         assertNever(announcement);
     }
+  }
+
+  #replaces(replaced: Replaced): void {
+    if (this.featureLevel >= REPLACES_LEVEL) writeReplaced(this.out.byte(CHANGE.replaces), replaced);
+  }
+
+  #beginPut(key: Key, before: Entry | undefined, deadlineMs: number | null): ChangeWriter {
+    this.#replaces(before ?? 'missing');
+    return this.#begin(CHANGE.put, key, deadlineMs);
   }
 
   #begin(kind: number, key: Key, deadlineMs: number | null): ChangeWriter {

@@ -11,7 +11,7 @@ import { PageDamagedError } from '../../pages/page-file.ts';
 import type { Ranks } from '../../pages/remove-ranks.ts';
 import { applyCut } from '../../layers/cut.ts';
 import { removeRanks } from '../../pages/remove-ranks.ts';
-import { entryBytes, recordAt } from '../keys/entry.ts';
+import { accountedBytesAt } from '../keys/entry.ts';
 import { SLOTS } from '../../../base/slots.ts';
 import { present } from '../../../base/assert.ts';
 
@@ -97,9 +97,7 @@ function cutKeys(keyspace: Keyspace, loss: Loss): void {
   const bad = applyCut(database.records, loss.keys, (slot, places) => {
     let bytes = 0;
     for (const place of places) {
-      const record = recordAt(place);
-      bytes += entryBytes(place.keyLength, record.length, record.deadlineMs !== null);
-      if (listedMsOf(record) !== null) bytes += entryBytes(place.keyLength, 0, false);
+      bytes += accountedBytesAt(place);
       keyspace.pace.count(1);
     }
     slotBytes[slot] = bytes;

@@ -24,6 +24,9 @@ import { LAST_ORDER } from '../../layers/layer.ts';
 import { walkTable } from '../../layers/checked-walk.ts';
 import { BLOB_PAGE_BYTES } from '../../pages/blob.ts';
 import { NO_KEY } from '../../pages/branch.ts';
+import { REPLACES_LEVEL } from '../changes/kinds.ts';
+import { Recount } from './recount.ts';
+import type { Miscount } from './recount.ts';
 
 /** A range has about this much content. A record counts at least for the second size, which limits their number. */
 export const RANGE_BYTES = 4 * 1024 * 1024;
@@ -64,6 +67,8 @@ export interface ContentObserver {
   /** Called after each record of a part, with the checksum of what the walk has seen of it. The place is valid during the call. */
   record?(part: ContentPart, place: Place, checksum: number): void;
   gap?(gap: ContentGap): void;
+  /** The digest covers it, too. */
+  miscount?(miscount: Miscount): void;
 }
 
 export interface WalkedContent {
@@ -83,7 +88,7 @@ export function* walkRange(
   bytesMax = RANGE_BYTES,
 ): Reading<WalkedContent> {
   const parts = contentParts(keyspace);
-  const walk = new ContentWalk(parts, observer, bytesMax);
+  const walk = new ContentWalk(keyspace, parts, observer, bytesMax);
   const part = parts.find(({ id }) => id === from.part);
   const mark = part ? yield* walk.part(part, from.mark) : null;
   const nextPart = mark ? part : parts.find(({ id }) => id > from.part);
@@ -94,7 +99,7 @@ export function* walkRange(
 /** Returns the digest of all content; null if there was a gap. */
 export function* walkContent(keyspace: Keyspace, observer: ContentObserver = {}): Reading<string | null> {
   const parts = contentParts(keyspace);
-  const walk = new ContentWalk(parts, observer, Infinity);
+  const walk = new ContentWalk(keyspace, parts, observer, Infinity);
   for (const part of parts) yield* walk.part(part, null);
   return walk.digest;
 }
@@ -129,15 +134,20 @@ type Piece = Blob | Buffer | Tree | { readonly withLeftovers: Tree };
 
 class ContentWalk {
   hasSkippedOnlyPage = false;
+  readonly #keyspace: Keyspace;
   readonly #observer: ContentObserver;
   readonly #hash = new StateHash();
   #bytesLeft: number;
   #hasGap = false;
+  #recount: Recount | null = null;
+  /** Where the walk through the part has stopped, also if it won't continue there. */
+  #endOrder: number | null = null;
   /** For the record of a part that is being walked. */
   #checksum = 0;
   #bad: BadPage | null = null;
 
-  constructor(parts: readonly ContentPart[], observer: ContentObserver, bytesMax: number) {
+  constructor(keyspace: Keyspace, parts: readonly ContentPart[], observer: ContentObserver, bytesMax: number) {
+    this.#keyspace = keyspace;
     this.#observer = observer;
     this.#bytesLeft = bytesMax;
     for (const { id, tree } of parts.filter(isDigested)) for (const value of [crc32(id), tree.size]) this.#hash.add(value);
@@ -147,8 +157,17 @@ class ContentWalk {
     return this.#hasGap ? null : this.#hash.toString();
   }
 
-  part(part: ContentPart, from: Mark | null): Reading<Mark | null> {
-    return this.#tree(part.tree, from, part);
+  *part(part: ContentPart, from: Mark | null): Reading<Mark | null> {
+    const { kind, database, tree } = part;
+    const isRecounted = kind === 'keys' && database !== null && this.#keyspace.featureLevel >= REPLACES_LEVEL;
+    const recount = (this.#recount = isRecounted ? new Recount(this.#keyspace.databaseAt(database), from?.order ?? null) : null);
+    const end = yield* this.#tree(tree, from, part);
+    const miscount = recount && !this.#hasGap ? yield* recount.finish(this.#endOrder) : null;
+    if (miscount) {
+      for (const excess of [miscount.keys, miscount.bytes]) this.#hash.add(Math.abs(excess));
+      this.#observer.miscount?.(miscount);
+    }
+    return end;
   }
 
   /** @param part null for the tree of a collection */
@@ -169,6 +188,7 @@ class ContentWalk {
         return pieces.length === 0 ? finish(undefined) : this.#pieces(pieces, progress.within, finish);
       },
     });
+    if (part) this.#endOrder = end?.order ?? null;
     return end && progress.left > 0 ? { ...end, key: end.key.toString('base64'), ...progress } : null;
   }
 
@@ -271,6 +291,7 @@ class ContentWalk {
       return;
     }
     if (isDigested(part)) this.#hash.add(checksum);
+    this.#recount?.add(place);
     this.#observer.record?.(part, place, checksum);
   }
 

@@ -7,7 +7,7 @@ import { INTEGER_BYTES, writeInteger } from '../../pages/record.ts';
 import { EMPTY_ROOT } from '../../pages/tree.ts';
 import type { Tree, TreeRoot } from '../../pages/tree.ts';
 import { Deadlines, SWEEP_LISTED_MS } from '../expiry/deadlines.ts';
-import { Entry, entryBytes, HAS_DEADLINE, KeyRecord } from './entry.ts';
+import { coldBytesOf, Entry, entryBytes, HAS_DEADLINE, KeyRecord } from './entry.ts';
 import type { RecordFacts } from './entry.ts';
 import type { KeyFilter } from '../eviction/settings.ts';
 import { positionOfSlot, slotAt } from './key.ts';
@@ -121,12 +121,14 @@ export class Database {
    * deadlines change last, so that an undo is possible after any damaged page.
    *
    * @param after an undo only has the facts of a cold record. Nothing has cooled since that was read, so its layer still has it (rule S34)
+   * @param isUnread the top lacks the key, and `before` is the leader's word for what the layers have (rule S41)
    */
-  replace(key: Key, before: KeyRecord | undefined, after: KeyRecord | RecordFacts | undefined): number {
+  replace(key: Key, before: RecordFacts | undefined, after: KeyRecord | RecordFacts | undefined, isUnread = false): number {
     const { records, dataBytes } = this;
     const name = { position: key.position, keyBytes: key.bytes, keyStart: 0, keyEnd: key.bytes.length };
-    if (!after) records.remove(name);
-    else if (after instanceof KeyRecord) records.putRecord(name, after);
+    const unreadBytes = isUnread ? (before ? coldBytesOf(key.bytes.length, before) : 0) : null;
+    if (!after) records.remove(name, unreadBytes);
+    else if (after instanceof KeyRecord) records.putRecord(name, after, unreadBytes);
     else records.uncover(name);
     const [beforeMs, afterMs] = [before?.deadlineMs ?? null, after?.deadlineMs ?? null];
     if (before) this.#account(key, -entryBytes(key.bytes.length, before.length, beforeMs !== null), beforeMs !== null);

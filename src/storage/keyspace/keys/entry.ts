@@ -7,6 +7,7 @@
  */
 import { assert, present } from '../../../base/assert.ts';
 import { copyBytes } from '../../../base/bytes.ts';
+import { ORDER_BYTES } from '../../layers/block.ts';
 import { numberAt, REFERENCE_BYTES, stampAt, writeReference } from '../../pages/layout.ts';
 import { KEY_HEAD_BYTES } from '../../pages/leaf.ts';
 import type { Pages } from '../../pages/pages.ts';
@@ -299,6 +300,19 @@ export function entryBytes(keyLength: number, valueLength: number, hasDeadline: 
   // The deadline is stored in a second record.
   if (hasDeadline) bytes += recordBytes(keyLength, 0);
   return accountedBytes(bytes) + (isLarge ? valueLength + LARGE_VALUE_BYTES_OVERHEAD : 0);
+}
+
+/** The same for the record at a place, with its listing among the deadlines of fields. */
+export function accountedBytesAt(place: Place): number {
+  const { length, deadlineMs, fieldDeadlineMs } = recordAt(place);
+  const listedBytes = fieldDeadlineMs === null ? 0 : entryBytes(place.keyLength, 0, false);
+  return entryBytes(place.keyLength, length, deadlineMs !== null) + listedBytes;
+}
+
+/** About what a record takes in a layer, which has even a long value in the record. */
+export function coldBytesOf(keyLength: number, { length, deadlineMs }: RecordFacts): number {
+  const headBytes = valueOffsetOf(deadlineMs === null ? 0 : HAS_DEADLINE) + (length > COMPACT_VALUE_BYTES_MAX ? FACTS_BYTES : 0);
+  return ORDER_BYTES + recordBytes(keyLength, headBytes + length) - INDEX_BYTES;
 }
 
 function recordBytes(keyLength: number, restLength: number): number {

@@ -4,6 +4,7 @@ import type { Place } from '../../pages/place.ts';
 import { INTEGER_BYTES, readInteger } from '../../pages/record.ts';
 import type { ValueType } from '../values/collections.ts';
 import { Entry, HAS_DEADLINE, HAS_TREES, IS_LARGE, storedFieldDeadlineAt, typeOfTag, valueOffsetOf } from './entry.ts';
+import type { RecordFacts } from './entry.ts';
 import { hasBytesAt } from './key.ts';
 import { hasPackedDeadlines } from '../values/field-deadlines.ts';
 import type { Table } from '../../layers/table.ts';
@@ -51,6 +52,11 @@ export class KeyCursor {
   /** Whether the record of a key that exists is only in a layer. */
   get isCold(): boolean {
     return this.#place?.isCold === true;
+  }
+
+  /** For a key that holds a string in its record. */
+  get shortFacts(): RecordFacts {
+    return { type: 'string', length: this.valueEnd - this.valueStart, deadlineMs: this.deadlineMs, fieldDeadlineMs: null };
   }
 
   /** For a hash that exists. */

@@ -8,6 +8,7 @@ import { LargeValue } from '../values/value.ts';
 import { orderOf } from '../expiry/deadlines.ts';
 import type { Key } from './key.ts';
 import { Collection } from '../values/collection.ts';
+import type { Replaced } from '../changes/replaced.ts';
 import type { KeyCursor } from './key-cursor.ts';
 
 /** How much of a long value is read with its key. */
@@ -28,6 +29,17 @@ export function readKey(
   return cursor;
 }
 
+/** What storing or removing a key reads. False if it has stopped early. @param replaced null unless an entry says that */
+export function readWritten(keyspace: Keyspace, key: Key, replaced: Replaced | null): boolean {
+  const { database, position, bytes } = key;
+  if (!replaced || !keyspace.mayLeaveUnread(database, position, bytes)) return readKey(keyspace, key, true) !== null;
+  if (replaced === 'missing') return true;
+  const { records, deadlines } = keyspace.databaseAt(database);
+  records.readRangeAt(position);
+  if (replaced.deadlineMs !== null) deadlines.tree.locate(orderOf(replaced.deadlineMs), bytes);
+  return true;
+}
+
 /** The start of a long value. Returns the key's collection, if that has trees. */
 export function readValue(keyspace: Keyspace, { database, position, bytes }: Key, needsString: boolean): Collection | null {
   const cursor = keyspace.cursorAt(database, position, bytes, 0, bytes.length);
@@ -41,8 +53,8 @@ export function readValue(keyspace: Keyspace, { database, position, bytes }: Key
 export const REMOVES_KEYS: ReadonlySet<string> = new Set(['del', 'unlink', 'getdel']);
 
 /** What removing a key reads. */
-export function readRemoved(keyspace: Keyspace, key: Key): void {
-  if (readKey(keyspace, key, true)) keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
+export function readRemoved(keyspace: Keyspace, key: Key, replaced: Replaced | null = null): void {
+  if (readWritten(keyspace, key, replaced)) keyspace.databaseAt(key.database).tombstones.trees[0]?.locate(key.position);
 }
 
 /** What a command probably needs of one of its keys. Its attempts find the rest. @param tryRead runs the command without a reply */

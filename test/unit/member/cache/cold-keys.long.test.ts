@@ -52,7 +52,7 @@ test('a follower loads the pages of entries before it applies them', async () =>
   const { group, run, countsOf } = await withColdData(3, (key) => `SET k${key} ${noiseOf(key, 1800)}`);
   const follower = present(group.followers()[0], 'of three');
   const before = countsOf(follower);
-  for (const command of some(100, (key) => `SET k${key} ${VALUE.toUpperCase()}`)) await run([command]);
+  for (const command of some(100, (key) => `SETRANGE k${key} 0 ${VALUE.toUpperCase()}`)) await run([command]);
   expect(countsOf(follower).readAhead - before.readAhead).toBeGreaterThan(25);
   expect(countsOf(follower).misses - before.misses).toBeLessThan(5);
   expect(await group.run(follower, 'GET', 'k97')).toBe(VALUE.toUpperCase());

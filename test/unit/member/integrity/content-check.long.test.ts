@@ -68,6 +68,16 @@ test('a bug that all followers have is found', async () => {
   expect(first.errors.join()).toContain(JSON.stringify(['"key"']));
 });
 
+test('counts that are wrong on all members are reported, and the pass does not count as agreed', async () => {
+  const { group, leader, reportOf } = await start();
+  for (const member of group.members)
+    group.servingOf(member).replica.state.offlineKeyspace.databaseAt(0).records.count(0, 1, 0, 0);
+  group.servingOf(leader()).check.request();
+  await group.until('it has ended', () => reportOf(leader()).endedAt !== null);
+  expect(reportOf(leader()).comparedAt).toBeNull();
+  for (const member of group.members) expect(member.logged).toContain('keys-miscounted');
+});
+
 test('a pass waits for a voter that is down, and the next leader continues it', async () => {
   const { group, leader, reportOf } = await start();
   const [first, absent] = [leader(), present(group.followers()[0], 'of three')];

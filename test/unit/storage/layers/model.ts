@@ -65,7 +65,7 @@ export async function coolAll(state: StateMachine, limits = LIMITS): Promise<voi
 function rangesOf(keyspace: Keyspace) {
   const ranges = [];
   for (let from: ContentMark | null = CONTENT_START; from; from = ranges.at(-1)?.next ?? null)
-    ranges.push(readAtOnce(keyspace.pages, walkRange(keyspace, from, {}, 60_000)));
+    ranges.push(readAtOnce(keyspace.pages, walkRange(keyspace, from, { miscount: (found) => expect(found).toBeNull() }, 60_000)));
   return ranges;
 }
 
@@ -78,9 +78,9 @@ function contentOf(keyspace: Keyspace): Map<string, string> {
 class Model {
   readonly counts = { rounds: 0, waits: 0, undos: 0, crashes: 0, failedReads: 0, layersMax: 0 };
   readonly #random: Random;
-  readonly #follower = stateAt(5, memoryPages(2 ** 24));
+  readonly #follower = stateAt(6, memoryPages(2 ** 24));
   #file = new MemoryPageFile();
-  #state = stateAt(5, new Pages(this.#newStore()));
+  #state = stateAt(6, new Pages(this.#newStore()));
   #hand = this.#newHand();
   #round: Promise<unknown> | null = null;
   #model: Databases = [new Map(), new Map()];
@@ -147,7 +147,7 @@ class Model {
     const { readAhead, drafts } = this.#state;
     const command = prepareCommand(
       words.map((word) => Buffer.from(word)),
-      5,
+      6,
     );
     assert(command.type === 'command', 'it is valid');
     const run = () => show(drafts.run(command));
