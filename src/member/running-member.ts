@@ -85,6 +85,9 @@ import { DamageKeeper } from './integrity/damage-keeper.ts';
 import { DigestVotes } from './integrity/digest-votes.ts';
 import { RangeWalker } from './integrity/range-walker.ts';
 import type { Damage } from './integrity/damage.ts';
+import { EXCERPT_ROOM_BYTES_MIN, ExcerptFetch } from './integrity/excerpt-fetch.ts';
+import { ExcerptSource } from './integrity/excerpt-source.ts';
+import { RangeRepair } from './integrity/range-repair.ts';
 import { GiveUp } from './integrity/give-up.ts';
 import { deflateOf } from './ports.ts';
 import { Cooler } from './volume/cooler.ts';
@@ -180,6 +183,8 @@ export class RunningMember implements PeerHandler {
   readonly writeRate: WriteRate;
   readonly scrubber: Scrubber;
   readonly giveUp: GiveUp;
+  readonly #rangeRepair: RangeRepair;
+  readonly #excerptSource: ExcerptSource;
   readonly check: ContentCheck;
   readonly damageKeeper: DamageKeeper;
   readonly memory: MemoryKeeper;
@@ -339,15 +344,16 @@ export class RunningMember implements PeerHandler {
     };
     this.#hashes = new StateHashes(replica, differences);
     const votes = new DigestVotes(replica, clock, differences);
-    this.giveUp = new GiveUp({
-      replica,
-      leader: this.leader,
-      damageKeeper: this.damageKeeper,
-      holders: parts.memory.holders,
-      save: () => this.#taker.takeNew(),
-      clock,
+    const repairing = {
+      ...{ replica, leader: this.leader, damage, damageKeeper: this.damageKeeper, holders: memory.holders, numbers, clock },
       log: parts.log,
-    });
+      save: () => this.#taker.takeNew(),
+      roomBytes: () => Math.max(EXCERPT_ROOM_BYTES_MIN, this.space.roomFor('received-pages')),
+    };
+    const excerptFetch = new ExcerptFetch(repairing);
+    this.#excerptSource = new ExcerptSource(repairing);
+    this.#rangeRepair = new RangeRepair({ ...repairing, fetch: excerptFetch });
+    this.giveUp = new GiveUp({ ...repairing, fetch: excerptFetch, repair: this.#rangeRepair });
     this.check = new ContentCheck({
       save: () => {
         if (this.volume.replacedBytes > 0) this.volumeKeeper.save();
@@ -433,6 +439,8 @@ export class RunningMember implements PeerHandler {
       damage,
       damageKeeper: this.damageKeeper,
       votes,
+      excerptSource: this.#excerptSource,
+      excerptFetch,
       scripts: this.#scripts,
       ownCatchUp: parts.ownCatchUp,
     };
@@ -709,6 +717,7 @@ export class RunningMember implements PeerHandler {
     this.replicas.expire(nowMs);
     this.shards.onTick(nowMs);
     if (!this.replica.isStopped) this.damageKeeper.onTick(nowMs);
+    this.#rangeRepair.onTick(nowMs);
     shareUses(this.replica);
     if (this.#ticks % (CHANGES_CHECK_MS / TICK_MS) === 0) {
       this.#changes.check();
@@ -720,6 +729,7 @@ export class RunningMember implements PeerHandler {
     this.#checkReplay();
     this.#sender.expire(nowMs);
     this.#receiver.expire(nowMs);
+    this.#excerptSource.expire(nowMs);
     this.scrubber.check(nowMs);
     this.check.onSecond(nowMs);
     this.pageKeeper.onSecond();

@@ -605,4 +605,15 @@ export const MUTANTS: readonly Mutant[] = [
   one('M181', 'src/storage/layers/table.ts', 'if (unreadBytes > 0) this.#addDead(key, unreadBytes);', ''),
   one('M182', 'src/storage/keyspace/keyspace.ts', ' && this.mayLack === null', ''),
   one('M183', 'src/storage/keyspace/content/recount.ts', '> SLOT_KEYS_MAX', '> 0 * SLOT_KEYS_MAX'),
+  one('M184', 'src/storage/keyspace/content/refill.ts', 'return countsNow() === before;', "return before !== '';"),
+  one(
+    'M185',
+    'src/storage/keyspace/content/refill.ts',
+    'entry.deadlineMs, entry.revision);',
+    'entry.deadlineMs, keyspace.revision);',
+  ),
+  one('M186', 'src/storage/keyspace/content/excerpt.ts', ' && !covers(this.#unknown, change.key.position)', ''),
+  one('M187', 'src/storage/keyspace/content/excerpt.ts', 'keyspace.discard(to);', ''),
+  one('M188', 'src/member/integrity/give-up.ts', 'excerpts.length < sources.length', 'excerpts.length < 0'),
+  one('M189', 'src/member/integrity/excerpt-fetch.ts', 'leader.hold()', '() => void leader'),
 ];

@@ -1,6 +1,7 @@
 /**
  * Decides what a member with damaged pages does (rule S32). It serves the rest, hands over its leadership, and is repaired once another
- * member is intact and the cluster can do without it. Damaged members take turns. If none is intact, all keep their data.
+ * member is intact and the cluster can do without it. Damaged members take turns. If none is intact, all keep their data, and
+ * one of them fetches its ranges from the others (range-repair.ts).
  */
 import type { DamageReport } from '../../api/node-status.ts';
 import type { Clock } from '../../base/clock.ts';
@@ -14,6 +15,7 @@ import type { AdminHandler } from '../membership/admin-handler.ts';
 import type { PeerAddress } from '../ports.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Damage } from './damage.ts';
+import { sleep } from './fork-reading.ts';
 import type { RangeWalker } from './range-walker.ts';
 
 /** A damaged member tells the others this often, and they answer. A report counts for the second time. */
@@ -26,6 +28,8 @@ const HANDOVER_MS = 1000;
 const RECHECK_MS = 10_000;
 /** The least time between two attempts at a repair. */
 export const REPAIR_RETRY_MS = 60_000;
+/** Members that don't support this feature level send no excerpts. */
+const EXCERPTS_LEVEL = 6;
 
 export interface DamageKeeperParts {
   readonly replica: Replica;
@@ -84,6 +88,24 @@ export class DamageKeeper {
     const mayHelp = (voter: MemberId): boolean =>
       voter !== id && ['intact', 'repairing', undefined].includes(this.#reports.get(voter)?.health);
     return this.#canRebuild || voterIds(configuration).some(mayHelp) ? 'waiting' : 'no-intact-member';
+  }
+
+  /** The members that can be asked for ranges. */
+  get sources(): readonly PeerAddress[] {
+    const { status, network } = this.#parts.replica;
+    return status.configuration.members.filter(
+      ({ id }) =>
+        (this.#reports.get(id)?.health ?? 'repairing') !== 'repairing' &&
+        (network.supportedLevels(id)?.max ?? 0) >= EXCERPTS_LEVEL,
+    );
+  }
+
+  /** Whether this member has to become intact from the ranges of others. One without its pages would need all data that way. */
+  get needsRanges(): boolean {
+    const { replica, damage } = this.#parts;
+    if (!damage.isKnown || damage.arePagesMissing || !this.#hasListened || this.#canRebuild) return false;
+    const staysAtEntry = replica.status.role === 'leader' || this.isStopped;
+    return staysAtEntry && this.#peersThatAre('intact').length === 0 && this.sources.length > 0;
   }
 
   onReport(from: PeerAddress, report: HealthFrame): void {
@@ -188,7 +210,7 @@ export class DamageKeeper {
     ) {
       const range = await walker.walk(from, true);
       if (range) from = range.next;
-      else await new Promise<void>((resolve) => clock.schedule(REPORT_MS, resolve));
+      else await sleep(clock, REPORT_MS);
     }
     this.#isLocating = false;
   }

@@ -1,33 +1,43 @@
-/** The admin call that gives up the keys in the leader's damaged pages, if no member is intact (rule S32). The others are then repaired from it. */
+/**
+ * The admin call that gives up the keys that no member can read (rule S32). One entry removes what the leader's damaged pages held, and stores
+ * again all of it that another member has. The others are then repaired from the leader.
+ */
 import type { Clock } from '../../base/clock.ts';
-import type { Holders } from '../../base/memory/holders.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import { isPageError } from '../../storage/pages/page-file.ts';
-import { readSlowly } from '../../storage/pages/walk-reads.ts';
-import type { Gap } from '../../storage/pages/walk.ts';
 import { sealEntry } from '../../storage/keyspace/changes/entry.ts';
 import { CHANGE } from '../../storage/keyspace/changes/kinds.ts';
 import { ChangeRecorder } from '../../storage/keyspace/changes/recorder.ts';
-import { currentLoss, findLoss } from '../../storage/keyspace/content/find-loss.ts';
+import { currentLoss } from '../../storage/keyspace/content/find-loss.ts';
+import type { Survey } from '../../storage/keyspace/content/find-loss.ts';
 import { applyLoss, recordLoss } from '../../storage/keyspace/content/loss.ts';
-import type { Loss } from '../../storage/keyspace/content/loss.ts';
-import { RUN_MS_PER_TURN, TICK_MS } from '../settings/limits.ts';
+import { putBack } from '../../storage/keyspace/content/refill.ts';
+import type { Keyspace } from '../../storage/keyspace/keyspace.ts';
+import { TICK_MS } from '../settings/limits.ts';
 import type { Log } from '../status/log.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Leader } from '../writes/leader.ts';
 import type { DamageKeeper } from './damage-keeper.ts';
+import type { ExcerptFetch } from './excerpt-fetch.ts';
+import { sleep } from './fork-reading.ts';
+import type { RangeRepair } from './range-repair.ts';
 
 /** The number of keys that are gone. */
 type Outcome = Result<number, 'not-leader' | 'busy' | 'unknown' | 'no-lasting-damage' | 'cannot-give-up' | 'more-damage'>;
 
 const READY_MS_MAX = 5000;
+/** A loss is one entry, so the names in it are limited, and so are the keys that it stores again. */
+const NAME_BYTES_MAX = 2 * 1024 * 1024;
+const ENTRY_BYTES_MAX = 32 * 1024 * 1024;
+const PAYLOAD_BYTES_MAX = 1024 * 1024;
 
 export interface GiveUpParts {
   readonly replica: Replica;
   readonly leader: Leader;
   readonly damageKeeper: DamageKeeper;
-  readonly holders: Holders;
+  readonly repair: RangeRepair;
+  readonly fetch: ExcerptFetch;
   /** Writes a new checkpoint. */
   readonly save: () => Promise<void>;
   readonly clock: Clock;
@@ -44,7 +54,7 @@ export class GiveUp {
 
   /** It reads all keys first, so a caller may have to ask again. */
   request(): Promise<Outcome> {
-    return (this.#running ??= this.#run().finally(() => (this.#running = null)));
+    return (this.#running ??= this.#parts.repair.turns.run(() => this.#run()).finally(() => (this.#running = null)));
   }
 
   get #refusal(): Outcome | null {
@@ -56,53 +66,35 @@ export class GiveUp {
   }
 
   async #run(): Promise<Outcome> {
-    const { leader, replica } = this.#parts;
+    const { leader, replica, repair, clock } = this.#parts;
     const { damaged } = replica.state.pages.cache;
     const knownCount = damaged.size;
-    const losses = this.#refusal ?? (await this.#find());
-    if ('ok' in losses) return losses;
+    const survey = this.#refusal ?? (await repair.survey(NAME_BYTES_MAX)) ?? refuse('busy' as const);
+    if ('ok' in survey) return survey;
+    if (!survey.hasAllLosses || survey.losses.length === 0) return refuse('cannot-give-up');
     if (damaged.size > knownCount) return refuse('more-damage');
     // An undone write leaves a key readable that the last checkpoint has only in a damaged page. A replay couldn't keep that key.
     await this.#parts.save();
-    for (let leftMs = READY_MS_MAX; !leader.isReady && leftMs > 0; leftMs -= TICK_MS) await this.#pause(TICK_MS);
+    for (let leftMs = READY_MS_MAX; !leader.isReady && leftMs > 0; leftMs -= TICK_MS) await sleep(clock, TICK_MS);
     if (!leader.isReady) return refuse('busy');
     return new Promise((resolve) =>
-      leader.whenAlone((isAlone) => {
-        const refusal = isAlone ? (this.#refusal ?? this.#propose(losses, resolve)) : refuse('busy' as const);
-        if (refusal) resolve(refusal);
-      }),
+      leader.whenAlone((isAlone) => resolve(isAlone ? (this.#refusal ?? this.#askOthers(survey)) : refuse('busy'))),
     );
   }
 
-  async #find(): Promise<readonly Loss<Gap>[] | Outcome> {
-    const { replica, holders, clock } = this.#parts;
-    const fork = replica.state.fork();
-    const release = holders.addReader(() => fork.end());
-    let pausedAtMs = clock.monotonicMs();
-    const pace = async (): Promise<void> => {
-      if (clock.monotonicMs() - pausedAtMs < RUN_MS_PER_TURN) return;
-      await this.#pause(0);
-      pausedAtMs = clock.monotonicMs();
-    };
-    try {
-      const losses: Loss<Gap>[] = [];
-      for (const database of fork.databases) {
-        const loss = await readSlowly(fork.pages, findLoss(database), pace);
-        if (loss === 'too-large') return refuse('cannot-give-up');
-        if (loss) losses.push(loss);
-      }
-      return losses.length > 0 ? losses : refuse('cannot-give-up');
-    } catch (error) {
-      if (isPageError(error)) return refuse(fork.pages.isOpen ? 'cannot-give-up' : 'busy');
-      throw error;
-    } finally {
-      release();
-      fork.end();
-    }
+  /** A member that hasn't answered may have the keys. */
+  async #askOthers(survey: Survey): Promise<Outcome> {
+    const { damageKeeper, fetch } = this.#parts;
+    const { sources } = damageKeeper;
+    const gaps = survey.gaps.filter(({ part, isInRecord }) => part.kind === 'keys' && !isInRecord);
+    const outcome = await fetch.withExcerpts(sources, gaps, (excerpts) =>
+      excerpts.length < sources.length ? null : (this.#refusal ?? this.#propose(survey, excerpts)),
+    );
+    return outcome ?? refuse('busy');
   }
 
-  /** Null if `done` will be called. It tries the entry on a fork first, because one that met further damage would stop this member. */
-  #propose(losses: readonly Loss<Gap>[], done: (outcome: Outcome) => void): Outcome | null {
+  /** It tries the entry on a fork first, because one that met further damage would stop this member. */
+  #propose({ losses }: Survey, excerpts: readonly Keyspace[]): Outcome | Promise<Outcome> {
     const { replica, leader, log } = this.#parts;
     const [trial, recorder] = [replica.state.fork(), new ChangeRecorder()];
     try {
@@ -113,21 +105,25 @@ export class GiveUp {
         if (!loss) return refuse('busy');
         applyLoss(trial, loss);
         recordLoss(recorder, { ...loss, dataBytes: trial.databaseAt(loss.database).dataBytes });
+        putBack(trial, loss.database, loss.keys.intervals, excerpts, (key, { value, deadlineMs, length }) => {
+          if (recorder.out.length + length > ENTRY_BYTES_MAX) throw new EntryTooLarge();
+          recorder.put(key, undefined, value, deadlineMs);
+        });
       }
-      const [keys, payloads] = [size - trial.size, sealEntry(trial, replica.status.term, recorder.out, Infinity)];
+      const [keys, payloads] = [size - trial.size, sealEntry(trial, replica.status.term, recorder.out, PAYLOAD_BYTES_MAX)];
       const hash = trial.hash.toString();
-      log.warn({ event: 'keys-given-up', keys }, 'giving up the keys in damaged pages');
-      leader.follow(payloads, () => done(replica.state.stateHash === hash ? succeed(keys) : refuse('unknown')));
-      return null;
+      log.warn({ event: 'keys-given-up', keys }, 'giving up the keys that no member can read');
+      return new Promise((resolve) =>
+        leader.follow(payloads, () => resolve(replica.state.stateHash === hash ? succeed(keys) : refuse('unknown'))),
+      );
     } catch (error) {
+      if (error instanceof EntryTooLarge) return refuse('cannot-give-up');
       if (isPageError(error)) return refuse('busy');
       throw error;
     } finally {
       trial.end();
     }
   }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#parts.clock.schedule(delayMs, resolve));
-  }
 }
+
+class EntryTooLarge extends Error {}

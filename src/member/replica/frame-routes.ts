@@ -23,6 +23,8 @@ import { NO_SNAPSHOT } from '../integrity/page-repair.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
 import type { PeerVolumes } from '../volume/peer-volumes.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
+import type { ExcerptFetch } from '../integrity/excerpt-fetch.ts';
+import type { ExcerptSource } from '../integrity/excerpt-source.ts';
 import type { DigestVotes } from '../integrity/digest-votes.ts';
 import type { Damage } from '../integrity/damage.ts';
 
@@ -48,6 +50,8 @@ export interface FrameTargets {
   readonly damage: Damage;
   readonly damageKeeper: DamageKeeper;
   readonly votes: DigestVotes;
+  readonly excerptSource: ExcerptSource;
+  readonly excerptFetch: ExcerptFetch;
 }
 
 export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: PeerFrame): void {
@@ -105,6 +109,12 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       return;
     case 'digest':
       targets.votes.onReport(from.id, frame);
+      return;
+    case 'excerpt-request':
+      targets.excerptSource.onRequest(from, frame);
+      return;
+    case 'excerpt-answer':
+      targets.excerptFetch.onAnswer(frame);
       return;
     case 'volume':
       targets.volumes.onReport(from.id, frame);

@@ -183,6 +183,11 @@ export class Replica {
     return this.#backlog.memoryBytes;
   }
 
+  /** The committed entries that are not applied yet. */
+  get committedBacklog(): readonly Entry[] {
+    return this.#backlog.entries;
+  }
+
   get network(): PeerNetwork {
     return this.#host.network;
   }

@@ -56,6 +56,8 @@ export type LogEvent =
   | 'keys-given-up'
   | 'keys-miscounted'
   | 'pages-repaired'
+  | 'ranges-not-repaired'
+  | 'ranges-repaired'
   | 'pages-repairing'
   | 'pages-reopening'
   | 'snapshot-reloading'

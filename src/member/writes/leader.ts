@@ -478,6 +478,15 @@ export class Leader implements ReplicaComponent {
     round.waiters.push(() => (this.#barriers -= 1));
   }
 
+  /** No operation runs until the result is called. */
+  hold(): () => void {
+    this.#barriers += 1;
+    return () => {
+      this.#barriers -= 1;
+      this.#replica.wake();
+    };
+  }
+
   /** Runs a tick, and nothing else until that is committed. Then there are no drafts, unless this member no longer leads. Only while `isReady`. */
   whenAlone(next: (isAlone: boolean) => void): void {
     this.execute({ operation: TICK, done: () => undefined });

@@ -213,6 +213,8 @@ export type PeerFrame =
   | VolumeFrame
   | HealthFrame
   | DigestFrame
+  | ExcerptRequest
+  | ExcerptAnswer
   | WaiterProbe
   /** From feature level 6. */
   | { readonly type: 'lease'; readonly message: LeaseMessage }
@@ -267,6 +269,27 @@ export interface DigestFrame {
   readonly keys: readonly string[];
 }
 
+/** See src/member/integrity/excerpt-source.ts. Only for members that support feature level 6. */
+export interface ExcerptRequest {
+  readonly type: 'excerpt-request';
+  readonly request: number;
+  readonly piece: number;
+  /** For piece 0: what is wanted, as JSON. */
+  readonly text: string;
+}
+
+/** The order defines their codes. */
+const excerptStates = ['preparing', 'more', 'last', 'failed'] as const;
+
+export interface ExcerptAnswer {
+  readonly type: 'excerpt-answer';
+  readonly request: number;
+  readonly piece: number;
+  readonly state: (typeof excerptStates)[number];
+  readonly checksum: number;
+  readonly bytes: Uint8Array;
+}
+
 const NO_REQUEST = 0;
 /** A stream ends with its trailer. Any other length announces a file, as below feature level 4. */
 const STREAM_LENGTH = 0;
@@ -300,6 +323,8 @@ const typeCodes = {
   'waiter-probe': 30,
   'waiter-answer': 31,
   lease: 34,
+  'excerpt-request': 40,
+  'excerpt-answer': 41,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
@@ -397,6 +422,13 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
     case 'digest':
       writer.text(frame.stateHash).text(frame.digest).bytes(frame.checksums).uint8(frame.keys.length);
       for (const key of frame.keys) writer.text(key);
+      return;
+    case 'excerpt-request':
+      writer.uint53(frame.request).uint32(frame.piece).bytes(Buffer.from(frame.text));
+      return;
+    case 'excerpt-answer':
+      writer.uint53(frame.request).uint32(frame.piece).uint8(excerptStates.indexOf(frame.state));
+      writer.uint32(frame.checksum).raw(frame.bytes);
       return;
     case 'volume':
       writer.float64(frame.spareBytes).boolean(frame.isFull).boolean(frame.isBinding);
@@ -518,6 +550,10 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return readHealth(reader);
     case typeCodes.digest:
       return readDigest(reader);
+    case typeCodes['excerpt-request']:
+      return { type: 'excerpt-request', request: reader.uint53(), piece: reader.uint32(), text: reader.bytes().toString() };
+    case typeCodes['excerpt-answer']:
+      return readExcerptAnswer(reader);
     case typeCodes.volume:
       return readVolume(reader);
     case typeCodes['waiter-probe']:
@@ -583,6 +619,12 @@ function readHealth(reader: ByteReader): HealthFrame {
   const health = healths[reader.uint8()];
   if (!health) throw new MalformedBytesError('unknown health of a member');
   return { type: 'health', health, wantsRepair: reader.boolean() };
+}
+
+function readExcerptAnswer(reader: ByteReader): ExcerptAnswer {
+  const [request, piece, state] = [reader.uint53(), reader.uint32(), excerptStates[reader.uint8()]];
+  if (!state) throw new MalformedBytesError('unknown state of an excerpt');
+  return { type: 'excerpt-answer', request, piece, state, checksum: reader.uint32(), bytes: reader.raw(reader.remaining) };
 }
 
 function readDigest(reader: ByteReader): DigestFrame {

@@ -229,7 +229,7 @@ export class StateMachine {
     return this.drafts.committedFork();
   }
 
-  /** The keyspace itself, for a state that no member runs. Changing it changes this state. */
+  /** The keyspace itself, for a state that no member runs, or for a repair between two entries. Changing it changes this state. */
   get offlineKeyspace(): Keyspace {
     assert(this.drafts.isEmpty, 'only a member has drafts');
     return this.#keyspace;

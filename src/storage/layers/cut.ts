@@ -36,17 +36,27 @@ function fingerprintAt({ bytes, keyStart, payloadStart, hasLongKey }: Place): nu
 }
 
 export function isLostIn({ intervals, kept }: Cut, order: number, fingerprint: number): boolean {
-  return intervals.some(({ first, last }) => first <= order && order <= last) && kept.get(order)?.includes(fingerprint) !== true;
+  return covers(intervals, order) && kept.get(order)?.includes(fingerprint) !== true;
 }
 
-/** The cut for what can't be read now within these gaps. */
-export function findCut(table: Table, gaps: readonly Interval[]): Cut & { readonly kept: Map<number, number[]> } {
-  const [intervals, kept] = [new Array<{ first: number; last: number }>(), new Map<number, number[]>()];
+export function covers(intervals: readonly Interval[], order: number): boolean {
+  return intervals.some(({ first, last }) => first <= order && order <= last);
+}
+
+/** The same orders in ascending intervals that are apart from each other. */
+export function joined(gaps: readonly Interval[]): Interval[] {
+  const intervals: { first: number; last: number }[] = [];
   for (const { first, last } of gaps.toSorted((left, right) => left.first - right.first)) {
     const before = intervals.at(-1);
     if (before && first <= before.last + 1) before.last = Math.max(before.last, last);
     else intervals.push({ first, last: Math.max(first, last) });
   }
+  return intervals;
+}
+
+/** The cut for what can't be read now within these gaps. */
+export function findCut(table: Table, gaps: readonly Interval[]): Cut & { readonly kept: Map<number, number[]> } {
+  const [intervals, kept] = [joined(gaps), new Map<number, number[]>()];
   for (const { first, last } of intervals) {
     const record = (place: Place): boolean => {
       if (place.order <= last) kept.set(place.order, [...(kept.get(place.order) ?? []), fingerprintAt(place)]);
@@ -124,9 +134,7 @@ function cutLayers(table: Table, cut: Cut, unknown: readonly Interval[], gaps: (
     if ([...cut.intervals, ...unknown].some((interval) => overlap(interval, found))) affected.push(range);
   }
   removeRanks(directory.tree, [...unlisted, { rank, count: Infinity }]);
-  const isLost = (place: Place): boolean =>
-    isLostIn(cut, place.order, fingerprintAt(place)) ||
-    unknown.some(({ first, last }) => first <= place.order && place.order <= last);
+  const isLost = (place: Place): boolean => isLostIn(cut, place.order, fingerprintAt(place)) || covers(unknown, place.order);
   for (const range of affected) {
     const places: Place[] = [];
     const sources = readAtOnce(pages, openLayers(pages, range.layers, 0, onGap));

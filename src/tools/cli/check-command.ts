@@ -24,7 +24,7 @@ export function addCheckCommand(program: CommandUnknownOpts, context: CommandCon
     .description("compare the members' content, or check the folder of a stopped member")
     .argument('<CLUSTER>', 'name of the StorageCluster, or path of a data folder')
     .option('--save <FILE>', 'for a folder: save everything readable as a snapshot')
-    .option('--give-up-damaged-keys', 'if no member is intact, delete the keys that the leader cannot read')
+    .option('--give-up-damaged-keys', 'if no member is intact, delete the keys that no member can read')
     .option('--json', 'print JSON')
     .addOption(NAMESPACE)
     .addOption(CONTEXT)

@@ -10,7 +10,7 @@ const STEPS: Readonly<Record<DamageReport['step'], string>> = {
   waiting: 'its repair waits for its turn, or for the members that are down',
   repairing: 'it is being repaired',
   'no-intact-member':
-    'no intact member exists, so restore a backup, or give up the damaged keys as in the runbook QuorateDiskDamaged',
+    'no intact member exists; unless the members can combine their data, restore a backup, or give up the damaged keys as in the runbook QuorateDiskDamaged',
 };
 
 /** Since its start. A member that is being repaired doesn't report the count. */

@@ -20,20 +20,30 @@ import { CURSOR_KEY_BYTES_MAX } from '../keys/key-cursor.ts';
 import { COMPACT_VALUE_BYTES_MAX } from '../limits.ts';
 import { sweep } from '../expiry/sweeps.ts';
 import { applyLoss } from '../content/loss.ts';
-import { decodeChange, decodeEdit, keyOfPut, known } from './decode.ts';
+import { decodeChange, decodeEdit, keyOfPut, known, skipEdits } from './decode.ts';
 import type { Change, Put, Removal, RowName, ValueChange } from './decode.ts';
 import { assertNever } from '../../../base/assert.ts';
 import type { SpaceName } from '../../../base/space.ts';
+
+/** For a keyspace that has only some of the keys: whether to apply a change. */
+export type ChangeFilter = (change: Change) => boolean;
 
 /**
  * @param outcomes receives those of forwarded operations; null if nobody waits for them
  * @throws MalformedBytesError if the changes don't fit the keyspace, which is then unusable
  */
-export function applyChanges(keyspace: Keyspace, reader: ChangeReader, outcomes: ForwardedOutcome[] | null): void {
+export function applyChanges(
+  keyspace: Keyspace,
+  reader: ChangeReader,
+  outcomes: ForwardedOutcome[] | null,
+  admits?: ChangeFilter,
+): void {
   while (!reader.isAtEnd) {
     const change = decodeChange(reader, outcomes);
     keyspace.pace.count(1);
-    if (change.kind === 'nextRevision') keyspace.nextRevision();
+    if (admits && !admits(change)) {
+      if (!skipEdits(change, reader)) throw new MalformedBytesError('a change cannot be skipped');
+    } else if (change.kind === 'nextRevision') keyspace.nextRevision();
     else if (change.kind === 'put') applyPut(keyspace, change, reader);
     else applyOther(keyspace, change, reader);
     keyspace.settle();

@@ -7,7 +7,7 @@ import type { SpaceName } from '../../../base/space.ts';
 import type { Command, CommandDefinition } from '../commands/command.ts';
 import type { Run } from '../commands/run.ts';
 import type { ChangeReader } from './bytes.ts';
-import { decodeChange, decodeEdit } from './decode.ts';
+import { decodeChange, skipEdits } from './decode.ts';
 import { changesOf } from './entry.ts';
 import { CHANGE } from './kinds.ts';
 
@@ -63,9 +63,7 @@ export class ChangeMarks {
     else if ('space' in change) this.markSpace(change.space);
     else if ('to' in change) for (const { position } of [change.from, change.to]) this.markKey(position);
     else this.markKind(kind);
-    if (!('treeCount' in change)) return true;
-    for (let left = change.treeCount ?? 0; left > 0; left -= 1) while (decodeEdit(reader));
-    return change.treeCount !== null;
+    return skipEdits(change, reader);
   }
 
   /** The newest entry that may have changed the reply to a read. */

@@ -199,6 +199,13 @@ export function decodeEdit(reader: ChangeReader): Edit | null {
   };
 }
 
+/** Passes over the edits that follow a change. False if their end is unknown. */
+export function skipEdits(change: Change, reader: ChangeReader): boolean {
+  if (!('treeCount' in change)) return true;
+  for (let left = change.treeCount ?? 0; left > 0; left -= 1) while (decodeEdit(reader));
+  return change.treeCount !== null;
+}
+
 function decodeOther(code: number, reader: ChangeReader): Change {
   switch (code) {
     case CHANGE.remove:

@@ -8,6 +8,7 @@ import type { Keyspace } from '../keyspace.ts';
 import type { ForwardedOutcome } from '../commands/operation.ts';
 import { INTEGER_BYTES, readInteger, writeInteger } from '../../pages/record.ts';
 import { applyChanges } from './apply.ts';
+import type { ChangeFilter } from './apply.ts';
 import { ChangeReader, ChangeWriter } from './bytes.ts';
 import { BYTES_PER_ELEMENT } from '../budgets/pace.ts';
 import { allocatePayload } from '../../../base/entry-memory.ts';
@@ -92,7 +93,13 @@ function writePartHeader(payload: Buffer, checksum: number, totalBytes: number, 
  *
  * @throws MalformedBytesError
  */
-export function applyEntry(keyspace: Keyspace, index: number, entry: Buffer, outcomes: ForwardedOutcome[] | null): void {
+export function applyEntry(
+  keyspace: Keyspace,
+  index: number,
+  entry: Buffer,
+  outcomes: ForwardedOutcome[] | null,
+  admits?: ChangeFilter,
+): void {
   const reader = new ChangeReader(entry);
   if (reader.byte() !== WHOLE) throw new MalformedBytesError('the parts of an entry contain no changes');
   const timeMs = reader.number();
@@ -104,7 +111,7 @@ export function applyEntry(keyspace: Keyspace, index: number, entry: Buffer, out
   keyspace.pace.count(Math.floor(entry.length / BYTES_PER_ELEMENT));
   keyspace.index = index;
   keyspace.advanceTime(timeMs);
-  applyChanges(keyspace, reader, outcomes);
+  applyChanges(keyspace, reader, outcomes, admits);
   keyspace.waiters.forgetChanges();
   // The last entry of a copy sets the link and the hash itself.
   if (keyspace.link === link) endEntry(keyspace, term, crc32(entry));

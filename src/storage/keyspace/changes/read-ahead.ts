@@ -3,7 +3,7 @@ import { readValue, readRemoved, readSwept, readWritten } from '../keys/lookups.
 import { changesOf, isPart, joinParts, withPart } from './entry.ts';
 import type { Key } from '../keys/key.ts';
 import { orderOf } from '../expiry/deadlines.ts';
-import { decodeChange, decodeEdit, keyOfPut } from './decode.ts';
+import { decodeChange, decodeEdit, keyOfPut, skipEdits } from './decode.ts';
 import type { ChangeReader } from './bytes.ts';
 import { MalformedBytesError } from '../../../base/bytes.ts';
 import type { Keyspace } from '../keyspace.ts';
@@ -40,8 +40,7 @@ function searchChange(keyspace: Keyspace, reader: ChangeReader): boolean {
   }
   switch (change.kind) {
     case 'putTrees':
-      for (let left = change.treeCount; left > 0; left -= 1) while (decodeEdit(reader));
-      break;
+      return skipEdits(change, reader);
     case 'editTrees':
       return searchEdits(keyspace, change.key, reader);
     case 'splice':

@@ -11,23 +11,54 @@ import { Key } from '../keys/key.ts';
 import type { Listing, Loss } from './loss.ts';
 import type { Table } from '../../layers/table.ts';
 import { findCut, fingerprintOf, isLostIn } from '../../layers/cut.ts';
-import { walkRecords } from './walk.ts';
+import type { Cut } from '../../layers/cut.ts';
+import type { Keyspace } from '../keyspace.ts';
+import { walkContent, walkRecords } from './walk.ts';
+import type { ContentGap } from './walk.ts';
 import { INTEGER_BYTES } from '../../pages/record.ts';
 import { intervalOf } from '../../layers/checked-sources.ts';
 import { recordAt } from '../keys/entry.ts';
 
-/** A loss is one entry, so the names in it are limited. */
-const NAME_BYTES_MAX = 2 * 1024 * 1024;
 const NAME_OVERHEAD_BYTES = 12;
 
-/** Null if none of its trees has a gap. Damage within a value doesn't count: deleting its key ends that. */
-export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' | null> {
-  const { number, records, deadlines, fieldDeadlines, tombstones } = database;
-  const ofKeys = yield* gapsOf(records, () => undefined);
-  const keys = findCut(records, ofKeys.map(intervalOf));
+/** All that can't be read in a keyspace. */
+export interface Survey {
+  readonly gaps: readonly ContentGap[];
+  /** Of the databases with a gap in one of their trees. Damage within a value doesn't count: deleting its key ends that. */
+  readonly losses: readonly Loss<Gap>[];
+  /** False if a loss was left out, because it has too many names. */
+  readonly hasAllLosses: boolean;
+}
+
+/** @param nameBytesMax for each loss */
+export function* surveyDamage(keyspace: Keyspace, nameBytesMax: number): Reading<Survey> {
+  const survey = { gaps: new Array<ContentGap>(), losses: new Array<Loss<Gap>>(), hasAllLosses: true };
+  yield* walkContent(keyspace, { gap: (gap) => survey.gaps.push(gap) });
+  for (const database of keyspace.databases) {
+    const gaps = survey.gaps.filter(({ part, isInRecord }) => part.database === database.number && !isInRecord);
+    if (gaps.length === 0) continue;
+    const loss = yield* findLoss(database, cutFor(database.records, gaps), nameBytesMax);
+    if (loss) survey.losses.push(loss);
+    else survey.hasAllLosses = false;
+  }
+  return survey;
+}
+
+/** The cut for these gaps of one database. It includes the keys whose values have one. */
+export function cutFor(records: Table, gaps: readonly ContentGap[]): Cut {
+  const ofKeys = gaps.filter(({ part }) => part.kind === 'keys');
+  const { intervals, kept } = findCut(records, ofKeys.map(intervalOf));
+  for (const { from } of ofKeys.filter(({ isInRecord }) => isInRecord))
+    kept.set(from.order, kept.get(from.order)?.filter((fingerprint) => fingerprint !== fingerprintOf(from.key)) ?? []);
+  return { intervals, kept };
+}
+
+/** Null if it has too many names. */
+function* findLoss(database: Database, keys: Cut, nameBytesMax: number): Reading<Loss<Gap> | null> {
+  const { number, records, deadlines, fieldDeadlines } = database;
   const [ranges, listings, unlistedKeys] = [new Array<Gap[]>(), new Array<Listing>(), new Array<Buffer>()];
   let nameBytes = keys.kept.size * 2 * INTEGER_BYTES;
-  const fits = (keyLength: number): boolean => (nameBytes += keyLength + NAME_OVERHEAD_BYTES) <= NAME_BYTES_MAX;
+  const fits = (keyLength: number): boolean => (nameBytes += keyLength + NAME_OVERHEAD_BYTES) <= nameBytesMax;
   for (const { tree } of [deadlines, fieldDeadlines]) {
     ranges.push(
       yield* gapsOf(tree, (place) => {
@@ -45,10 +76,7 @@ export function* findLoss(database: Database): Reading<Loss<Gap> | 'too-large' |
       if (isUnlisted && fits(place.keyLength)) unlistedKeys.push(place.key(records.pages));
     });
   }
-  let gapCount = ofKeys.length + ranges.flat().length;
-  for (const tree of tombstones.trees) gapCount += (yield* gapsOf(tree, () => undefined)).length;
-  if (gapCount === 0) return null;
-  return nameBytes > NAME_BYTES_MAX ? 'too-large' : { database: number, keys, ranges, dataBytes: null, listings, unlistedKeys };
+  return nameBytes > nameBytesMax ? null : { database: number, keys, ranges, dataBytes: null, listings, unlistedKeys };
 }
 
 /** With the keys that are readable now, and the ranks that its gaps have now; null if one of those is gone. */

@@ -71,9 +71,15 @@ export function readLoss(database: number, reader: ChangeReader): Loss {
 export function applyLoss(keyspace: Keyspace, loss: Loss): void {
   // That is the feed of Redis replicas, which then start over.
   if (keyspace.pages.journal) throw new MalformedBytesError('keys were given up, whose names are unknown');
-  const { database, ranges } = loss;
-  keyspace.databaseAt(database).tombstones.raiseFloor(keyspace.revision);
+  keyspace.databaseAt(loss.database).tombstones.raiseFloor(keyspace.revision);
   if (keyspace.mayLack) throw new MalformedBytesError('a change gives up keys that do not exist');
+  cutLoss(keyspace, loss);
+  keyspace.changedKeys?.addAll();
+}
+
+/** Removes the keys and their deadlines, without counting as a change. */
+export function cutLoss(keyspace: Keyspace, loss: Loss): void {
+  const { database, ranges } = loss;
   cutKeys(keyspace, loss);
   const { deadlines, fieldDeadlines } = keyspace.databaseAt(database);
   for (const [at, { tree }] of [deadlines, fieldDeadlines].entries()) removeRanks(tree, ranges[at] ?? []);
@@ -88,7 +94,6 @@ export function applyLoss(keyspace: Keyspace, loss: Loss): void {
     deadlines.move(null, deadlineMs, key);
     fieldDeadlines.move(null, listedMs, key);
   }
-  keyspace.changedKeys?.addAll();
 }
 
 function cutKeys(keyspace: Keyspace, loss: Loss): void {

@@ -1,6 +1,7 @@
 /** The trees of a keyspace, in the order in which its content is walked. */
 import type { Tree } from '../../pages/tree.ts';
 import type { Keyspace } from '../keyspace.ts';
+import type { StoredTable } from '../spaces/spaces.ts';
 import type { Table } from '../../layers/table.ts';
 
 const DATABASE_KINDS = ['keys', 'deadlines', 'field deadlines', 'young tombstones', 'old tombstones'] as const;
@@ -13,6 +14,8 @@ export interface ContentPart {
   readonly kind: (typeof DATABASE_KINDS)[number] | 'rows';
   /** Null for rows. */
   readonly database: number | null;
+  /** Null for all others. */
+  readonly table: Pick<StoredTable, 'space' | 'name'> | null;
   readonly tree: Tree | Table;
 }
 
@@ -23,7 +26,7 @@ export function contentParts({ allDatabases, spaces }: Keyspace): readonly Conte
       const tree = [records, deadlines.tree, fieldDeadlines.tree, ...tombstones.trees][at];
       const id = `database/${String(number).padStart(3, '0')}/${at}`;
       return tree && (tree.size > 0 || (tree === records && !tombstones.isEmpty))
-        ? [{ id, name: `the ${kind} of database ${number}`, kind, database: number, tree }]
+        ? [{ id, name: `the ${kind} of database ${number}`, kind, database: number, table: null, tree }]
         : [];
     }),
   );
@@ -33,6 +36,7 @@ export function contentParts({ allDatabases, spaces }: Keyspace): readonly Conte
       name: `the table ${name} of ${space}`,
       kind: 'rows',
       database: null,
+      table: { space, name },
       tree: tree.records,
     };
   });

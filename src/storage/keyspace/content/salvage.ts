@@ -2,8 +2,7 @@
 import type { Keyspace } from '../keyspace.ts';
 import { applyLoss } from './loss.ts';
 import type { ContentGap } from './walk.ts';
-import { findCut } from '../../layers/cut.ts';
-import { intervalOf } from '../../layers/checked-sources.ts';
+import { cutFor } from './find-loss.ts';
 import { removeRanks } from '../../pages/remove-ranks.ts';
 
 /**
@@ -15,9 +14,7 @@ export function cutOut(keyspace: Keyspace, gaps: readonly ContentGap[]): void {
   const everything = [{ rank: 0, count: Infinity }];
   for (const { number: database, records } of keyspace.databases) {
     const own = gaps.filter(({ part }) => part.database === database);
-    const ofKeys = own.filter(({ part }) => part.kind === 'keys');
-    const keys = findCut(records, ofKeys.map(intervalOf));
-    for (const { isInRecord, from } of ofKeys) if (isInRecord) keys.kept.delete(from.order);
+    const keys = cutFor(records, own);
     if (own.length > 0)
       applyLoss(keyspace, { database, keys, ranges: [everything, everything], dataBytes: null, listings: [], unlistedKeys: [] });
   }

@@ -1,5 +1,5 @@
 /** Rule S32: a damaged page never becomes a reply, and its member gets the data back from the others. */
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { PAGES_FILE } from '../../../../src/replication/log/data-folder.ts';
 import { NO_PAGE, PAGE_BYTES, seal } from '../../../../src/storage/pages/layout.ts';
@@ -164,15 +164,14 @@ describe('S32: with other members', () => {
     await repaired(group, victim);
   });
 
-  test('if all are damaged, they keep their data and serve the rest, even without room for a copy', async () => {
+  test('if all have lost the same key, they keep their data and serve the rest, even without room for a copy', async () => {
     const group = await withCheckpoints(3);
     const victim = present(group.followers()[0], 'of three');
-    for (const [at, member] of group.members.entries()) damageKey(member, member === victim ? 7 : 10 + at);
+    for (const member of group.members) flipBit(member);
     present(volumes[group.members.indexOf(victim)], 'a volume').capacityBytes = victim.disk.usedBytes + 70_000;
     await group.run(victim, 'GET', 'k7');
     await group.until('all know', () => group.members.every((member) => statusOf(member).damage?.step === 'no-intact-member'));
     await group.time.advance(2000);
-    expect(await group.run(victim, 'GET', 'k10')).toBe(valueOf(10));
     for (const member of group.members) expect([await group.run(member, 'GET', 'k20'), member.fatal]).toEqual([valueOf(20), []]);
   });
 
@@ -188,6 +187,52 @@ describe('S32: with other members', () => {
     await repaired(group, victim);
     expect(victim.logged.filter((event) => event === 'snapshot-received')).toHaveLength(2);
     expect(await valuesAt(group, victim)).toEqual(ALL);
+  });
+});
+
+describe('S32: if every member has another bad page', () => {
+  const DAMAGED = [7, 20, 33];
+  const APPENDED = ALL.map((value, key) => (DAMAGED.includes(key) ? `${value}!` : value));
+  async function expectWhole(group: NodeGroup, values: readonly string[]): Promise<void> {
+    const isWhole = (member: GroupMember) => statusOf(member).ready && !statusOf(member).damage;
+    await group.until(
+      'one has fetched its ranges',
+      () => group.members.some(({ logged }) => logged.includes('ranges-repaired')),
+      20_000,
+    );
+    await group.until('all are repaired', () => group.members.every(isWhole), 100_000);
+    for (const member of group.members) {
+      await restart(group, member);
+      expect([await valuesAt(group, member), member.fatal]).toEqual([values, []]);
+    }
+    const { check } = group.servingOf(present(group.leader(), 'elected'));
+    const { comparedAt } = check.report;
+    check.request();
+    await group.until('all agree', () => check.report.comparedAt !== comparedAt, 20_000);
+  }
+
+  test('no key is lost, although writes arrive during the repair', async () => {
+    const group = await withCheckpoints(3);
+    for (const [at, member] of group.members.entries()) damageKey(member, DAMAGED[at] ?? 0);
+    const leader = present(group.leader(), 'elected');
+    group.passes = ({ frame }) => {
+      if (frame.type === 'excerpt-request') group.time.schedule(0, () => group.begin(leader, 'INCR', 'n'));
+      return true;
+    };
+    for (const [at, member] of group.members.entries()) group.begin(member, 'GET', `k${DAMAGED[at]}`);
+    await expectWhole(group, ALL);
+  });
+
+  test('no key is lost if all replays stop at their pages', async () => {
+    const group = await withCheckpoints(3);
+    for (const key of DAMAGED) await group.run(present(group.leader(), 'elected'), 'APPEND', `k${key}`, '!');
+    await group.time.advance(200);
+    for (const [at, member] of group.members.entries()) {
+      await group.kill(member);
+      damageKey(member, DAMAGED[at] ?? 0);
+    }
+    for (const member of group.members) await settled(group, group.start(member));
+    await expectWhole(group, APPENDED);
   });
 });
 
@@ -214,17 +259,18 @@ describe('S32: giving up', () => {
     [1, false],
     [1, true],
     [3, false],
-  ])('%i damaged members lose only the unreadable keys of the leader (damaged deadlines: %s)', async (size, hitsDeadlines) => {
+  ])('%i damaged members lose only the keys that none can read (damaged deadlines: %s)', async (size, hitsDeadlines) => {
     const group = await withCheckpoints(size, withDeadlines);
     expect(await giveUp(group)).toEqual({ ok: false, reason: 'no-lasting-damage' });
     for (const [at, member] of group.members.entries()) {
       const { number } = group.servingOf(member).replica.state.offlineKeyspace.databaseAt(0).deadlines.tree;
-      for (const key of [7 + at, 30 + at]) damageKey(member, key);
+      for (const key of [7, 30 + at]) damageKey(member, key);
       if (!hitsDeadlines) continue;
       member.disk.flipBit(PAGES_FILE, number * PAGE_BYTES + 100, 1);
       await restart(group, member);
     }
     await foundByAll(group);
+    await group.time.advance(3000);
     const before = await valuesAt(group, present(group.leader(), 'elected'));
     const lost = before.filter((value) => value.startsWith('ERR'));
     expect(await giveUp(group)).toEqual({ ok: true, value: lost.length });
@@ -237,6 +283,26 @@ describe('S32: giving up', () => {
     }
     await group.time.advance(40_000);
     for (const member of group.members) expect(statusOf(member)).toMatchObject({ keys: 0, dataBytes: 0, ready: true });
+  });
+
+  test('giving up keeps the keys that another member has, and waits until all have answered', async () => {
+    const group = await withCheckpoints(3, withDeadlines);
+    const leader = present(group.leader(), 'elected');
+    // Otherwise it would get its second page back before the request.
+    jest.spyOn(group.servingOf(leader).damageKeeper, 'needsRanges', 'get').mockReturnValue(false);
+    group.passes = ({ frame }) => frame.type !== 'excerpt-answer';
+    for (const member of group.members) flipBit(member);
+    damageKey(leader, 30);
+    await foundByAll(group);
+    const lost = (await valuesAt(group, present(group.followers()[0], 'of three'))).map((value) => value.startsWith('ERR'));
+    expect([group.leader(), await giveUp(group)]).toEqual([leader, { ok: false, reason: 'busy' }]);
+    group.passes = () => true;
+    expect(await giveUp(group)).toEqual({ ok: true, value: lost.filter(Boolean).length });
+    expect([lost[7], lost[30]]).toEqual([true, false]);
+    await group.until('all are healthy', () => group.members.every(isHealthy), 20_000);
+    const missing = await group.run(leader, 'GET', 'missing');
+    for (const member of group.members)
+      expect(await valuesAt(group, member)).toEqual(ALL.map((value, key) => (lost[key] ? missing : value)));
   });
 
   test('nothing is given up while a member that may be intact is down', async () => {

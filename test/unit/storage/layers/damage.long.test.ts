@@ -11,9 +11,9 @@ import { memoryPages } from '../../../support/memory-pages.ts';
 import { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { walkContent } from '../../../../src/storage/keyspace/content/walk.ts';
 import { MemoryPageFile } from '../../../../src/replication/log/memory-page-file.ts';
-import { findLoss } from '../../../../src/storage/keyspace/content/find-loss.ts';
+import { surveyDamage } from '../../../../src/storage/keyspace/content/find-loss.ts';
 import { isBare } from '../../../../src/storage/pages/layout.ts';
-import { assert } from '../../../../src/base/assert.ts';
+import { assert, present } from '../../../../src/base/assert.ts';
 import { applyLoss } from '../../../../src/storage/keyspace/content/loss.ts';
 import { openCheckpoint } from '../../../../src/storage/keyspace/checkpoint.ts';
 import { positionOf } from '../../../../src/storage/keyspace/keys/key.ts';
@@ -28,6 +28,9 @@ const TWINS = new Map([
 const nameOf = (key: number): string => TWINS.get(key) ?? `${key % 4 === 0 ? '{tag}' : ''}k${key}`;
 const readAll = (state: StateMachine): string[] =>
   Array.from({ length: KEYS }, (_, key) => String(new Driver(state).read(`GET ${nameOf(key)}`)));
+
+const lossOf = ({ pages, offlineKeyspace }: StateMachine) =>
+  present(readAtOnce(pages, surveyDamage(offlineKeyspace, Infinity)).losses[0], 'the walk finds the page');
 
 /** Three layers and a top, each with new values and deletions. */
 async function layered(rangeBytesMax: number) {
@@ -76,8 +79,7 @@ test.each([
       const [state, other] = [openWithout(number), restore(snapshot, 2 ** 20, memoryPages(2 ** 24))];
       const before = readAll(state);
       expect(before.filter((reply, key) => reply !== expected[key] && !reply.includes('damaged'))).toEqual([]);
-      const loss = readAtOnce(state.pages, findLoss(state.offlineKeyspace.databaseAt(0)));
-      assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+      const loss = lossOf(state);
       for (const { offlineKeyspace } of [state, other]) applyLoss(offlineKeyspace, loss);
       const after = readAll(state);
       expect(
@@ -101,8 +103,7 @@ test('a member with other damage fails to give up the keys, and gets no old valu
     [...reachableFrom(intact.pages, [tree])].filter(({ stamp }) => isBare(stamp)),
   );
   const leader = openWithout(directory?.[0]?.number ?? 0);
-  const loss = readAtOnce(leader.pages, findLoss(leader.offlineKeyspace.databaseAt(0)));
-  assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+  const loss = lossOf(leader);
   applyLoss(leader.offlineKeyspace, loss);
   const [expected, follower] = [readAll(leader), openWithout(top?.[0]?.number ?? 0)];
   expect(() => applyLoss(follower.offlineKeyspace, { ...loss, dataBytes: leader.dataBytes })).toThrow('damaged');
@@ -120,8 +121,7 @@ test('a lost key is given up on all members, although another one at its positio
     .map(({ number }) => openWithout(number))
     .find((state) => String(read(state)[0]).includes('damaged') && read(state)[1] === value);
   assert(leader !== undefined, 'a page has only the first key');
-  const loss = readAtOnce(leader.pages, findLoss(leader.offlineKeyspace.databaseAt(0)));
-  assert(loss !== null && loss !== 'too-large', 'the walk finds the page');
+  const loss = lossOf(leader);
   for (const state of [leader, restore(snapshotOf(intact), 2 ** 20, memoryPages(2 ** 24))]) {
     applyLoss(state.offlineKeyspace, loss);
     expect(read(state)).toEqual(['(nil)', value]);
