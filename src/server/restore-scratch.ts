@@ -42,7 +42,7 @@ export class RestoreScratch {
 
   constructor(disk: Disk, path: string, file: OpenPageFile, cacheBytes: number, options: ScratchOptions = {}) {
     this.followsVolume = options.followsVolume ?? false;
-    this.#cooler = new LoadCooler({ deflate: deflateOf(options), roomBytes: () => this.#roomBytes });
+    this.#cooler = new LoadCooler({ deflate: deflateOf(options), roomBytes: () => this.#roomBytes, pause: nextTurn });
     [this.#disk, this.#path, this.#file] = [disk, path, file];
     this.pages = new Pages(new PageStore(file, { bytesMax: cacheBytes }));
   }

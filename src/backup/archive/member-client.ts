@@ -152,12 +152,15 @@ export class MemberClient {
 
   /** @param onWritten called once the request has left this process */
   async restoreState(request: RestoreStateRequest, bytes: Buffer, onWritten?: () => void): Promise<void> {
-    await json(await this.#call(withQuery(ADMIN_PATHS.restoreState, request), bytes, TRANSFER_CALL_MS, onWritten));
+    // After the last key of a database, the member sorts all its deadlines.
+    await json(await this.#call(withQuery(ADMIN_PATHS.restoreState, request), bytes, copyingCallMs(request.offset), onWritten));
   }
 
   /** @param onWritten called once the request has left this process */
   async replayBytes(request: ReplayBytesRequest, bytes: Buffer, onWritten?: () => void): Promise<void> {
-    await json(await this.#call(withQuery(ADMIN_PATHS.restoreReplayBytes, request), bytes, TRANSFER_CALL_MS, onWritten));
+    await json(
+      await this.#call(withQuery(ADMIN_PATHS.restoreReplayBytes, request), bytes, copyingCallMs(request.offset), onWritten),
+    );
   }
 
   /** The next bytes of the head of the last replay; none at its end. */

@@ -45,12 +45,13 @@ export async function writeFirstState(
   try {
     const copy = new StateMachineRestorer(state.catalog, new Pages(store));
     const { freeBytes } = await disk.space();
-    const cooler = new LoadCooler({ deflate: deflateInPool, roomBytes: () => freeBytes - store.usedBytes });
+    const pause = (): Promise<void> => new Promise((resolve) => clock.schedule(0, resolve));
+    const cooler = new LoadCooler({ deflate: deflateInPool, roomBytes: () => freeBytes - store.usedBytes, pause });
     let chunks = 0;
     for (const chunk of state.chunks({ isReusing: true })) {
       copy.push(chunk);
       await cooler.cool(copy.keyspace);
-      if ((chunks += 1) % CHUNKS_PER_TURN === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
+      if ((chunks += 1) % CHUNKS_PER_TURN === 0) await pause();
     }
     await writeCheckpoint(files, header, copy.finish());
   } finally {

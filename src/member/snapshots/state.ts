@@ -21,7 +21,12 @@ export async function restoreState(
 ): Promise<StateMachine> {
   const pages = new Pages(store);
   try {
-    return await load(chunks, new StateMachineRestorer(catalog, pages), clock, new LoadCooler(cooling));
+    return await load(
+      chunks,
+      new StateMachineRestorer(catalog, pages),
+      clock,
+      new LoadCooler({ ...cooling, pause: () => nextTurn(clock) }),
+    );
   } catch (error) {
     pages.end();
     throw error;
@@ -38,7 +43,7 @@ async function load(
     let turnStartMs = clock.monotonicMs();
     for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
       if (clock.monotonicMs() - turnStartMs >= TURN_MS_MAX) {
-        await new Promise<void>((resolve) => clock.schedule(0, resolve));
+        await nextTurn(clock);
         turnStartMs = clock.monotonicMs();
       }
       restorer.push(chunk.subarray(start, start + PIECE_BYTES));
@@ -46,4 +51,8 @@ async function load(
     await cooler.cool(restorer.keyspace);
   }
   return restorer.finish();
+}
+
+function nextTurn(clock: Clock): Promise<void> {
+  return new Promise((resolve) => clock.schedule(0, resolve));
 }

@@ -9,6 +9,8 @@ import type { TreeKind, TreeRoot } from '../../pages/tree.ts';
 import { slotOf } from '../keys/key.ts';
 import { PageDamagedError } from '../../pages/page-file.ts';
 import { ABANDONED } from '../../pages/cache.ts';
+import type { Steps } from '../../../base/steps.ts';
+import { DeadlineSorter } from './deadline-sorter.ts';
 
 /** The undo log restores the records of keys, and with them their deadlines. */
 const UNDONE_BY_RECORD: TreeKind = { isShadowed: false, weigh: null };
@@ -27,6 +29,8 @@ export class Deadlines {
   #skipped: { readonly order: number; readonly key: Buffer } | null = null;
   /** The record of this key has another deadline, but it is still listed here. */
   #unmoved: { readonly order: number | null; readonly key: Buffer } | null = null;
+  #sorter: DeadlineSorter | null = null;
+  readonly #listings: Steps<void>[] = [];
 
   constructor(pages: Pages, root: TreeRoot) {
     this.tree = new Tree(pages, UNDONE_BY_RECORD, root);
@@ -36,6 +40,22 @@ export class Deadlines {
     return this.tree.size;
   }
 
+  /** Until `endLoad`, keys are only added. They are missing from the tree until `listLoaded` has returned false. */
+  beginLoad(): void {
+    this.#sorter = new DeadlineSorter(this.tree);
+  }
+
+  endLoad(): void {
+    if (this.#sorter) this.#listings.push(this.#sorter.finish());
+    this.#sorter = null;
+  }
+
+  /** Moves some of the loaded keys into the tree. Returns whether any are left. */
+  listLoaded(): boolean {
+    while (this.#listings[0]?.next().done === true) this.#listings.shift();
+    return this.#listings.length > 0;
+  }
+
   /** After damage or an abandoned attempt, nothing has changed, and the next move of this key is its undo. @param beforeMs null if the key had none. @param afterMs null if it has none now */
   move(beforeMs: number | null, afterMs: number | null, key: Buffer, start = 0, end = key.length): void {
     const { tree } = this;
@@ -43,6 +63,10 @@ export class Deadlines {
     const after = afterMs === null ? null : orderOf(afterMs);
     if (this.#unmoved?.key.compare(key, start, end) === 0) [before, this.#unmoved] = [this.#unmoved.order, null];
     if (before === after) return;
+    if (this.#sorter && after !== null) {
+      this.#sorter.add(after, key.subarray(start, end));
+      return;
+    }
     const { size } = tree;
     try {
       // In this order, because a damaged page may take over the range of a leaf that becomes empty.

@@ -5,11 +5,19 @@ import type { Deflate } from '../../layers/block.ts';
 import type { Keyspace } from '../keyspace.ts';
 import { nextWork } from '../../layers/policy.ts';
 import { Hand } from '../../layers/hand.ts';
+import type { Steps } from '../../../base/steps.ts';
 
 export interface LoadCooling {
   readonly deflate: Deflate;
   /** What further pages may take on the disk. */
   readonly roomBytes: () => number;
+  /** Lets other work run while the deadlines of a whole database are listed. */
+  readonly pause?: () => Promise<void>;
+}
+
+/** For the databases whose last key is loaded. */
+export function* listingDeadlines({ allDatabases }: Keyspace): Steps<void> {
+  for (const { deadlines, fieldDeadlines } of allDatabases) while (deadlines.listLoaded() || fieldDeadlines.listLoaded()) yield;
 }
 
 export class LoadCooler {
@@ -24,6 +32,7 @@ export class LoadCooler {
   async cool(keyspace: Keyspace | null): Promise<void> {
     if (!keyspace) return;
     const { pages } = keyspace;
+    for (const steps = listingDeadlines(keyspace); !steps.next().done;) await this.#parts.pause?.();
     if (this.#current?.keyspace !== keyspace) {
       const hand = new Hand({
         pages,

@@ -2,6 +2,8 @@
 import { present } from '../../../base/assert.ts';
 import { BufferView, ByteReader, copyBytes, MalformedBytesError } from '../../../base/bytes.ts';
 import { DATABASES_MAX } from '../../../base/databases.ts';
+import { runAtOnce } from '../../../base/steps.ts';
+import { listingDeadlines } from '../keys/load-cooler.ts';
 import type { Pages } from '../../pages/pages.ts';
 import { partsOf, RECORD_HEADER_BYTES_MAX } from '../../pages/record.ts';
 import { SORT_KEYS } from '../../pages/slots.ts';
@@ -141,6 +143,7 @@ export class KeyspaceReader {
   finish(): Keyspace {
     const keyspace = this.#keyspace;
     if (!keyspace || this.#waitingBytes > 0 || !this.#isComplete) throw new MalformedBytesError('unexpected end of the data');
+    runAtOnce(listingDeadlines(keyspace));
     return keyspace;
   }
 
@@ -241,8 +244,15 @@ export class KeyspaceReader {
   #continue(keyspace: Keyspace | null, database: OpenDatabase): void {
     const { number, floor, young, old, youngCount, oldCount } = database;
     if (!keyspace || young.length < youngCount || old.length < oldCount) return;
-    if (database.keysRead === 0) keyspace.databaseAt(number).tombstones.restore(floor, young, old);
-    if (database.keysRead === database.keys) this.#database = null;
+    if (database.keysRead > 0 && database.keysRead < database.keys) return;
+    const { tombstones, deadlines, fieldDeadlines } = keyspace.databaseAt(number);
+    if (database.keysRead === 0) {
+      tombstones.restore(floor, young, old);
+      for (const list of [deadlines, fieldDeadlines]) list.beginLoad();
+    }
+    if (database.keysRead < database.keys) return;
+    for (const list of [deadlines, fieldDeadlines]) list.endLoad();
+    this.#database = null;
   }
 
   #readEntry(reader: ByteReader, bytes: Buffer, keyspace: Keyspace, database: OpenDatabase): boolean {
