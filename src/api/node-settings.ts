@@ -39,7 +39,7 @@ const limits = z.strictObject({
   trailingEntries: wholeNumber(0).describe('log entries kept after a snapshot'),
   trailingBytesMax: wholeNumber(0).describe('bytes of the log entries kept after a snapshot'),
   snapshotBytesPerSecond: wholeNumber(BYTES_MIN).describe(
-    'bytes of snapshots that a leader sends per second, to all members together',
+    'bytes of pages or snapshots that a member sends per second, to all members together',
   ),
   scriptMsMax: wholeNumber(100).describe('milliseconds after which a script is stopped and undone'),
   scrubBytesPerSecond: wholeNumber(BYTES_MIN).describe('bytes of the disk that are checked for damage per second'),

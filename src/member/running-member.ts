@@ -35,7 +35,8 @@ import { Scrubber } from './integrity/scrubber.ts';
 import { StateHashes } from './integrity/state-hashes.ts';
 import { SnapshotReceiver } from './snapshots/receiver.ts';
 import { SnapshotSaver } from './snapshots/save.ts';
-import { SnapshotSender } from './snapshots/sender.ts';
+import { CopySources } from './snapshots/sources.ts';
+import type { Zones } from './zones.ts';
 import { SnapshotTaker } from './snapshots/taker.ts';
 import { LogTail } from './snapshots/log-tail.ts';
 import { Relay } from './shards/relay.ts';
@@ -141,6 +142,9 @@ export interface RunningMemberParts {
   /** The level that a new cluster starts with, if this process has helped to create it; otherwise 0 (rule S16). */
   readonly firstFeatureLevel: number;
   readonly damage: Damage;
+  /** Whether its content has differed from that of others, although no majority has outvoted it. */
+  readonly hasDiverged: () => boolean;
+  readonly zones: Zones;
   /** Why the data is being opened again, if that is the reason. */
   readonly overflow: Overflow | null;
   readonly log: Log;
@@ -201,7 +205,7 @@ export class RunningMember implements PeerHandler {
   readonly #delivery: DeliveryWatch;
   readonly #changes: ChangeSource;
   readonly #scripts: StandbyScripts;
-  readonly #sender: SnapshotSender;
+  readonly #copies: CopySources;
   readonly #receiver: SnapshotReceiver;
   readonly #taker: SnapshotTaker;
   readonly #logKeeper: LogKeeper;
@@ -236,7 +240,7 @@ export class RunningMember implements PeerHandler {
       featureLevelRaised: (level: number) => parts.log.info({ event: 'feature-level-raised', level }, 'feature level raised'),
       pagesFailed: (error: Error, index: number | null) => this.#onPagesFailed(error, index),
       rolledBack: () => parts.events.rolledBack(),
-      snapshotWanted: (wanted: SnapshotToSend) => void this.#sender.send(wanted),
+      snapshotWanted: (wanted: SnapshotToSend) => void this.#copies.send(wanted),
       entriesWanted: (wanted: EntriesToRead) => void this.#logKeeper.read(wanted),
       otherProtocol: (from: PeerAddress, since: number, asks: boolean) => this.protocolSwitch.onOtherProtocol(from, since, asks),
       frame: (from: PeerAddress, frame: PeerFrame) => routeFrame(this.#frameTargets, from, frame),
@@ -249,7 +253,7 @@ export class RunningMember implements PeerHandler {
     this.#adopt(opened.state);
     const [{ replica }, { memory }, { segmentBytes }] = [this, parts, limits];
     const checkpointer = new Checkpointer(replica);
-    const writers = { checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#sender.indexes };
+    const writers = { checkpointer, pages, random: parts.ports.random, sentIndexes: () => this.#copies.indexes };
     this.tail = new LogTail({ replica, kept: opened.log.kept, bytesMax: limits.trailingBytesMax, clock, log: parts.log });
     const beforeSave = (index: number): Promise<void> => this.tail.saveThrough(index);
     this.#taker = new SnapshotTaker({ replica, ...writers, beforeSave, log: opened.log, limits, memory, report: parts.log });
@@ -339,8 +343,10 @@ export class RunningMember implements PeerHandler {
     this.replica.register(new CommitNotices(this.replica, this.reads.streamReaders));
     const differences: StateHashEvents = {
       diverged: (divergence) => parts.events.diverged(divergence),
-      otherDiffers: (id, index) =>
-        parts.log.error({ event: 'state-differs', id, index }, 'the data of another member differs from the majority'),
+      otherDiffers: (id, index) => {
+        this.#copies.suspect(id);
+        parts.log.error({ event: 'state-differs', id, index }, 'the data of another member differs from the majority');
+      },
     };
     this.#hashes = new StateHashes(replica, differences);
     const votes = new DigestVotes(replica, clock, differences);
@@ -369,22 +375,18 @@ export class RunningMember implements PeerHandler {
     });
     this.replica.register(this.#hashes, this.check);
     this.membership = new MembershipWatch(this.replica, this.admin, (id, removedAt) => parts.events.removed(id, removedAt));
-    this.#sender = new SnapshotSender({
-      open: (indexMin) => this.#taker.open(indexMin),
-      network: () => this.replica.network,
-      clock,
-      bytesPerSecond: limits.snapshotBytesPerSecond,
-      finished: (to, index, delivered) => this.replica.enqueue({ type: 'snapshot-sent', to, index, delivered }),
+    this.#copies = new CopySources({
+      ...{ replica, clock, space: this.space, zones: parts.zones, log: parts.log, bytesPerSecond: limits.snapshotBytesPerSecond },
+      open: (indexMin, isPages) => (isPages ? this.#taker.openPages(indexMin) : this.#taker.open(indexMin)),
+      isDamaged: () => damage.isKnown,
+      isSuspect: parts.hasDiverged,
     });
     this.#receiver = new SnapshotReceiver({
       accept: (offer) => installer.accept(offer),
       clock,
-      reply: (to, receipt) => {
-        this.replica.network.send(to, 'control', receipt);
-      },
-      received: (snapshot, from, leaderTerm) => installer.install(snapshot, from, leaderTerm),
-      failed: (from, reason) =>
-        parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
+      reply: (to, receipt) => replica.network.send(to, 'control', receipt),
+      received: (copy, from, leaderTerm) => installer.install(copy, from, leaderTerm),
+      log: parts.log,
     });
     this.pageKeeper = new PageKeeper({
       ...{ replica, store: pages.store, clock, memory, limits, watchdog: this.watchdog },
@@ -418,7 +420,7 @@ export class RunningMember implements PeerHandler {
     this.replica.register(checkpointer, this.#taker, this.tail, this.memory);
     this.protocolSwitch = new ProtocolSwitch({
       ...{ replica: this.replica, clock, createCore: opened.createCore, events: parts.events, report: parts.log },
-      sendSnapshot: (wanted) => void this.#sender.send(wanted),
+      sendSnapshot: (wanted) => void this.#copies.send(wanted),
       switched: () => {
         this.leader.onProtocolSwitched();
         this.commands.forwarder.onProtocolSwitched();
@@ -429,14 +431,13 @@ export class RunningMember implements PeerHandler {
     });
     this.replica.register(this.protocolSwitch);
     const { reads, replicas, membership, channels, watchdog } = this;
-    const internal = { hashes: this.#hashes, receiver: this.#receiver, sender: this.#sender, subscribers: this.#subscribers };
+    const internal = { hashes: this.#hashes, receiver: this.#receiver, copies: this.#copies, subscribers: this.#subscribers };
     const others = {
       blocked: this.blocked,
       probes: this.leader.probes,
       memory: this.memory,
       writeRate: this.writeRate,
       volumes: this.#peerVolumes,
-      damage,
       damageKeeper: this.damageKeeper,
       votes,
       excerptSource: this.#excerptSource,
@@ -446,12 +447,12 @@ export class RunningMember implements PeerHandler {
     };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
     this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
-    const copying = { replica, sender: this.#sender, space: this.space, limits, log: parts.log };
+    const copying = { replica, copies: this.#copies, space: this.space, limits, log: parts.log };
     this.#logKeeper = new LogKeeper({ ...copying, kept: opened.log.kept });
     this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });
     this.replica.register(this.catchUp);
     const installer = new SnapshotInstaller({
-      ...{ ...copying, pages, catalog: parts.catalog, clock, taker: this.#taker },
+      ...{ ...copying, pages, disk: parts.ports.disk, catalog: parts.catalog, clock, taker: this.#taker },
       segmentBytes,
       roomBytes: () => this.space.roomFor('received-pages'),
       deflate: deflateOf(parts.ports),
@@ -593,7 +594,8 @@ export class RunningMember implements PeerHandler {
     this.channels.onUnreachable(id);
     this.#scripts.onUnreachable(id);
     this.reads.onUnreachable(id);
-    this.#sender.onUnreachable(id);
+    this.#copies.sender.onUnreachable(id);
+    this.#receiver.onUnreachable(id);
   }
 
   onInboundClosed(id: MemberId): void {
@@ -649,8 +651,9 @@ export class RunningMember implements PeerHandler {
     this.replicas.abandon();
     this.admin.abandon();
     this.shards.abandon();
-    this.#sender.stop();
+    this.#copies.sender.stop();
     await this.#receiver.stop();
+    this.replica.network.flush();
     await this.scrubber.stop();
     await this.check.stop();
     await this.#taker.stop();
@@ -665,7 +668,7 @@ export class RunningMember implements PeerHandler {
   #endCopies(): void {
     this.#parts.memory.holders.endReaders();
     this.#pages.store.leases.endUnclaimed(UNCLAIMED_SECONDS_MIN);
-    this.#sender.endStreams();
+    this.#copies.sender.endStreams();
     void this.saver.cancelOldest();
   }
 
@@ -704,6 +707,7 @@ export class RunningMember implements PeerHandler {
     this.volumeKeeper.onTick(nowMs);
     this.#peerVolumes.onTick(nowMs);
     this.#tidier.onTick();
+    this.#copies.onTick(nowMs);
     this.#logKeeper.onTick(nowMs);
     this.catchUp.onTick(nowMs);
     this.leader.expire(nowMs, this.writeRate);
@@ -727,7 +731,7 @@ export class RunningMember implements PeerHandler {
     this.membership.check(this.leaderlessMs);
     this.#checkHealed();
     this.#checkReplay();
-    this.#sender.expire(nowMs);
+    this.#copies.sender.expire(nowMs);
     this.#receiver.expire(nowMs);
     this.#excerptSource.expire(nowMs);
     this.scrubber.check(nowMs);

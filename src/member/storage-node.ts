@@ -413,7 +413,7 @@ export class StorageNode {
     const isStopping = (): boolean => this.#stopping;
     const failed = (error: Error): void => this.#events().pagesFailed(error);
     const { damage } = this;
-    const repairParts = { config, catalog, identity, membership, ports, ownCatchUp, log: this.#log, isStopping, failed };
+    const repairParts = { config, catalog, damage, identity, membership, ports, ownCatchUp, log: this.#log, isStopping, failed };
     const isRepaired = await repairPages(repairParts, damage.isRepairing);
     if (isRepaired) await damage.clear();
     else if (damage.isRepairing) damage.failedAtMs = ports.clock.monotonicMs();
@@ -432,6 +432,8 @@ export class StorageNode {
       log: this.#log,
       firstFeatureLevel: this.#firstFeatureLevel,
       damage,
+      hasDiverged: () => this.#divergence !== null,
+      zones: this.zones,
       votersWait: this.votersWait,
       makeRoom: (spareBytes: number) => this.#dropAside(spareBytes),
       overflow: reopening?.overflow ?? null,
@@ -565,13 +567,15 @@ export class StorageNode {
     });
   }
 
-  /** Starts from a snapshot, as after a restart. */
+  /** Starts from the data of another member, as after a restart. */
   async #reload(discardsData: boolean): Promise<void> {
     if (this.#stopping || !this.#serving) return;
-    this.#log.info({ event: 'snapshot-reloading', discardsData }, 'opening the data again, to start from a snapshot');
+    this.#log.info({ event: 'snapshot-reloading', discardsData }, 'opening the data again, to start from a copy');
     const { appliedIndex } = this.#serving.replica;
     await this.#close();
     if (discardsData) await discardData(this.ports.disk);
+    // The report that the copy has ended can't reach a closed member.
+    else this.ownCatchUp.onReport(null);
     await this.#open();
     // The log may have overtaken the snapshot during its transfer.
     this.subscriptions.publishedThrough = appliedIndex;

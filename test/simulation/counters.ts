@@ -23,6 +23,8 @@ export class Counters {
     if (event === 'removed') this.count('folders set aside');
     if (event === 'rolled-back') this.count('members rolled back');
     if (event === 'snapshot-taken') this.count('snapshots taken');
+    if (event === 'pages-adopted') this.count('pages copied');
+    if (event === 'pages-ordered') this.count('pages ordered from followers');
     if (event === 'snapshot-damaged') this.count('damaged snapshots skipped');
   }
 

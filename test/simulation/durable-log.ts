@@ -78,7 +78,7 @@ export class DurableLog implements DurableView {
   /** Snapshots and checkpoints are named by the index and the term of their last entry. */
   get #newestSnapshot(): { readonly index: number; readonly term: number } {
     const newest = durableFilesIn(this.#disk, SNAPSHOTS_FOLDER)
-      .filter(({ name }) => /\.(snapshot|checkpoint)$/.test(name))
+      .filter(({ name }) => /\.(snapshot|checkpoint|copied)$/.test(name))
       .at(-1);
     const [index = 0, term = 0] = newest?.name.replace(/\..*/, '').split('-').map(Number) ?? [];
     return { index, term };

@@ -46,6 +46,8 @@ export const MUST_BE_SEEN: readonly string[] = [
   'truncations',
   'snapshots taken',
   'installed snapshots',
+  'pages copied',
+  'pages ordered from followers',
   'torn writes truncated',
   'folders set aside',
   'old disk copies detected',

@@ -223,6 +223,12 @@ export class Watcher {
     hold(this.#touched.has(machine), `S11: ${machine.name} is halted, although no fault damaged its disk: ${reason}`);
   }
 
+  pagesRefused(sender: string): void {
+    this.#world.count('flawed pages refused');
+    const isTouched = [...this.#touched].some(({ name }) => name === sender);
+    hold(isTouched, `S40: ${sender} has sent flawed pages, although no fault damaged its disk`);
+  }
+
   forgetVolume(machine: Machine): void {
     const id = this.#identities.get(machine);
     if (id) this.#lost.add(id);

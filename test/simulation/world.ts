@@ -458,7 +458,8 @@ export class World implements MachineWorld {
     this.counters.logged(event);
     if (event === 'role-changed') this.faults.roleChanged(machine);
     if (event === 'pages-repaired' && this.faults.withDamagedPages.delete(machine.shownId)) this.faults.undamage(machine);
-    if (event === 'snapshot-taken') {
+    if (event === 'snapshot-not-received' && fields.code === 'PAGES_FLAWED') this.watcher.pagesRefused(String(fields.from));
+    if (event === 'snapshot-taken' || event === 'pages-adopted') {
       this.watcher.snapshotTaken(machine).catch((error: unknown) => this.failed(machine, error));
     }
     this.trace(machine, message, fields);

@@ -143,6 +143,8 @@ export class Damage {
   async clear(): Promise<void> {
     this.#pages.clear();
     this.stoppedAtIndex = null;
+    // The file may not have been read yet.
+    this.#savedText = '';
     await this.save();
   }
 

@@ -1,9 +1,9 @@
 /**
- * Rule S32: a member with damaged pages closes its log, and gets a snapshot from another member. The vote and the log stay, and so does the
- * checkpoint until that snapshot is durable. If the volume can't hold both, the member first receives a snapshot without storing it,
+ * Rule S32: a member with damaged pages closes its log, and gets a copy from another member. The vote and the log stay, and so does the
+ * checkpoint until that copy is durable. If the volume can't hold both, the member first receives a copy without storing it,
  * and deletes its checkpoint only if that transfer completes.
  *
- * A member that has discarded its outdated data to make room for a snapshot (rule S17) gets that in the same way.
+ * A member that has discarded its outdated data to make room for a copy (rule S17) gets that in the same way.
  */
 import { ACTIVE_LEVEL_MIN, FEATURE_LEVEL_MAX, FEATURE_LEVEL_MIN } from '../../base/build.ts';
 import type { LogBase, Member } from '../../replication/consensus/core.ts';
@@ -13,7 +13,7 @@ import { SavedStates } from '../../replication/log/saved-states.ts';
 import type { Identity, Membership } from '../../replication/log/types.ts';
 import type { Log } from '../status/log.ts';
 import type { NodePorts, PeerHandler, PeerNetwork } from '../ports.ts';
-import { SnapshotReceiver } from '../snapshots/receiver.ts';
+import { logReceived, SnapshotReceiver } from '../snapshots/receiver.ts';
 import type { MemberId } from '../../base/ids.ts';
 import { EMPTY_CONFIGURATION } from '../../replication/consensus/configuration.ts';
 import type { Catalog } from '../../storage/keyspace/catalog.ts';
@@ -22,12 +22,13 @@ import type { MemberPagesParts } from '../cache/member-pages.ts';
 import type { NodeConfig } from '../settings/node-config.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
 import { IncomingSnapshot, trySnapshot } from '../snapshots/incoming.ts';
-import type { IncomingParts } from '../snapshots/incoming.ts';
-import type { SnapshotOffer } from '../../replication/peers/frame.ts';
+import type { IncomingCopy, IncomingParts } from '../snapshots/incoming.ts';
+import { IncomingPages, missingBytesFor, UnusablePagesError } from '../snapshots/incoming-pages.ts';
+import { NO_SNAPSHOT } from '../snapshots/sources.ts';
+import { adoptCopy } from '../../replication/log/copied-pages.ts';
+import type { Damage } from './damage.ts';
+import type { OfferedPages, SnapshotOffer } from '../../replication/peers/frame.ts';
 import { deflateOf } from '../ports.ts';
-
-/** The answer to a request that no offer follows. No transfer has this number. */
-export const NO_SNAPSHOT = { type: 'snapshot-receipt', transfer: 0, receivedBytes: 0, state: 'refused' } as const;
 
 const POLL_MS = 100;
 /** The leader sends a heartbeat within this time. */
@@ -59,6 +60,7 @@ export async function discardData(disk: Disk): Promise<void> {
 export interface PageRepairParts {
   readonly config: NodeConfig;
   readonly catalog: Catalog;
+  readonly damage: Pick<Damage, 'clear'>;
   readonly ownCatchUp: OwnCatchUp;
   readonly failed: MemberPagesParts['failed'];
   readonly identity: Identity;
@@ -68,27 +70,47 @@ export interface PageRepairParts {
   readonly isStopping: () => boolean;
 }
 
-/** Replaces the pages if they are damaged or were discarded. False if the member has to continue with those that it has. @throws DiskError */
+/**
+ * Replaces the pages if others have arrived, or if they are damaged or were discarded. False if the member has to continue with those that it has.
+ *
+ * @throws DiskError
+ */
 export async function repairPages(parts: PageRepairParts, isDamaged: boolean): Promise<boolean> {
   const { ports, log } = parts;
-  if (!isDamaged && !(await new SavedStates(ports.disk, () => undefined).discarded.hasAny())) return false;
+  const { discarded } = new SavedStates(ports.disk, () => undefined);
+  if (await adoptPages(parts)) {
+    await discarded.removeThrough(Infinity);
+    return true;
+  }
+  if (!isDamaged && !(await discarded.hasAny())) return false;
   const saved = await SavedStates.open(ports.disk, () => undefined);
   const { source, isCheckpoint } = await saved.newest();
   const unusable = source ? isDamaged && isCheckpoint && source : await saved.discarded.newest();
   const fetched = unusable ? await fetchSnapshot(parts, saved, unusable.header.base) : null;
+  await adoptPages(parts);
   if (parts.isStopping()) return fetched === 'stored';
   if (fetched === 'on-trial') {
     await discardData(ports.disk);
     return repairPages(parts, true);
   }
   await saved.discarded.removeThrough(Infinity);
-  if (isDamaged && fetched) log.info({ event: 'pages-repaired' }, 'replaced the damaged pages with a snapshot');
-  else if (isDamaged)
-    log.warn({ event: 'pages-not-repaired' }, 'no other member has sent a snapshot; continuing with the own pages');
+  if (isDamaged && fetched) log.info({ event: 'pages-repaired' }, 'replaced the damaged pages with a copy');
+  else if (isDamaged) log.warn({ event: 'pages-not-repaired' }, 'no other member has sent a copy; continuing with the own pages');
   return fetched !== null;
 }
 
-/** Null if no member has sent a whole snapshot. */
+/** Members share stamps once one has copied the other's pages. So a note on a damaged page must not outlast its file (rule S40). */
+async function adoptPages({ ports, damage, log }: PageRepairParts): Promise<boolean> {
+  const isAdopted = await adoptCopy(ports.disk, () => damage.clear());
+  if (isAdopted) log.info({ event: 'pages-adopted' }, 'replaced the pages with those of another member');
+  return isAdopted;
+}
+
+interface Target extends IncomingParts {
+  readonly pages: MemberPages;
+}
+
+/** Null if no member has sent a whole copy. */
 type Fetched = 'stored' | 'on-trial' | null;
 
 async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: LogBase): Promise<Fetched> {
@@ -110,11 +132,12 @@ async function fetchSnapshot(parts: PageRepairParts, saved: SavedStates, base: L
 class SnapshotFetch {
   readonly #parts: PageRepairParts;
   readonly #base: LogBase;
-  readonly #target: IncomingParts;
+  readonly #target: Target;
   #receiver: SnapshotReceiver;
   /** The member that is being asked, and how many snapshots it has begun. */
   #asked: { readonly id: MemberId; offers: number } | null = null;
   #isTrial = false;
+  #isPages = false;
   #network: PeerNetwork | null = null;
   #isDone = false;
   readonly #refusers = new Set<MemberId>();
@@ -122,7 +145,7 @@ class SnapshotFetch {
   #caller: Member | null = null;
   #waitingSinceMs: number;
 
-  constructor(parts: PageRepairParts, target: IncomingParts, base: LogBase) {
+  constructor(parts: PageRepairParts, target: Target, base: LogBase) {
     this.#parts = parts;
     this.#base = base;
     this.#waitingSinceMs = target.clock.monotonicMs();
@@ -130,10 +153,27 @@ class SnapshotFetch {
     this.#receiver = this.#newReceiver();
   }
 
-  async #accept(offer: SnapshotOffer): Promise<IncomingSnapshot> {
+  async #accept(offer: SnapshotOffer): Promise<IncomingCopy> {
+    const { index } = offer.position;
+    if (index < this.#base.index)
+      throw new Error(`the copy ends at entry ${index}, but the log begins after ${this.#base.index}`);
+    const copy = offer.pages ? await this.#acceptPages(offer.pages) : this.#acceptSnapshot(offer);
+    this.#isPages = offer.pages !== undefined;
+    if (this.#asked) this.#asked.offers += 1;
+    return copy;
+  }
+
+  async #acceptPages(offered: OfferedPages): Promise<IncomingCopy> {
+    const { ports, config, catalog } = this.#parts;
+    const missingBytes = await missingBytesFor(offered, ports.disk, config.limits.segmentBytes);
+    if (missingBytes > this.#target.pages.occupiedBytes()) throw UnusablePagesError.lacking(missingBytes);
+    this.#isTrial = missingBytes > 0;
+    return new IncomingPages({ ...ports, catalog }, offered, this.#isTrial);
+  }
+
+  #acceptSnapshot(offer: SnapshotOffer): IncomingCopy {
     const target = this.#target;
     const hasOldPages = target.pages.store.usedBytes > 0;
-    if (this.#asked) this.#asked.offers += 1;
     this.#isTrial = hasOldPages && (this.#isTrial || offer.pageBytes > target.roomBytes());
     return this.#isTrial
       ? trySnapshot(target)
@@ -141,20 +181,17 @@ class SnapshotFetch {
   }
 
   #newReceiver(): SnapshotReceiver {
-    const [parts, base] = [this.#parts, this.#base];
+    const parts = this.#parts;
     return new SnapshotReceiver({
       accept: (offer) => this.#accept(offer),
       clock: parts.ports.clock,
-      reply: (to, receipt) => void this.#network?.send(to, 'control', receipt),
-      received: async (snapshot, from) => {
-        snapshot.state.end();
-        const { index, term } = snapshot.base;
-        const installed = index >= base.index;
-        parts.log.info({ event: 'snapshot-received', index, term, installed, from: from.name }, 'received a snapshot');
-        return (this.#isDone ||= installed);
+      reply: (to, receipt) => this.#network?.send(to, 'control', receipt) === true,
+      received: async ({ state, base }, from) => {
+        state?.end();
+        logReceived(parts.log, base, from, { installed: true, isPages: this.#isPages });
+        return (this.#isDone = true);
       },
-      failed: (from, reason) =>
-        parts.log.warn({ event: 'snapshot-not-received', from: from.name, reason }, 'failed to receive snapshot'),
+      log: parts.log,
     });
   }
 
@@ -183,7 +220,7 @@ class SnapshotFetch {
 
   async #ask(network: PeerNetwork, peer: Member): Promise<void> {
     const { clock } = this.#parts.ports;
-    this.#parts.log.warn({ event: 'pages-repairing', from: peer.name }, 'asking for a snapshot to replace the pages');
+    this.#parts.log.warn({ event: 'pages-repairing', from: peer.name }, 'asking for a copy to replace the pages');
     const request = { type: 'snapshot-request', indexMin: this.#base.index } as const;
     await this.#receiver.stop();
     this.#receiver = this.#newReceiver();
@@ -214,7 +251,9 @@ class SnapshotFetch {
       remembered: () => null,
       onFrame: (from, frame) => {
         if (frame.type === 'snapshot-offer' || frame.type === 'snapshot-chunk') {
-          if (from.id === this.#asked?.id) this.#receiver.onFrame(from, frame);
+          // The member that is asked may leave it to a follower.
+          const mayBeOrdered = this.#asked !== null && (frame.type === 'snapshot-chunk' || frame.pages !== undefined);
+          if (from.id === this.#asked?.id || mayBeOrdered) this.#receiver.onFrame(from, frame);
           else this.#network?.send(from, 'control', { ...NO_SNAPSHOT, transfer: frame.transfer });
         } else if (frame.type === 'health' && frame.health !== 'intact' && frame.health !== 'repairing')
           this.#network?.send(from, 'control', { type: 'health', health: 'repairing', wantsRepair: false });
@@ -227,7 +266,8 @@ class SnapshotFetch {
         this.#parts.ports.clock.schedule(0, () => link.destroy());
         return { onMessage: ignore, onClosed: ignore };
       },
-      ...{ onAcknowledgedPosition: ignore, onUnreachable: ignore, onInboundClosed: ignore, onExited: ignore, onRefused: ignore },
+      onUnreachable: (id) => this.#receiver.onUnreachable(id),
+      ...{ onAcknowledgedPosition: ignore, onInboundClosed: ignore, onExited: ignore, onRefused: ignore },
     };
   }
 }

@@ -11,7 +11,7 @@ import type { ReadHandler } from '../reads/read-handler.ts';
 import { countSharedUses } from '../reads/shared-uses.ts';
 import type { Replica } from './replica.ts';
 import type { SnapshotReceiver } from '../snapshots/receiver.ts';
-import type { SnapshotSender } from '../snapshots/sender.ts';
+import type { CopySources } from '../snapshots/sources.ts';
 import type { StandbyScripts } from '../calls/standby-scripts.ts';
 import type { CommandHandler } from '../writes/command-handler.ts';
 import type { BlockedPart } from '../writes/blocked-part.ts';
@@ -19,14 +19,12 @@ import type { WaiterProbes } from '../writes/waiter-probes.ts';
 import type { WriteRate } from '../writes/write-rate.ts';
 import type { Watchdog } from './watchdog.ts';
 import type { MemoryKeeper } from '../memory/memory-keeper.ts';
-import { NO_SNAPSHOT } from '../integrity/page-repair.ts';
 import type { OwnCatchUp } from '../snapshots/catch-up.ts';
 import type { PeerVolumes } from '../volume/peer-volumes.ts';
 import type { DamageKeeper } from '../integrity/damage-keeper.ts';
 import type { ExcerptFetch } from '../integrity/excerpt-fetch.ts';
 import type { ExcerptSource } from '../integrity/excerpt-source.ts';
 import type { DigestVotes } from '../integrity/digest-votes.ts';
-import type { Damage } from '../integrity/damage.ts';
 
 export interface FrameTargets {
   readonly replica: Replica;
@@ -40,14 +38,13 @@ export interface FrameTargets {
   readonly subscribers: SubscriberCounts;
   readonly hashes: StateHashes;
   readonly receiver: SnapshotReceiver;
-  readonly sender: SnapshotSender;
+  readonly copies: CopySources;
   readonly ownCatchUp: OwnCatchUp;
   readonly scripts: StandbyScripts;
   readonly watchdog: Watchdog;
   readonly memory: MemoryKeeper;
   readonly writeRate: WriteRate;
   readonly volumes: PeerVolumes;
-  readonly damage: Damage;
   readonly damageKeeper: DamageKeeper;
   readonly votes: DigestVotes;
   readonly excerptSource: ExcerptSource;
@@ -71,13 +68,19 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       targets.receiver.onFrame(from, frame);
       return;
     case 'snapshot-request':
-      void sendForRepair(targets, from, frame.indexMin);
+      void targets.copies.onRequest(from, frame.indexMin);
+      return;
+    case 'copy-order':
+      void targets.copies.onOrder(frame);
+      return;
+    case 'copy-report':
+      targets.copies.onReport(from.id, frame);
       return;
     case 'catch-up':
       targets.ownCatchUp.onReport(frame.progress);
       return;
     case 'snapshot-receipt':
-      targets.sender.onReceipt(from.id, frame);
+      targets.copies.sender.onReceipt(from.id, frame);
       return;
     case 'read-index-request':
       targets.reads.onIndexRequest(from, frame);
@@ -148,9 +151,4 @@ export function routeFrame(targets: FrameTargets, from: PeerAddress, frame: Peer
       targets.membership.onAnswer(frame);
       return;
   }
-}
-
-async function sendForRepair({ sender, replica, damage }: FrameTargets, to: PeerAddress, indexMin: number): Promise<void> {
-  if (!damage.isKnown) await sender.send({ to: { ...to, role: 'learner' }, term: replica.status.term, indexMin });
-  if (!sender.isSendingTo(to.id)) replica.network.send(to, 'control', NO_SNAPSHOT);
 }

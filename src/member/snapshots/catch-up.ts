@@ -14,7 +14,7 @@ import type { Replica } from '../replica/replica.ts';
 import type { ReplicaComponent } from '../replica/replica-component.ts';
 import type { LogKeeper } from './log-keeper.ts';
 import { LogSizes } from './log-sizes.ts';
-import type { SnapshotSender } from './sender.ts';
+import type { CopySources } from './sources.ts';
 import type { BackgroundSpace } from '../volume/space.ts';
 import { lowestOf } from '../writes/write-rate.ts';
 
@@ -30,7 +30,7 @@ const CLOSE_SHARE_OF_MEMORY = 1 / 8;
 
 export interface CatchUpParts {
   readonly replica: Replica;
-  readonly sender: SnapshotSender;
+  readonly copies: CopySources;
   readonly keeper: LogKeeper;
   readonly space: BackgroundSpace;
   readonly limits: NodeLimits;
@@ -95,8 +95,8 @@ export class CatchUp implements ReplicaComponent {
   }
 
   #observe(id: MemberId, before: Laggard | undefined, atMs: number): Laggard | undefined {
-    const { sender, replica } = this.#parts;
-    const copy = sender.progressOf(id);
+    const { copies, replica } = this.#parts;
+    const copy = copies.progressOf(id);
     const leftBytes = copy ? copy.totalBytes - copy.doneBytes : this.#lackedBytes(id, before !== undefined);
     if (leftBytes === null) return undefined;
     const snapshotIndex = copy?.index ?? null;

@@ -1,5 +1,6 @@
-/** Captures one state for a checkpoint, between two entries (rule S32). */
+/** Captures states for checkpoints and for copies of the pages, between two entries (rule S32). */
 import type { Checkpoint } from '../../storage/keyspace/checkpoint.ts';
+import type { PinHolder } from '../../storage/pages/pages.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { ReplicaComponent } from '../replica/replica-component.ts';
 
@@ -11,8 +12,8 @@ export interface CapturedState {
 
 export class Checkpointer implements ReplicaComponent {
   readonly #replica: Replica;
-  /** Set until the state is captured. */
-  #wanted: ((captured: CapturedState | null) => void) | null = null;
+  /** They take turns, because the drafts tell only one caller of their end. */
+  readonly #wanted: { readonly holder: PinHolder; readonly resolve: (captured: CapturedState | null) => void }[] = [];
   /** Set while it waits for the commit of the leader's drafts. */
   #onEnded: ((index: number | null) => void) | null = null;
 
@@ -21,9 +22,9 @@ export class Checkpointer implements ReplicaComponent {
   }
 
   /** Null if its last entry was undone, or the member stops. Otherwise the caller must write it, or release its pin. */
-  capture(): Promise<CapturedState | null> {
+  capture(holder: PinHolder): Promise<CapturedState | null> {
     return new Promise((resolve) => {
-      this.#wanted = resolve;
+      this.#wanted.push({ holder, resolve });
       if (this.#replica.state.drafts.isOpen) this.#replica.wake();
       else this.propose();
     });
@@ -31,16 +32,21 @@ export class Checkpointer implements ReplicaComponent {
 
   /** The leader has just had its turn, so it rarely has an open entry. */
   propose(): void {
+    while (this.#wanted.length > 0 && this.#onEnded === null && !this.#replica.state.drafts.isOpen) {
+      const next = this.#wanted.shift();
+      if (next) this.#capture(next.holder, next.resolve);
+    }
+  }
+
+  #capture(holder: PinHolder, resolve: (captured: CapturedState | null) => void): void {
     const replica = this.#replica;
-    const [resolve, { drafts }] = [this.#wanted, replica.state];
-    if (!resolve || drafts.isOpen) return;
-    this.#wanted = null;
+    const { drafts } = replica.state;
     // Its state may have half of an entry.
     if (replica.isBroken) {
       resolve(null);
       return;
     }
-    const checkpoint = replica.state.checkpoint();
+    const checkpoint = replica.state.checkpoint(holder);
     if (drafts.isEmpty) {
       resolve({ checkpoint, index: replica.appliedIndex });
       return;
@@ -51,6 +57,7 @@ export class Checkpointer implements ReplicaComponent {
       if (index === null) checkpoint.pin.release();
       else checkpoint.index = index;
       resolve(index === null ? null : { checkpoint, index });
+      if (this.#wanted.length > 0) replica.wake();
     };
     drafts.whenEnded((this.#onEnded = onEnded));
   }
@@ -62,7 +69,6 @@ export class Checkpointer implements ReplicaComponent {
 
   stop(): void {
     this.#onEnded?.(null);
-    this.#wanted?.(null);
-    this.#wanted = null;
+    for (const { resolve } of this.#wanted.splice(0)) resolve(null);
   }
 }

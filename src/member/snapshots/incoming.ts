@@ -7,16 +7,26 @@ import { ChecksummedReader, readChunks, readHeader } from '../../replication/log
 import { SnapshotDamagedError } from '../../replication/log/snapshot-files.ts';
 import type { Catalog } from '../../storage/keyspace/catalog.ts';
 import { SNAPSHOT_CHUNK_BYTES } from '../../storage/keyspace/limits.ts';
-import { StateMachine } from '../../storage/keyspace/state-machine.ts';
+import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { MemberPages } from '../cache/member-pages.ts';
 import { restoreState } from './state.ts';
-import { Pages } from '../../storage/pages/pages.ts';
 import type { LoadCooling } from '../../storage/keyspace/keys/load-cooler.ts';
 
-/** A verified snapshot. The next start would begin with it, or with a later state. Whoever gets it must end its state. */
-export interface DurableSnapshot {
+/** Verified data. The next start would begin with it, or with a later state. */
+export interface DurableCopy {
   readonly base: LogBase;
-  readonly state: StateMachine;
+  /** Whoever gets it must end it. Null for pages, which only a start can open, and for a trial. */
+  readonly state: StateMachine | null;
+}
+
+/** A snapshot or a copy of pages that is arriving. One call at a time, except for `abandon`. */
+export interface IncomingCopy {
+  readonly receivedBytes: number;
+  readonly isComplete: boolean;
+  write(bytes: Uint8Array): Promise<void>;
+  complete(): Promise<DurableCopy>;
+  /** Deletes what was received. Does nothing after `complete`. */
+  abandon(): Promise<void>;
 }
 
 export interface IncomingParts extends LoadCooling {
@@ -27,18 +37,17 @@ export interface IncomingParts extends LoadCooling {
   readonly filledDisk?: () => void;
 }
 
-/** Checks a stream without storing it. Its result has an empty state. */
+/** Checks a stream without storing it. */
 export function trySnapshot(parts: IncomingParts): IncomingSnapshot {
   return new IncomingSnapshot({ ...parts, roomBytes: () => Infinity }, true);
 }
 
-/** One call at a time, except for `abandon`. */
-export class IncomingSnapshot {
+export class IncomingSnapshot implements IncomingCopy {
   receivedBytes = 0;
   readonly #parts: IncomingParts;
   readonly #isTrial: boolean;
   readonly #loading: Promise<void>;
-  #loaded: DurableSnapshot | null = null;
+  #loaded: DurableCopy | null = null;
   #unread: Uint8Array = Buffer.alloc(0);
   #isAbandoned = false;
   /** The loader and the caller of `write` take turns. */
@@ -71,24 +80,23 @@ export class IncomingSnapshot {
     this.receivedBytes += bytes.length;
   }
 
-  async complete(): Promise<DurableSnapshot> {
+  async complete(): Promise<DurableCopy> {
     const loaded = present(this.#loaded, 'only a whole snapshot is completed');
     this.#loaded = null;
     try {
-      if (!this.#isTrial) await this.#parts.pages.save(loaded.state.checkpoint(), loaded.base);
+      if (loaded.state) await this.#parts.pages.save(loaded.state.checkpoint(), loaded.base);
       return loaded;
     } catch (error) {
-      loaded.state.end();
+      loaded.state?.end();
       throw error;
     }
   }
 
-  /** Deletes what was received. Does nothing after `complete`. */
   async abandon(): Promise<void> {
     this.#isAbandoned = true;
     this.#wakeLoader();
     await this.#loading;
-    this.#loaded?.state.end();
+    this.#loaded?.state?.end();
     this.#loaded = null;
   }
 
@@ -102,9 +110,7 @@ export class IncomingSnapshot {
     reused = Buffer.allocUnsafeSlow(SNAPSHOT_CHUNK_BYTES);
     const chunks = readChunks(reader);
     if (this.#isTrial) while (!(await chunks.next()).done);
-    const state = this.#isTrial
-      ? StateMachine.empty(catalog, new Pages(pages.store))
-      : await restoreState(chunks, clock, catalog, pages.store, this.#parts);
+    const state = this.#isTrial ? null : await restoreState(chunks, clock, catalog, pages.store, this.#parts);
     this.#loaded = { base, state };
   }
 

@@ -6,7 +6,7 @@ import { DiskError } from '../../replication/log/disk.ts';
 import type { WriteAheadLog } from '../../replication/log/types.ts';
 import type { Log } from '../status/log.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { SnapshotSender } from './sender.ts';
+import type { CopySources } from './sources.ts';
 import type { BackgroundSpace } from '../volume/space.ts';
 
 /** Beyond this many segments and twice the data, a snapshot is faster. */
@@ -17,7 +17,7 @@ const RETURNED_MS = 60_000;
 export interface LogKeeperParts {
   readonly replica: Replica;
   readonly kept: WriteAheadLog['kept'];
-  readonly sender: SnapshotSender;
+  readonly copies: CopySources;
   readonly space: BackgroundSpace;
   readonly limits: NodeLimits;
   readonly log: Log;
@@ -55,14 +55,14 @@ export class LogKeeper {
   }
 
   onTick(nowMs: number): void {
-    const { replica, kept, limits, sender, space } = this.#parts;
+    const { replica, kept, limits, copies, space } = this.#parts;
     if (limits.keptLogBytesMax > 0) replica.enqueue({ type: 'log-kept', after: kept.floor });
     this.#noteAbsences(nowMs);
     const { firstIndex, progress } = replica.status;
     const needs = [
       ...progress.map(({ matchIndex }) => matchIndex),
       ...[...this.#absences.values()].map(({ after }) => after),
-      ...sender.indexes,
+      ...copies.indexes,
     ];
     if (this.#isTrimming) return;
     this.#isTrimming = true;

@@ -18,24 +18,47 @@ import { scannedShareOf } from '../../storage/layers/walks.ts';
 /** The walk for a digest runs this much faster than the stream would by `dataBytes`, so that the reader rarely waits for it in the end. */
 const DIGEST_LEAD = 3;
 
-/** Its owner must close it. */
-export interface OutgoingSnapshot {
+/** A snapshot, or a copy of the pages. Its owner must close it. */
+export interface OutgoingCopy {
   readonly base: LogBase;
-  readonly stateHash: string;
-  readonly offer: Pick<SnapshotOffer, 'checksum' | 'pageBytes'>;
+  readonly offer: Pick<SnapshotOffer, 'checksum' | 'pageBytes' | 'pages'>;
   readonly estimatedBytes: number;
   /** The next bytes, in a buffer of their own. Fewer than `length` only at the end. One call at a time. @throws see `isUnreadable` */
   read(length: number): Promise<Buffer>;
+  close(): Promise<void>;
+}
+
+export interface OutgoingSnapshot extends OutgoingCopy {
+  readonly stateHash: string;
   /**
    * Call this before the first read, so that the content is digested along the way (rule S33). The result returns the
    * digest after the last read; null if a page is damaged.
    */
   digest(pause: () => Promise<void>): () => string | null;
-  close(): Promise<void>;
 }
 
 export function isUnreadable(error: unknown): boolean {
   return error instanceof DiskError || isPageError(error);
+}
+
+/** Returns a `read` for these pieces. A piece may be overwritten once the next one is requested. */
+export function inChunks(pieces: AsyncIterator<Uint8Array, void>): OutgoingCopy['read'] {
+  let rest: Uint8Array = Buffer.alloc(0);
+  return async (length) => {
+    const bytes = Buffer.allocUnsafeSlow(length);
+    for (let end = 0; end < length;) {
+      if (rest.length === 0) {
+        const next = await pieces.next();
+        if (next.done) return bytes.subarray(0, end);
+        rest = next.value;
+      }
+      const part = rest.subarray(0, length - end);
+      bytes.set(part, end);
+      end += part.length;
+      rest = rest.subarray(part.length);
+    }
+    return bytes;
+  };
 }
 
 interface StreamParts {
@@ -49,31 +72,20 @@ interface StreamParts {
 }
 
 export function outgoingStream({ fork, header, stateHash, pageBytes, random }: StreamParts): OutgoingSnapshot {
-  const pieces = encodeSnapshot(header, longScan(fork.pages, keyspaceChunks(fork, true)));
+  const readChunk = inChunks(encodeSnapshot(header, longScan(fork.pages, keyspaceChunks(fork, true))));
   let [readBytes, estimatedBytes] = [0, fork.dataBytes];
-  let rest: Uint8Array = Buffer.alloc(0);
   let digesting: { readonly walk: CachedWalk<string | null>; readonly pause: () => Promise<void> } | null = null;
   let digest: string | null = null;
   const read = async (length: number): Promise<Buffer> => {
     await digesting?.walk.advance((DIGEST_LEAD * length * pageBytes) / PAGE_BYTES / Math.max(1, fork.dataBytes));
-    const bytes = Buffer.allocUnsafeSlow(length);
-    for (let end = 0; end < length;) {
-      if (rest.length === 0) {
-        const next = await pieces.next();
-        if (next.done) {
-          estimatedBytes = readBytes + end;
-          if (digesting) digest = await digesting.walk.finish(digesting.pause);
-          fork.end();
-          return bytes.subarray(0, end);
-        }
-        rest = next.value;
-      }
-      const part = rest.subarray(0, length - end);
-      bytes.set(part, end);
-      end += part.length;
-      rest = rest.subarray(part.length);
+    const bytes = await readChunk(length);
+    readBytes += bytes.length;
+    if (bytes.length < length) {
+      estimatedBytes = readBytes;
+      if (digesting) digest = await digesting.walk.finish(digesting.pause);
+      fork.end();
+      return bytes;
     }
-    readBytes += length;
     const share = walkedShare(fork);
     if (share > 0) estimatedBytes = Math.round(Math.min(fork.dataBytes, Math.max(fork.dataBytes / 2, readBytes / share)));
     return bytes;

@@ -1,5 +1,5 @@
 /**
- * Streams a snapshot to members that need it: an offer, then chunks on the bulk lane, with a limited number in flight
+ * Streams pages or a snapshot to members that need them: an offer, then chunks on the bulk lane, with a limited number in flight
  * and a limited rate (rule S18), and at most one transfer per member. The receiver says where to start: after an interrupted
  * transfer of the same snapshot, where that one stopped. A transfer without progress is aborted; the core requests a new one.
  */
@@ -7,11 +7,11 @@ import type { Clock } from '../../base/clock.ts';
 import { freeMemory } from '../../base/free-memory.ts';
 import type { MemberId } from '../../base/ids.ts';
 import type { SnapshotToSend } from '../../replication/consensus/core.ts';
-import type { SnapshotReceipt } from '../../replication/peers/frame.ts';
+import type { CopyReport, SnapshotReceipt } from '../../replication/peers/frame.ts';
 import { ByteRate } from '../byte-rate.ts';
 import type { PeerAddress, PeerNetwork } from '../ports.ts';
 import { isUnreadable } from './outgoing.ts';
-import type { OutgoingSnapshot } from './outgoing.ts';
+import type { OutgoingCopy } from './outgoing.ts';
 
 export const CHUNK_BYTES = 256 * 1024;
 export const CHUNKS_IN_FLIGHT_MAX = 4;
@@ -19,37 +19,39 @@ export const TRANSFER_STALL_MS = 10_000;
 /** An interrupted transfer can continue for this long. */
 export const PARTIAL_AGE_MS_MAX = 60_000;
 
+export type CopyProgress = Omit<CopyReport, 'type'>;
+
 /** A snapshot on its way to one member. It outlasts an interrupted transfer. */
 interface Copy {
   readonly to: PeerAddress;
-  readonly snapshot: OutgoingSnapshot;
+  readonly snapshot: OutgoingCopy;
   /** The chunks from `receivedBytes` on that were read. A stream can't read them again. */
   readonly chunks: Buffer[];
   receivedBytes: number;
   isReading: boolean;
   isRead: boolean;
   progressAtMs: number;
+  /** That of the last transfer. */
+  number: number;
   /** Null while it is interrupted. `sentChunks` counts those of `chunks`, and is null until the receiver has said where to start. */
-  transfer: { readonly number: number; sentChunks: number | null } | null;
+  transfer: { sentChunks: number | null } | null;
 }
 
 export interface SnapshotSenderParts {
   /** Null if there is no snapshot with at least this index. */
-  readonly open: (indexMin: number) => Promise<OutgoingSnapshot | null>;
+  readonly open: (indexMin: number, isPages: boolean) => Promise<OutgoingCopy | null>;
   readonly network: () => PeerNetwork;
   readonly clock: Clock;
   /** For all transfers together. */
   readonly bytesPerSecond: number;
-  /** Reports the outcome to the core, with the `index` of the snapshot. */
-  readonly finished: (to: MemberId, index: number, delivered: boolean) => void;
+  /** Called at the end of each transfer. An interrupted one may still turn out to be delivered. */
+  readonly finished: (progress: CopyProgress, isPages: boolean) => void;
 }
 
 export class SnapshotSender {
   readonly #parts: SnapshotSenderParts;
   readonly #copies = new Map<MemberId, Copy>();
   readonly #opening = new Set<MemberId>();
-  /** The receiver may take a while until it asks for the log. */
-  #delivered: { readonly index: number; readonly atMs: number }[] = [];
   readonly #rate: ByteRate;
   #transfers = 0;
   #isStopped = false;
@@ -59,46 +61,38 @@ export class SnapshotSender {
     this.#rate = new ByteRate(parts.clock, parts.bytesPerSecond);
   }
 
-  /** Members will need the log after these. */
-  get indexes(): number[] {
-    return [...[...this.#copies.values()].map(({ snapshot }) => snapshot.base), ...this.#delivered].map(({ index }) => index);
+  get copies(): CopyProgress[] {
+    return [...this.#copies.values()].map((copy) => progressOf(copy, copy.transfer ? 'sending' : 'paused'));
   }
 
   isSendingTo(id: MemberId): boolean {
     return this.#opening.has(id) || Boolean(this.#copies.get(id)?.transfer);
   }
 
-  progressOf(id: MemberId): Readonly<Record<'index' | 'doneBytes' | 'totalBytes', number>> | null {
-    const copy = this.#copies.get(id);
-    if (!copy?.transfer) return null;
-    const { snapshot, receivedBytes } = copy;
-    return { index: snapshot.base.index, doneBytes: receivedBytes, totalBytes: Math.max(snapshot.estimatedBytes, receivedBytes) };
-  }
-
-  /** If the snapshot cannot be read, the transfer fails and the core requests a new one. */
-  async send({ to, term, indexMin }: SnapshotToSend): Promise<void> {
+  /** If the data cannot be read, the transfer fails and the core requests a new one. @param isPages unless an interrupted one continues */
+  async send({ to, term, indexMin }: SnapshotToSend, isPages: boolean): Promise<void> {
     if (this.isSendingTo(to.id)) return;
     const interrupted = this.#copies.get(to.id);
-    if (interrupted && interrupted.snapshot.base.index < indexMin) this.#end(interrupted, false);
-    const copy = this.#copies.get(to.id) ?? (await this.#open(to, indexMin));
+    if (interrupted && interrupted.snapshot.base.index < indexMin) this.#end(interrupted, 'failed');
+    const copy = this.#copies.get(to.id) ?? (await this.#open(to, indexMin, isPages));
     if (!copy) {
-      this.#parts.finished(to.id, 0, false);
+      this.#parts.finished({ to: to.id, state: 'failed', index: 0, doneBytes: 0, totalBytes: 0 }, isPages);
       return;
     }
     this.#copies.set(to.id, copy);
-    copy.transfer = { number: (this.#transfers += 1), sentChunks: null };
+    [copy.number, copy.transfer] = [(this.#transfers += 1), { sentChunks: null }];
     copy.progressAtMs = this.#parts.clock.monotonicMs();
     const { base, offer } = copy.snapshot;
     const position = { term: base.term, index: base.index };
-    const frame = { type: 'snapshot-offer', transfer: copy.transfer.number, term, position, ...offer } as const;
-    if (this.#isStopped) this.#end(copy, false);
+    const frame = { type: 'snapshot-offer', transfer: copy.number, term, position, ...offer } as const;
+    if (this.#isStopped) this.#end(copy, 'failed');
     else if (!this.#parts.network().send(to, 'bulk', frame)) this.#interrupt(copy);
   }
 
-  async #open(to: PeerAddress, indexMin: number): Promise<Copy | null> {
+  async #open(to: PeerAddress, indexMin: number, isPages: boolean): Promise<Copy | null> {
     this.#opening.add(to.id);
     try {
-      const snapshot = await this.#parts.open(indexMin);
+      const snapshot = await this.#parts.open(indexMin, isPages);
       return (
         snapshot && {
           to,
@@ -108,6 +102,7 @@ export class SnapshotSender {
           isReading: false,
           isRead: false,
           progressAtMs: 0,
+          number: 0,
           transfer: null,
         }
       );
@@ -121,11 +116,12 @@ export class SnapshotSender {
 
   onReceipt(from: MemberId, { transfer: number, state, receivedBytes }: SnapshotReceipt): void {
     const copy = this.#copies.get(from);
-    if (copy?.transfer?.number !== number) return;
+    // A receiver of pages closes its connections, which can show before its last receipt.
+    if (copy?.number !== number || !(copy.transfer || state === 'installed')) return;
     const { transfer, chunks } = copy;
     copy.progressAtMs = this.#parts.clock.monotonicMs();
-    if (state === 'installed' || state === 'refused') {
-      this.#end(copy, state === 'installed');
+    if (!transfer || (state !== 'receiving' && state !== 'missing')) {
+      this.#end(copy, state === 'refused' || state === 'unusable' ? state : 'delivered');
       return;
     }
     const isFirst = transfer.sentChunks === null;
@@ -138,7 +134,7 @@ export class SnapshotSender {
     }
     transfer.sentChunks = Math.max(0, sentChunks);
     // The receiver has lost what it had of the stream.
-    if (isFirst && copy.receivedBytes !== receivedBytes) this.#end(copy, false);
+    if (isFirst && copy.receivedBytes !== receivedBytes) this.#end(copy, 'refused');
     else void this.#fill(copy);
   }
 
@@ -150,21 +146,24 @@ export class SnapshotSender {
 
   /** Aborts transfers without progress. Called periodically. */
   expire(nowMs: number): void {
-    this.#delivered = this.#delivered.filter(({ atMs }) => nowMs - atMs <= TRANSFER_STALL_MS);
     for (const copy of this.#copies.values()) {
-      if (nowMs - copy.progressAtMs > PARTIAL_AGE_MS_MAX) this.#end(copy, false);
+      if (nowMs - copy.progressAtMs > PARTIAL_AGE_MS_MAX) this.#end(copy, 'failed');
       else if (nowMs - copy.progressAtMs > TRANSFER_STALL_MS) this.#interrupt(copy);
     }
   }
 
   /** Frees the pages that only the streams keep. */
   endStreams(): void {
-    for (const copy of this.#copies.values()) if (!copy.isRead) this.#end(copy, false);
+    for (const copy of this.#copies.values()) if (!copy.isRead) this.#end(copy, 'failed');
+  }
+
+  endPageCopies(): void {
+    for (const copy of this.#copies.values()) if (copy.snapshot.offer.pages) this.#end(copy, 'failed');
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const copy of this.#copies.values()) this.#end(copy, false);
+    for (const copy of this.#copies.values()) this.#end(copy, 'failed');
   }
 
   /** Keeps up to CHUNKS_IN_FLIGHT_MAX chunks in flight. Only one call reads at a time, so that chunks are sent in order. */
@@ -182,7 +181,7 @@ export class SnapshotSender {
       }
     } catch (error) {
       if (!isUnreadable(error)) throw error;
-      this.#end(copy, false);
+      this.#end(copy, 'unusable');
     } finally {
       copy.isReading = false;
     }
@@ -199,7 +198,7 @@ export class SnapshotSender {
       const { transfer } = copy;
       if (transfer?.sentChunks === at) {
         transfer.sentChunks += 1;
-        const chunk = { type: 'snapshot-chunk', transfer: transfer.number, offset, bytes } as const;
+        const chunk = { type: 'snapshot-chunk', transfer: copy.number, offset, bytes } as const;
         if (!this.#parts.network().send(copy.to, 'bulk', chunk)) this.#interrupt(copy);
       }
       offset += bytes.length;
@@ -207,21 +206,25 @@ export class SnapshotSender {
   }
 
   #interrupt(copy: Copy): void {
-    if (copy.receivedBytes === 0) this.#end(copy, false);
-    else this.#endTransfer(copy, false);
+    if (copy.receivedBytes === 0 && !copy.isRead) this.#end(copy, 'failed');
+    else this.#endTransfer(copy, 'paused');
   }
 
-  #end(copy: Copy, delivered: boolean): void {
+  #end(copy: Copy, state: CopyProgress['state']): void {
     if (this.#copies.get(copy.to.id) !== copy) return;
     this.#copies.delete(copy.to.id);
     void copy.snapshot.close();
-    if (delivered) this.#delivered.push({ index: copy.snapshot.base.index, atMs: this.#parts.clock.monotonicMs() });
-    this.#endTransfer(copy, delivered);
+    this.#endTransfer(copy, state);
   }
 
-  #endTransfer(copy: Copy, delivered: boolean): void {
-    if (!copy.transfer) return;
+  #endTransfer(copy: Copy, state: CopyProgress['state']): void {
+    if (!copy.transfer && state !== 'delivered') return;
     copy.transfer = null;
-    this.#parts.finished(copy.to.id, copy.snapshot.base.index, delivered);
+    this.#parts.finished(progressOf(copy, state), copy.snapshot.offer.pages !== undefined);
   }
+}
+
+function progressOf({ to, snapshot, receivedBytes }: Copy, state: CopyProgress['state']): CopyProgress {
+  const totalBytes = Math.max(snapshot.estimatedBytes, receivedBytes);
+  return { to: to.id, state, index: snapshot.base.index, doneBytes: receivedBytes, totalBytes };
 }

@@ -19,7 +19,10 @@ import type { Random } from '../../base/random.ts';
 import { PAGE_BYTES } from '../../storage/pages/layout.ts';
 import type { MemberPages } from '../cache/member-pages.ts';
 import { outgoingStream } from './outgoing.ts';
-import type { OutgoingSnapshot } from './outgoing.ts';
+import type { OutgoingCopy, OutgoingSnapshot } from './outgoing.ts';
+import { outgoingPages } from './outgoing-pages.ts';
+import type { Checkpoint } from '../../storage/keyspace/checkpoint.ts';
+import type { PinHolder } from '../../storage/pages/pages.ts';
 
 /** Bounds the memory overhead of log entries, however small their payload. */
 export const ENTRIES_BETWEEN_SNAPSHOTS_MAX = 100_000;
@@ -42,7 +45,7 @@ export interface SnapshotTakerParts {
   readonly limits: NodeLimits;
   readonly memory: MemoryBudget;
   readonly report: Log;
-  /** Those of the snapshots that this member is sending, or has just sent. */
+  /** Those of the copies that members are sending, or have just sent. */
   readonly sentIndexes: () => readonly number[];
   /** Called before the state after this committed entry is saved. It never fails. */
   readonly beforeSave: (index: number) => Promise<void>;
@@ -75,6 +78,11 @@ export class SnapshotTaker implements ReplicaComponent {
 
   get isRunning(): boolean {
     return this.#running !== null;
+  }
+
+  /** A start would begin with this entry, or a later one. */
+  get savedIndex(): number {
+    return this.#lastIndex;
   }
 
   /** True while a snapshot is in progress, unless the previous attempt failed. */
@@ -159,6 +167,14 @@ export class SnapshotTaker implements ReplicaComponent {
     return base && outgoingStream({ fork, header: { base, featureLevel }, stateHash, pageBytes, random });
   }
 
+  /** The same as a copy of the pages. It needs no checkpoint on the own disk, which may be full. */
+  async openPages(indexMin: number): Promise<OutgoingCopy | null> {
+    const { replica, pages, random } = this.#parts;
+    await Promise.resolve();
+    const captured = replica.appliedIndex < indexMin || replica.isStopped ? null : await this.#capture('reader');
+    return captured && outgoingPages(pages.store, captured.checkpoint, captured.base, random);
+  }
+
   /** Saves the state unless that was done at this index or later. False if it fails. */
   async saveThrough(index: number): Promise<boolean> {
     for (let taken = 0; this.#lastIndex < index && taken < 2; taken += 1) await this.take();
@@ -219,18 +235,22 @@ export class SnapshotTaker implements ReplicaComponent {
   }
 
   async #writeCheckpoint(): Promise<StoredSnapshot | null> {
-    const { checkpointer, replica } = this.#parts;
+    const { replica } = this.#parts;
     const { state } = replica;
-    const captured = await checkpointer.capture();
-    const base = captured && (await this.#committedBase(captured.index));
-    if (!captured || !base) {
-      captured?.checkpoint.pin.release();
-      return null;
-    }
-    await this.#parts.beforeSave(base.index);
-    const stored = await this.#parts.pages.save(captured.checkpoint, base);
+    const captured = await this.#capture('checkpoint');
+    if (!captured) return null;
+    await this.#parts.beforeSave(captured.base.index);
+    const stored = await this.#parts.pages.save(captured.checkpoint, captured.base);
     if (stored && replica.state === state) this.#lacksCheckpoint = false;
     return stored;
+  }
+
+  /** A state that a majority has. The caller must release its pin. */
+  async #capture(holder: PinHolder): Promise<{ readonly checkpoint: Checkpoint; readonly base: LogBase } | null> {
+    const captured = await this.#parts.checkpointer.capture(holder);
+    const base = captured && (await this.#committedBase(captured.index));
+    if (!base) captured?.checkpoint.pin.release();
+    return captured && base && { checkpoint: captured.checkpoint, base };
   }
 
   /**

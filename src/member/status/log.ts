@@ -55,6 +55,8 @@ export type LogEvent =
   | 'volume-too-large'
   | 'keys-given-up'
   | 'keys-miscounted'
+  | 'pages-adopted'
+  | 'pages-ordered'
   | 'pages-repaired'
   | 'ranges-not-repaired'
   | 'ranges-repaired'

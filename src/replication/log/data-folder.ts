@@ -5,6 +5,7 @@
  *     current/wal/…           its log
  *     current/snapshots/…     snapshots and checkpoints
  *     current/pages           its data
+ *     current/copied-pages    those of another member, until they have replaced these (copied-pages.ts)
  *     aside-<member id>/      an earlier `current` (rule S3)
  *     next/                   only while `current` is being replaced
  *
@@ -24,7 +25,7 @@ import type { Random } from '../../base/random.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { Disk } from './disk.ts';
-import { pathIn, readWholeFile, removeTemporaries, writeDurably } from './durable-file.ts';
+import { isTemporary, pathIn, readWholeFile, removeTemporaries, writeDurably } from './durable-file.ts';
 import { decodeIdentity, encodeIdentity, FORMER_IDS_MAX } from './identity-file.ts';
 import { removeDamagedSegments } from './salvage.ts';
 import type { FolderDamage, BootstrapRecord, Identity, Membership } from './types.ts';
@@ -33,6 +34,8 @@ export const CURRENT_FOLDER = 'current';
 export const WAL_FOLDER = 'current/wal';
 export const SNAPSHOTS_FOLDER = 'current/snapshots';
 export const PAGES_FILE = 'current/pages';
+/** That of a checkpoint which belongs to the pages of another member. */
+export const COPIED_SUFFIX = '.copied';
 export const NEXT_FOLDER = 'next';
 const IDENTITY_FILE = 'identity';
 const ASIDE_PREFIX = 'aside-';
@@ -171,7 +174,10 @@ async function moveInheritedPages(disk: Disk, { formerIds }: Identity): Promise<
 /** Reads the identity without changing anything, for a folder that no node is using. */
 export async function readIdentity(disk: Disk): Promise<Result<Identity, FolderDamage>> {
   const names = await disk.list('');
-  const lacksPages = (await disk.exists(pathIn(CURRENT_FOLDER, INHERITS_PAGES_FILE))) && !(await disk.exists(PAGES_FILE));
+  const saved = (await disk.list(SNAPSHOTS_FOLDER)).filter((name) => !isTemporary(name));
+  const lacksPages =
+    ((await disk.exists(pathIn(CURRENT_FOLDER, INHERITS_PAGES_FILE))) && !(await disk.exists(PAGES_FILE))) ||
+    (saved.length > 0 && saved.every((name) => name.endsWith(COPIED_SUFFIX)));
   if (names.includes(CURRENT_FOLDER) && !lacksPages) return readIdentityIn(disk, CURRENT_FOLDER);
   const message =
     lacksPages || names.includes(NEXT_FOLDER)

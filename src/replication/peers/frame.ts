@@ -38,6 +38,36 @@ export interface SnapshotOffer {
   readonly checksum: number;
   /** About how much its pages will take. */
   readonly pageBytes: number;
+  /** Set if the stream has the sender's pages instead of a snapshot. From feature level 6. */
+  readonly pages?: OfferedPages;
+}
+
+export interface OfferedPages {
+  /** The length of the checkpoint that the stream begins with. */
+  readonly notesBytes: number;
+  /** Up to the highest page. */
+  readonly fileBytes: number;
+}
+
+/** The leader of `term` asks a follower to send its pages: see src/member/snapshots/sources.ts. From feature level 6. */
+export interface CopyOrder {
+  readonly type: 'copy-order';
+  readonly to: { readonly id: MemberId; readonly name: string };
+  readonly term: number;
+  readonly indexMin: number;
+}
+
+/** `paused`: it can continue. `failed`: the sender has given up. `unusable`: its pages can't be read or used. The order defines their codes. */
+const copyStates = ['sending', 'paused', 'delivered', 'refused', 'failed', 'unusable'] as const;
+
+/** How far a member is with sending its state after the entry `index`. From feature level 6. */
+export interface CopyReport {
+  readonly type: 'copy-report';
+  readonly to: MemberId;
+  readonly state: (typeof copyStates)[number];
+  readonly index: number;
+  readonly doneBytes: number;
+  readonly totalBytes: number;
 }
 
 /** How far the receiver has caught up. Its sender repeats this every second, and ends with null. */
@@ -55,13 +85,13 @@ export interface SnapshotChunk {
 
 /**
  * `receiving`: everything before `receivedBytes` is written, continue. `missing`: chunks were lost, go back to `receivedBytes`.
- * `refused` ends the transfer; `installed` is true once the snapshot is durable at the receiver.
+ * `refused` ends the transfer, and so does `unusable` for pages that are flawed or don't fit. `installed` is true once the snapshot is durable at the receiver.
  */
 export interface SnapshotReceipt {
   readonly type: 'snapshot-receipt';
   readonly transfer: number;
   readonly receivedBytes: number;
-  readonly state: 'receiving' | 'missing' | 'installed' | 'refused';
+  readonly state: 'receiving' | 'missing' | 'installed' | 'refused' | 'unusable';
 }
 
 /**
@@ -195,6 +225,8 @@ export type PeerFrame =
   | SnapshotOffer
   | SnapshotChunk
   | SnapshotReceipt
+  | CopyOrder
+  | CopyReport
   | CatchUpFrame
   /** The sender has damaged pages, and needs a snapshot with at least this index (rule S32). */
   | { readonly type: 'snapshot-request'; readonly indexMin: number }
@@ -325,10 +357,12 @@ const typeCodes = {
   lease: 34,
   'excerpt-request': 40,
   'excerpt-answer': 41,
+  'copy-order': 35,
+  'copy-report': 36,
   memory: 15,
 } as const satisfies Record<PeerFrame['type'], number>;
 
-const receiptStates = ['receiving', 'missing', 'installed', 'refused'] as const;
+const receiptStates = ['receiving', 'missing', 'installed', 'refused', 'unusable'] as const;
 
 const STATE_HASH_BYTES = 8;
 
@@ -398,6 +432,14 @@ function writePayload(writer: ByteWriter, frame: PeerFrame): void {
     case 'snapshot-offer':
       writer.uint53(frame.transfer).uint53(frame.term).uint53(frame.position.term).uint53(frame.position.index);
       writer.uint53(STREAM_LENGTH).uint32(frame.checksum).uint53(frame.pageBytes);
+      if (frame.pages) writer.uint53(frame.pages.notesBytes).uint53(frame.pages.fileBytes);
+      return;
+    case 'copy-order':
+      writer.text(frame.to.id).text(frame.to.name).uint53(frame.term).uint53(frame.indexMin);
+      return;
+    case 'copy-report':
+      writer.text(frame.to).uint8(copyStates.indexOf(frame.state));
+      writer.uint53(frame.index).uint53(frame.doneBytes).uint53(frame.totalBytes);
       return;
     case 'catch-up':
       writeProgress(writer, frame.progress);
@@ -531,6 +573,12 @@ function readPayload(reader: ByteReader, code: number): PeerFrame {
       return { type: 'catch-up', progress: readProgress(reader) };
     case typeCodes['snapshot-offer']:
       return readSnapshotOffer(reader);
+    case typeCodes['copy-order']: {
+      const to = { id: readReceiver(reader), name: reader.text() };
+      return { type: 'copy-order', to, term: reader.uint53(), indexMin: reader.uint53() };
+    }
+    case typeCodes['copy-report']:
+      return readCopyReport(reader);
     case typeCodes['snapshot-receipt']: {
       const transfer = reader.uint53();
       const receivedBytes = reader.uint53();
@@ -645,7 +693,27 @@ function readSnapshotOffer(reader: ByteReader): SnapshotOffer {
   const [transfer, term] = [reader.uint53(), reader.uint53()];
   const position = { term: reader.uint53(), index: reader.uint53() };
   if (reader.uint53() !== STREAM_LENGTH) throw new MalformedBytesError('a snapshot is offered as a file, not as a stream');
-  return { type: 'snapshot-offer', transfer, term, position, checksum: reader.uint32(), pageBytes: reader.uint53() };
+  const offer = {
+    type: 'snapshot-offer',
+    transfer,
+    term,
+    position,
+    checksum: reader.uint32(),
+    pageBytes: reader.uint53(),
+  } as const;
+  return reader.remaining > 0 ? { ...offer, pages: { notesBytes: reader.uint53(), fileBytes: reader.uint53() } } : offer;
+}
+
+function readCopyReport(reader: ByteReader): CopyReport {
+  const [to, state] = [readReceiver(reader), copyStates[reader.uint8()]];
+  if (!state) throw new MalformedBytesError('unknown state of a copy');
+  return { type: 'copy-report', to, state, index: reader.uint53(), doneBytes: reader.uint53(), totalBytes: reader.uint53() };
+}
+
+function readReceiver(reader: ByteReader): MemberId {
+  const id = parseMemberId(reader.text());
+  if (!id) throw new MalformedBytesError('the receiver of a copy has no member id');
+  return id;
 }
 
 function writeProgress(writer: ByteWriter, progress: CatchUpProgress | null): void {

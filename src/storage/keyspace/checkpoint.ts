@@ -10,7 +10,7 @@ import type { Journal } from '../pages/journal.ts';
 import type { Reference } from '../pages/layout.ts';
 import type { PageStore } from '../pages/page-store.ts';
 import { Pages } from '../pages/pages.ts';
-import type { PagesImage, Pin } from '../pages/pages.ts';
+import type { PagesImage, Pin, PinHolder } from '../pages/pages.ts';
 import type { Tree, TreeRoot } from '../pages/tree.ts';
 import type { Catalog } from './catalog.ts';
 import type { DatabaseRoots } from './keys/database.ts';
@@ -44,10 +44,13 @@ export class Checkpoint {
   /** That of the last entry that took effect. It is only known once that entry is committed. */
   index: number;
 
-  /** @param journals those of the entries that the keyspace has, and that aren't committed yet */
-  constructor(keyspace: Keyspace, journals: readonly Journal[]) {
+  /**
+   * @param journals those of the entries that the keyspace has, and that aren't committed yet
+   * @param holder `reader` if it is only sent to another member
+   */
+  constructor(keyspace: Keyspace, journals: readonly Journal[], holder: PinHolder) {
     keyspace.settle();
-    this.pin = keyspace.pages.pin('checkpoint');
+    this.pin = keyspace.pages.pin(holder);
     this.#image = keyspace.pages.image(journals);
     this.featureLevel = keyspace.featureLevel;
     this.index = keyspace.index;
@@ -56,6 +59,11 @@ export class Checkpoint {
     this.#parts = journals.length > 0 ? [] : [...keyspace.parts];
     this.#roots = encodeRoots(keyspace);
     this.#cached = cachedPages(keyspace.pages.cache, this.#image.used);
+  }
+
+  /** Its pages, including the garbage. */
+  get used(): Bitmap {
+    return this.#image.used;
   }
 
   /** Whether this page has to be on disk. */
@@ -83,6 +91,8 @@ export interface OpenedCheckpoint {
   readonly keyspace: Keyspace;
   /** Keeps the checkpoint intact on disk. */
   readonly pin: Pin;
+  /** Its pages, until the keyspace changes. */
+  readonly used: Bitmap;
   /** Reads the pages that were cached. */
   readonly warmUp: () => Promise<void>;
 }
@@ -119,7 +129,7 @@ export function* openingCheckpoint(catalog: Catalog, store: PageStore, bytes: Bu
   const fitting = used.count * PAGE_BYTES <= store.cache.bytesMax ? used.clone() : new Bitmap();
   const cached = hasLayers ? yield* Bitmap.decode(reader.bytes()) : fitting;
   reader.end();
-  return { keyspace, pin, warmUp: () => warmUp(pages, cached, stamp) };
+  return { keyspace, pin, used, warmUp: () => warmUp(pages, cached, stamp) };
 }
 
 /** The trees from which all pages of a keyspace are reached, apart from the garbage. */

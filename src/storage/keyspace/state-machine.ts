@@ -39,7 +39,7 @@ import { ScanBudget } from './budgets/walk.ts';
 import type { Catalog } from './catalog.ts';
 import type { ReplySink } from '../../base/words.ts';
 import type { DirectCall } from './commands/direct.ts';
-import type { Pages } from '../pages/pages.ts';
+import type { Pages, PinHolder } from '../pages/pages.ts';
 import { Checkpoint, checkpointBytesMaxOf, rootsOf, tablesOf } from './checkpoint.ts';
 import { nextToSweep } from './expiry/sweeps.ts';
 import type { Tree } from '../pages/tree.ts';
@@ -241,9 +241,9 @@ export class StateMachine {
   }
 
   /** The state with all sealed drafts. There must be no open one. */
-  checkpoint(): Checkpoint {
+  checkpoint(holder: PinHolder = 'checkpoint'): Checkpoint {
     assert(!this.drafts.isOpen, 'a checkpoint is taken between entries');
-    return new Checkpoint(this.#keyspace, this.drafts.journals);
+    return new Checkpoint(this.#keyspace, this.drafts.journals, holder);
   }
 
   /**

@@ -25,6 +25,9 @@ export interface Pin {
   release(): void;
 }
 
+/** The next checkpoint frees what the previous one holds, but not what readers hold. */
+export type PinHolder = 'checkpoint' | 'reader';
+
 /** What a checkpoint must store besides the roots. */
 export interface PagesImage {
   readonly stamp: number;
@@ -258,7 +261,7 @@ export class Pages {
     path.forget();
   }
 
-  pin(holder: 'checkpoint' | 'reader' = 'reader'): Pin {
+  pin(holder: PinHolder = 'reader'): Pin {
     if (this.#hasEnded) throw new PagesClosedError();
     const stamp = this.#pins.isNewestHolding ? this.store.nextStamp(true) : this.store.lastStamp;
     this.#pins.add(stamp, holder === 'reader');

@@ -128,7 +128,25 @@ const frames: fc.Arbitrary<PeerFrame> = fc.oneof(
     type: fc.constant('snapshot-receipt' as const),
     transfer: number,
     receivedBytes: number,
-    state: fc.constantFrom('receiving' as const, 'missing' as const, 'installed' as const, 'refused' as const),
+    state: fc.constantFrom(
+      'receiving' as const,
+      'missing' as const,
+      'installed' as const,
+      'refused' as const,
+      'unusable' as const,
+    ),
+  }),
+  fc.record({
+    type: fc.constant('copy-order' as const),
+    to: fc.record({ id: fc.constant(idOf(1)), name: text }),
+    term: number,
+    indexMin: number,
+  }),
+  fc.record({
+    type: fc.constant('copy-report' as const),
+    to: fc.constant(idOf(1)),
+    state: fc.constantFrom('sending' as const, 'paused' as const, 'unusable' as const),
+    ...{ index: number, doneBytes: number, totalBytes: number },
   }),
   fc.constant({ type: 'membership-query' as const }),
   fc.record({

@@ -1,5 +1,6 @@
 /** Streaming a snapshot between two members (Raft paper §7; thesis §5): chunks, rate limit, and resuming an interrupted stream. */
 import { describe, expect, test } from '@jest/globals';
+import { present } from '../../../../src/base/assert.ts';
 import { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { encodeBatch } from '../../../../src/storage/keyspace/commands/batch-codec.ts';
 import {
@@ -22,6 +23,7 @@ import { outgoingStream } from '../../../../src/member/snapshots/outgoing.ts';
 import { IncomingSnapshot } from '../../../../src/member/snapshots/incoming.ts';
 import { deflateOf } from '../../../../src/member/ports.ts';
 
+const ignore = (): void => undefined;
 const SENDER = { id: idOf(1), name: 'm-1' };
 const RECEIVER = { id: idOf(2), name: 'm-2', role: 'voter' } as const;
 
@@ -73,7 +75,7 @@ class Stream {
       }),
       clock: this.time,
       bytesPerSecond,
-      finished: (_to, index, delivered) => void this.outcomes.push({ index, delivered }),
+      finished: ({ index, state: outcome }) => void this.outcomes.push({ index, delivered: outcome === 'delivered' }),
     });
     const pages = { store: memoryPages().store, save: async () => this.held };
     this.receiver = new SnapshotReceiver({
@@ -82,12 +84,13 @@ class Stream {
       clock: this.time,
       reply: (_to, receipt) => {
         if (this.passes(receipt)) this.time.schedule(1, () => this.sender.onReceipt(RECEIVER.id, receipt));
-      },
-      received: async (snapshot, from, leaderTerm) => {
-        this.received.push({ from, leaderTerm, ...snapshot });
         return true;
       },
-      failed: () => undefined,
+      received: async ({ base, state: loaded }, from, leaderTerm) => {
+        this.received.push({ from, leaderTerm, base, state: present(loaded, 'a snapshot is loaded') });
+        return true;
+      },
+      log: { debug: ignore, info: ignore, warn: ignore, error: ignore },
     });
   }
 
@@ -100,7 +103,7 @@ class Stream {
   }
 
   async start(term = 3): Promise<void> {
-    void this.sender.send({ to: RECEIVER, term, indexMin: this.source.index });
+    void this.sender.send({ to: RECEIVER, term, indexMin: this.source.index }, false);
     await settle();
   }
 
@@ -202,7 +205,7 @@ describe('a snapshot in chunks', () => {
     await stream.start();
     stream.sender.expire(TRANSFER_STALL_MS + 1);
     expect(stream.outcomes).toEqual([{ index: 10, delivered: false }]);
-    expect(stream.sender.indexes).toEqual([]);
+    expect(stream.sender.copies).toEqual([]);
   });
 
   test('the sender waits for a receiver that takes long to install the snapshot', async () => {

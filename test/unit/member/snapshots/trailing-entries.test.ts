@@ -5,6 +5,12 @@
 import { expect, test } from '@jest/globals';
 import { present } from '../../../../src/base/assert.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
+import type { GroupMember } from '../../../support/node-group.ts';
+
+/** It opens its data again once it has the pages. */
+function hasCaughtUp({ node }: GroupMember, index: number): boolean {
+  return node?.serving?.isLoading === false && node.serving.replica.appliedIndex === index;
+}
 
 test.each([
   { trailingEntries: 20, how: 'continues from the log', snapshots: false },
@@ -34,7 +40,7 @@ test.each([
       return true;
     };
     group.heal();
-    await group.until('it has caught up', () => group.servingOf(behind).replica.appliedIndex === replica.appliedIndex);
+    await group.until('it has caught up', () => hasCaughtUp(behind, replica.appliedIndex));
     expect(offers > 0).toBe(snapshots);
     expect(await group.run(behind, 'STRLEN', 'key')).toBe('30000');
   },
@@ -52,7 +58,7 @@ test('the log in memory is limited: a member further behind gets a new snapshot 
   await group.until('the oldest entries are gone', () => replica.status.firstIndex > 5);
   expect(leader.logged.includes('snapshot-taken')).toBe(false);
   group.heal();
-  await group.until('it has caught up', () => group.servingOf(behind).replica.appliedIndex === replica.appliedIndex);
+  await group.until('it has caught up', () => hasCaughtUp(behind, replica.appliedIndex));
   expect(await group.run(behind, 'STRLEN', 'k0')).toBe('10000');
 });
 
@@ -86,7 +92,7 @@ test('a new snapshot keeps entries that a member still lacks, so that its transf
   }
   release();
   const { replica } = group.servingOf(leader);
-  await group.until('it has caught up', () => group.servingOf(behind).replica.appliedIndex === replica.appliedIndex);
+  await group.until('it has caught up', () => hasCaughtUp(behind, replica.appliedIndex));
   expect(offers).toBe(1);
   expect(await group.run(behind, 'GET', 'key')).toBe('10');
 });

@@ -39,24 +39,30 @@ function connect(group: NodeGroup, member: GroupMember): (line?: string) => Prom
   };
 }
 
-test('a member that installs a snapshot invalidates all keys, and then tracks single ones again', async () => {
-  const group = await NodeGroup.create(3, { keptLogBytesMax: 0, logMemoryBytesMax: 128 * 1024 });
-  const [leader, behind] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
-  const ask = connect(group, behind);
-  for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);
-  const cutAtMs = group.time.monotonicMs();
-  group.isolate(behind);
-  await group.run(leader, 'SET', 'price', '2');
-  for (let count = 0; count < 10; count += 1) await group.run(leader, 'SET', 'filler', 'x'.repeat(32 * 1024));
-  group.heal();
-  expect(await ask()).toBe(ALL_INVALID);
-  // A member without contact would also invalidate everything, but only later.
-  expect(group.time.monotonicMs() - cutAtMs).toBeLessThan(2000);
-  expect(behind.logged).toContain('snapshot-received');
-  expect(await ask('GET price')).toBe('$1\r\n2\r\n');
-  await group.run(leader, 'SET', 'price', '3');
-  expect(await ask()).toBe(invalidation('price'));
-});
+test.each([5, 6])(
+  'a member that gets a copy at level %i invalidates all keys, and then tracks single ones again',
+  async (level) => {
+    const group = await NodeGroup.create(3, { keptLogBytesMax: 0, logMemoryBytesMax: 128 * 1024 }, undefined, undefined, level);
+    const [leader, behind] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+    const ask = connect(group, behind);
+    for (const line of ['HELLO 3', 'SET price 1', 'CLIENT TRACKING ON', 'GET price']) await ask(line);
+    const cutAtMs = group.time.monotonicMs();
+    group.isolate(behind);
+    await group.run(leader, 'SET', 'price', '2');
+    for (let count = 0; count < 10; count += 1) await group.run(leader, 'SET', 'filler', 'x'.repeat(32 * 1024));
+    group.heal();
+    expect(await ask()).toBe(ALL_INVALID);
+    // A member without contact would also invalidate everything, but only later.
+    expect(group.time.monotonicMs() - cutAtMs).toBeLessThan(2000);
+    expect(behind.logged).toContain('snapshot-received');
+    await group.time.advance(500);
+    // With pages, it does so when it closes its data, and again when it has opened it.
+    if (level === 6) expect(await ask()).toBe(ALL_INVALID);
+    expect(await ask('GET price')).toBe('$1\r\n2\r\n');
+    await group.run(leader, 'SET', 'price', '3');
+    expect(await ask()).toBe(invalidation('price'));
+  },
+);
 
 test.each(['leader', 'follower'])('a slow script on a %s invalidates a key that changed before it read the key', async (role) => {
   const group = await NodeGroup.create(3);
