@@ -99,6 +99,11 @@ spec:
                 keep:
                   description: If true, the backup is exempt from the recovery window, even after this resource is deleted.
                   type: boolean
+                full:
+                  description: >-
+                    If true, the backup uploads a snapshot of all data, as it does with keep. Otherwise, it only does so if one is
+                    due.
+                  type: boolean
               required:
                 - cluster
                 - schedule

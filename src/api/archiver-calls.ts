@@ -28,7 +28,12 @@ export const SHARD_BEHIND_CODE = 'shard-behind';
 /** The `problemCode` if the archive has backups that none of the keys decrypts. */
 export const KEY_MISSING_CODE = 'key-missing';
 
-export const backupRequest = z.object({ uid: z.string().max(64), name: z.string().max(253) });
+export const backupRequest = z.object({
+  uid: z.string().max(64),
+  name: z.string().max(253),
+  /** It must have its own snapshot. Up to 0.6.0, every backup has. */
+  isFull: z.boolean().optional(),
+});
 export type BackupRequest = DeepReadonly<z.output<typeof backupRequest>>;
 
 /** Asks for a restore from the storage that only checks the result. It runs once, and is reported for as long as it is requested. */

@@ -22,7 +22,7 @@ interface Definition extends ResourceNames {
 export function backupDefinition(): JsonObject {
   return definitionOf({
     ...BACKUP_NAMES,
-    description: 'A snapshot of a StorageCluster in its archive, verified by restoring it.',
+    description: 'A named state of a StorageCluster in its archive, verified by restoring it.',
     nameLengthMax: 253,
     spec: backupSpecSchema,
     status: backupStatusSchema,
@@ -30,6 +30,7 @@ export function backupDefinition(): JsonObject {
       { name: 'Phase', type: 'string', jsonPath: '.status.phase' },
       { name: 'Time', type: 'string', jsonPath: '.status.time' },
       { name: 'Keys', type: 'integer', jsonPath: '.status.keys' },
+      { name: 'Full', type: 'boolean', jsonPath: '.status.full' },
       { name: 'Kept', type: 'boolean', jsonPath: '.status.kept' },
     ],
   });

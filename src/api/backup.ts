@@ -23,6 +23,10 @@ const keep = field(
   z.boolean().optional(),
   'If true, the backup is exempt from the recovery window, even after this resource is deleted.',
 );
+const full = field(
+  z.boolean().optional(),
+  'If true, the backup uploads a snapshot of all data, as it does with keep. Otherwise, it only does so if one is due.',
+);
 const count = (description: string) => field(z.int().min(0).optional(), description, { format: 'int64' });
 
 const commonStatus = {
@@ -45,7 +49,7 @@ const commonStatus = {
   ),
 };
 
-export const backupSpecSchema = field(z.object({ cluster, deadlineSeconds, keep }), 'The cluster to back up.');
+export const backupSpecSchema = field(z.object({ cluster, deadlineSeconds, keep, full }), 'The cluster to back up.');
 
 export const backupResultSchema = z.object({
   id: field(z.string().max(64).optional(), 'ID of the backup in the archive.'),
@@ -55,7 +59,11 @@ export const backupResultSchema = z.object({
   index: count('Index of its last log entry.'),
   stateHash: field(z.string().max(16).optional(), 'State hash of the leader at this index, and of the restored data.'),
   keys: count('Number of keys, including etcd keys and S3 objects.'),
-  bytes: count('Size of the snapshot before compression.'),
+  bytes: count('Size of the snapshot that a restore starts from, before compression.'),
+  full: field(z.boolean().optional(), 'Whether it was taken with a snapshot of every shard, rather than as a point in the log.'),
+  uploadedBytes: count(
+    'What it added to the archive: its snapshots, and the log since the previous backup. Before compression, and without the content of S3 objects.',
+  ),
   kept: field(
     z.boolean().optional(),
     'Whether the archive has marked it as exempt from the recovery window; absent if it cannot.',
@@ -82,6 +90,7 @@ export const scheduledBackupSpecSchema = field(
     suspend: field(z.boolean().default(false), 'If true, no Backups are created.'),
     deadlineSeconds,
     keep,
+    full,
   }),
   'The cluster to back up, and when.',
 );

@@ -34,6 +34,9 @@ spec:
         - name: Keys
           type: integer
           jsonPath: .status.keys
+        - name: Full
+          type: boolean
+          jsonPath: .status.full
         - name: Kept
           type: boolean
           jsonPath: .status.kept
@@ -42,7 +45,7 @@ spec:
           jsonPath: .metadata.creationTimestamp
       schema:
         openAPIV3Schema:
-          description: A snapshot of a StorageCluster in its archive, verified by restoring it.
+          description: A named state of a StorageCluster in its archive, verified by restoring it.
           type: object
           properties:
             apiVersion:
@@ -81,6 +84,11 @@ spec:
                   format: int32
                 keep:
                   description: If true, the backup is exempt from the recovery window, even after this resource is deleted.
+                  type: boolean
+                full:
+                  description: >-
+                    If true, the backup uploads a snapshot of all data, as it does with keep. Otherwise, it only does so if one is
+                    due.
                   type: boolean
               required:
                 - cluster
@@ -130,7 +138,17 @@ spec:
                   minimum: 0
                   format: int64
                 bytes:
-                  description: Size of the snapshot before compression.
+                  description: Size of the snapshot that a restore starts from, before compression.
+                  type: integer
+                  minimum: 0
+                  format: int64
+                full:
+                  description: Whether it was taken with a snapshot of every shard, rather than as a point in the log.
+                  type: boolean
+                uploadedBytes:
+                  description: >-
+                    What it added to the archive: its snapshots, and the log since the previous backup. Before compression, and
+                    without the content of S3 objects.
                   type: integer
                   minimum: 0
                   format: int64

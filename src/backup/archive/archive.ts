@@ -4,6 +4,7 @@
  *
  *     snapshots/<time>-<random>.<part>    a saved snapshot, in parts (archived-snapshots.ts)
  *     backups/<time>-<random>             its manifest
+ *     points/<time>-<random>              the manifest of a backup without a snapshot. Releases up to 0.6.0 ignore this folder
  *     log/<time>-<after>-<last>           entries of the log
  *     log/….objects                       entries that may refer to chunks
  *     chunks/…                            the content of objects (archived-chunks.ts)
@@ -36,7 +37,17 @@ import { Origins } from './origins.ts';
 import type { Summary } from './shard-summary.ts';
 import { ArchiveDamagedError, KeyMissingError, PAGE_NAMES, putUnlessTaken, substore, unlessRefused } from './store.ts';
 import type { ObjectStore } from './store.ts';
-import { checkSchema, expiredIn, folderOf, isKept, manifestSchema } from './timeline.ts';
+import {
+  allBackupsOf,
+  baseOf,
+  byAge,
+  checkSchema,
+  expiredIn,
+  folderOf,
+  isKept,
+  manifestSchema,
+  restorablePoints,
+} from './timeline.ts';
 import type { Check, Manifest, Span, Timeline } from './timeline.ts';
 
 /** Files without a manifest may belong to a backup that another archiver is still writing. */
@@ -51,7 +62,8 @@ const SUCCESSOR_CHECK_MS = 3_600_000;
 const DAMAGED = '.damaged';
 const OBJECTS = '.objects';
 const OBJECT_NAME =
-  /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|log|complete|unused|used|checked|revised)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+  /^([^/]+\/\d+-[0-9a-f]{16})\/(backups|points|log|complete|unused|used|checked|revised)\/(\d+)-([0-9a-f]+)(?:[-.](\d+))?(?:\.objects)?(?:\.damaged)?$/;
+const MANIFEST_NAME = /\/(?:backups|points)\/[^/.]+$/;
 const SKIPPED_FOLDER = /^[^/]+\/(?:revisions|(?:shards\/[^/]+\/)?\d+-[0-9a-f]{16}\/chunks)\//;
 /** Up to release 0.6.0, a check has no number. */
 const NUMBERED_NAME = /^(.+\/(?:checked|revised)\/[^./]+)(?:\.(\d+))?$/;
@@ -83,7 +95,8 @@ const unusedName = (backup: SnapshotName): string => `${folderOf(backup)}/unused
 const usedName = (backup: SnapshotName): string => `${folderOf(backup)}/used/${backup.id}`;
 const checkName = (backup: SnapshotName): string => `${folderOf(backup)}/checked/${backup.id}`;
 const revisionName = (backup: SnapshotName): string => `${folderOf(backup)}/revised/${backup.id}`;
-export const manifestName = (backup: SnapshotName): string => `${folderOf(backup)}/backups/${backup.id}`;
+export const manifestName = (backup: SnapshotName & Pick<Manifest, 'point'>): string =>
+  `${folderOf(backup)}/${backup.point ? 'points' : 'backups'}/${backup.id}`;
 const partPrefix = (backup: SnapshotName): string => `${folderOf(backup)}/snapshots/${backup.id}.`;
 export const partName = (backup: SnapshotName, part: number): string => `${partPrefix(backup)}${part}`;
 
@@ -106,6 +119,11 @@ function highestNumbers(names: Iterable<string>): ReadonlyMap<string, { readonly
   }
   return highest;
 }
+
+/** A timeline while its files are being sorted in. */
+type Found = Record<'backups' | 'points', Manifest[]> & Record<'segments' | 'complete', Span[]> & Pick<Timeline, 'folder'>;
+
+const nothingIn = (folder: string): Found => ({ folder, backups: [], points: [], segments: [], complete: [] });
 
 const isEmpty = ([first]: Iterable<string>): boolean => first === undefined;
 
@@ -185,7 +203,7 @@ export class Archive {
     if (this.#parentId === null) this.holds.update(knownHolds, all);
     await this.chunks.refresh(prefix, new Set(all.flatMap((name) => OWN_CHUNKS.exec(name)?.[1] ?? [])), chunkPagesMax);
     const listed = new Set(all.filter((name) => OBJECT_NAME.test(name)));
-    const manifests = [...listed].filter((name) => name.includes('/backups/') && !name.endsWith(DAMAGED));
+    const manifests = [...listed].filter((name) => MANIFEST_NAME.test(name));
     const numbered = highestNumbers(listed);
     await mapConcurrently(manifests, CALLS_RUNNING_MAX, async (name) => {
       await this.#readManifest(name, numbered.get(name.replace('/backups/', '/revised/'))?.name).catch((error: unknown) => {
@@ -372,6 +390,12 @@ export class Archive {
     if (chunks.length > 0) await this.#put(unusedName(backup), Buffer.from(chunks.map((name) => name.slice(length)).join('\n')));
   }
 
+  /** What an earlier backup doesn't need, a later one doesn't need either. */
+  async copyUnused(earlier: SnapshotName, later: SnapshotName): Promise<void> {
+    const unused = await this.#readList(unusedName(earlier));
+    if (unused) await this.#put(unusedName(later), Buffer.from([...unused].join('\n')));
+  }
+
   /** Returns the number of blobs. */
   async writeUsed(backup: SnapshotName, pages: Iterable<readonly { readonly id: string }[]>): Promise<number> {
     const lines: Buffer[] = [];
@@ -453,25 +477,31 @@ export class Archive {
   }
 
   /**
-   * Deletes what no restore to `startMs` or later needs. Manifests go first, so an interruption leaves no incomplete backup.
+   * Deletes what no restore to `windowStartMs` or later needs. A point goes with its snapshot. Manifests go first, so an interruption leaves no incomplete backup.
    * @param current the timeline that is being written; it may be that of a cluster that has replaced this one
    * @param toKeep requests whose backups count as kept, although their manifests don't say so yet
    * @param nowMs decides which unfinished snapshots are abandoned
    */
-  async prune(current: Timeline, startMs: number, toKeep: readonly string[] = [], nowMs = startMs): Promise<void> {
+  async prune(current: Timeline, windowStartMs: number, toKeep: readonly string[] = [], nowMs = windowStartMs): Promise<void> {
+    const isToKeep = ({ requests }: Manifest): boolean => requests.some(({ uid }) => toKeep.includes(uid));
+    // A point needs earlier files until it has its own snapshot (point-keeper.ts).
+    const awaited = this.timelines.flatMap((each) => each.points?.filter(isToKeep).map((point) => baseOf(each, point)) ?? []);
+    const startMs = Math.min(windowStartMs, ...awaited.flatMap((base) => base?.timeMs ?? []));
     const [currentFolder, isBackedUp] = [current.folder, current.backups.length > 0];
     const stays = (backup: Manifest): boolean =>
-      isKept(backup) || ((!backup.whole || this.holds.has(backup)) && backup.requests.some(({ uid }) => toKeep.includes(uid)));
+      isKept(backup) || ((!backup.whole || this.holds.has(backup)) && isToKeep(backup));
     const plans = this.timelines.map((timeline) => {
       const expired = expiredIn(timeline, startMs, isBackedUp && timeline.folder !== currentFolder);
-      return { timeline, expired, removed: expired.backups.filter((backup) => !stays(backup)) };
+      const points = timeline.points?.filter((point) => expired.backups.some((base) => base === baseOf(timeline, point))) ?? [];
+      return { timeline, expired, points, removed: expired.backups.filter((backup) => !stays(backup)) };
     });
     for (const { timeline, expired, removed } of plans.filter((plan) => plan.expired.backups.length > 0)) {
       const successor = timeline.backups[expired.backups.length] ?? current.backups[0];
       // The next call plans without the incomplete backup.
       if (successor && !(await this.#hasAllParts(successor, removed.length > 0 ? SUCCESSOR_CHECK_MS : Infinity, nowMs))) return;
     }
-    for (const backup of plans.flatMap(({ removed }) => removed)) await this.#remove(manifestName(backup));
+    for (const backup of plans.flatMap(({ points, removed }) => [...points, ...removed]))
+      await this.#remove(manifestName(backup));
     await this.releaseHolds(toKeep);
     const holds: NamedHold[] = [];
     for (const clusterId of this.#clusterIds) holds.push(...(await this.holds.current(clusterId)));
@@ -483,7 +513,7 @@ export class Archive {
         ...[unusedName, usedName].flatMap((nameOf) => backups.map(nameOf)).filter((name) => this.#names.has(name)),
         ...segments.map((span) => segmentName(folder, span)),
       ];
-      for (const name of [...timeline.backups.map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
+      for (const name of [...allBackupsOf(timeline).map(manifestName), ...namesOf(timeline.backups, timeline.segments)])
         needed.add(name);
       for (const snapshot of removed.map(partPrefix)) if (!held.has(snapshot)) await this.#snapshots.remove(snapshot);
       const unheld = namesOf(removed, expired.segments).filter((name) => !held.has(name));
@@ -656,24 +686,25 @@ export class Archive {
   }
 
   #findTimelines(): readonly Timeline[] {
-    const timelines = new Map<string, { folder: string; backups: Manifest[]; segments: Span[]; complete: Span[] }>();
+    const timelines = new Map<string, Found>();
     for (const name of this.#names) {
       if (name.endsWith(DAMAGED) || this.#names.has(name + DAMAGED)) continue;
       const [, folder = '', kind, time, after, last] = OBJECT_NAME.exec(name) ?? [];
-      const timeline = timelines.get(folder) ?? { folder, backups: [], segments: [], complete: [] };
+      const timeline = timelines.get(folder) ?? nothingIn(folder);
       timelines.set(folder, timeline);
       const span = { after: Number(after), last: Number(last), throughMs: Number(time) };
       if (kind === 'log') timeline.segments.push(name.endsWith(OBJECTS) ? { ...span, hasObjects: true } : span);
       if (kind === 'complete') timeline.complete.push(span);
       const manifest = this.#manifests.get(name);
-      if (manifest && this.#snapshots.has(partPrefix(manifest), manifest.parts)) timeline.backups.push(manifest);
+      if (manifest?.point) timeline.points.push(manifest);
+      else if (manifest && this.#snapshots.has(partPrefix(manifest), manifest.parts)) timeline.backups.push(manifest);
     }
-    for (const folder of this.#snapshotFolders)
-      if (!timelines.has(folder)) timelines.set(folder, { folder, backups: [], segments: [], complete: [] });
-    for (const { backups, segments } of timelines.values()) {
-      backups.sort((left, right) => left.index - right.index || left.timeMs - right.timeMs);
+    for (const folder of this.#snapshotFolders) if (!timelines.has(folder)) timelines.set(folder, nothingIn(folder));
+    for (const { backups, points, segments } of timelines.values()) {
+      backups.sort(byAge);
+      points.sort(byAge);
       segments.sort((left, right) => left.after - right.after || left.throughMs - right.throughMs);
     }
-    return [...timelines.values()];
+    return [...timelines.values()].map((found) => ({ ...found, points: restorablePoints(found, found.points) }));
   }
 }

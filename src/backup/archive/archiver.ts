@@ -13,10 +13,11 @@ import type { Leader, ShipperParts } from './log-shipper.ts';
 import { OUTAGE_MS_MAX } from './long-work.ts';
 import type { MemberClient } from './member-client.ts';
 import { covers } from './periods.ts';
+import { PointKeeper } from './point-keeper.ts';
 import { RestoreChecker } from './restore-check.ts';
 import { ReplacedClusters } from './replaced-clusters.ts';
 import { KeyMissingError } from './store.ts';
-import { folderOf, openGapMs, timeText } from './timeline.ts';
+import { allBackupsOf, folderOf, openGapMs, timeText } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 import { Verifier } from './verifier.ts';
 import type { VerifierParts } from './verifier.ts';
@@ -28,7 +29,7 @@ export const FAILING_AFTER_MS = 15_000;
 const LAG_MS_MAX = 15 * 60_000;
 /** How often the storage is listed, to notice missing objects and delete expired ones. */
 export const PRUNE_INTERVAL_MS = 10 * 60_000;
-/** A failed backup has cost the leader a snapshot, so it is retried less often. */
+/** A failed backup has copied all data, so it is retried less often. */
 const RETRY_MS_MAX = { collect: 2000, upload: 2000, follow: 2000, verify: 60_000, scrub: 60_000 } as const;
 
 type Task = keyof typeof RETRY_MS_MAX;
@@ -50,18 +51,20 @@ export interface ArchiverParts extends ShipperParts, VerifierParts {
   readonly memberAt?: (address: string) => MemberClient;
 }
 
-const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(({ backups }) => backups);
+const backupsIn = ({ timelines }: Archive): readonly Manifest[] => timelines.flatMap(allBackupsOf);
 
 /** One for each request. */
 function resultsOf(archive: Archive, backup: Manifest): NonNullable<ArchiverReport['backups']> {
   // The same happens to a backup that lacks a part of its own snapshot.
   if (archive.lacksHeldFiles(backup)) return [];
   const { requests, id, clusterId, index, stateHash, verifiedAtMs, whole } = backup;
-  const { keys, bytes, timeMs } = whole ?? backup;
+  const { keys, bytes, timeMs, uploadedBytes = bytes, isFull = true } = whole ?? backup;
   const result = { id, clusterId, index, stateHash, keys, bytes, time: timeText(timeMs), verifiedTime: timeText(verifiedAtMs) };
   return requests.map(({ uid, keep }) => ({
     uid,
     ...result,
+    full: isFull,
+    uploadedBytes,
     damage: archive.keeps(backup) ? archive.checkOf(backup)?.damage : undefined,
     kept: keep === true && (!whole || archive.holds.has(backup)),
   }));
@@ -73,6 +76,7 @@ export class Archiver {
   readonly #verifier: Verifier;
   readonly #scrubber: ChunkScrubber;
   readonly #keptScrubber: KeptScrubber;
+  readonly #pointKeeper: PointKeeper;
   readonly #failures = new Map<Task | Chore, Failure>();
   readonly #checker: RestoreChecker;
   readonly #replaced: ReplacedClusters;
@@ -94,6 +98,7 @@ export class Archiver {
     this.#checker = new RestoreChecker(parts);
     this.#scrubber = new ChunkScrubber(parts, this.#verifier);
     this.#keptScrubber = new KeptScrubber(parts);
+    this.#pointKeeper = new PointKeeper(parts.clock, this.#verifier);
   }
 
   /** Runs until `signal` is aborted, then uploads the rest of the log and its chunks. */
@@ -275,8 +280,10 @@ export class Archiver {
   }
 
   async #setKept(uid: string, keep: boolean): Promise<void> {
-    for (const archive of [this.#parts.archive, ...this.#replaced.archives.values()])
+    for (const archive of [this.#parts.archive, ...this.#replaced.archives.values()]) {
+      if (keep) await this.#pointKeeper.giveSnapshot(archive, uid);
       await (keep ? keepBackup(archive, uid) : archive.setKept(uid, false));
+    }
   }
 
   async #prune(leader: Leader, toKeep: readonly string[]): Promise<void> {

@@ -1,7 +1,7 @@
 /** Finds the backup of shard 0 that a restore starts from. It fails rather than choose anything but the requested data. */
 import { EMPTY_ARCHIVE_CODE } from '../../api/archiver-calls.ts';
 import type { Archive, LockedBackup } from './archive.ts';
-import { endsWithGap, folderOf, generationIn, periodsOf, timeText } from './timeline.ts';
+import { allBackupsOf, endsWithGap, folderOf, generationIn, periodsOf, timeText } from './timeline.ts';
 import type { Manifest, Timeline } from './timeline.ts';
 
 const LISTED_BACKUPS_MAX = 5;
@@ -26,7 +26,7 @@ export class EmptyArchiveError extends Error {
 export function chooseBackup(archive: Archive, target: RestoreTarget, locked: readonly LockedBackup[] = []): Manifest {
   const fail = (reason: string): Error => new Error(`${reason}; ${contentsText(archive)}`);
   // IDs come first: whoever has the admin token can request a backup with any name.
-  const identified = archive.timelines.flatMap(({ backups }) => backups).find(({ id }) => id === target.backup);
+  const identified = archive.timelines.flatMap(allBackupsOf).find(({ id }) => id === target.backup);
   if (identified) return identified;
   const last = target.backup === undefined && target.timeMs === undefined ? lastCluster(archive) : null;
   const candidates = archive.timelines
@@ -69,7 +69,7 @@ export function chooseBackup(archive: Archive, target: RestoreTarget, locked: re
 /** A Backup that is deleted and created again, as by Velero or Argo CD, gets newer data under the same name. */
 function requireOneRequest({ timelines }: Archive, name: string, chosen: Manifest): void {
   const uidsOf = ({ requests }: Manifest): readonly string[] => requests.flatMap((each) => (each.name === name ? each.uid : []));
-  const named = timelines.flatMap(({ backups }) => backups.filter((backup) => uidsOf(backup).length > 0));
+  const named = timelines.flatMap(allBackupsOf).filter((backup) => uidsOf(backup).length > 0);
   // Two archivers may answer the same request, and either backup will do.
   if (named.every((backup) => uidsOf(backup).some((uid) => uidsOf(chosen).includes(uid)))) return;
   const choices = named
@@ -108,14 +108,15 @@ function hasUnreachableLog(archive: Archive, newest: Manifest): boolean {
 
 function baseIn(timeline: Timeline, { backup, timeMs }: RestoreTarget): Manifest | undefined {
   const { backups } = timeline;
-  if (backup !== undefined) return backups.findLast(({ requests }) => requests.some(({ name }) => name === backup));
+  if (backup !== undefined)
+    return allBackupsOf(timeline).findLast(({ requests }) => requests.some(({ name }) => name === backup));
   if (timeMs === undefined) return backups.at(-1);
   const isCovered = periodsOf(timeline).some(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs);
   return isCovered ? backups.findLast((manifest) => manifest.timeMs <= timeMs) : undefined;
 }
 
 function namesText({ timelines }: Archive): string {
-  const backups = timelines.flatMap((timeline) => timeline.backups).sort((left, right) => right.timeMs - left.timeMs);
+  const backups = timelines.flatMap(allBackupsOf).sort((left, right) => right.timeMs - left.timeMs);
   const names = backups.flatMap(({ id, requests }) => (requests.length === 0 ? id : requests.map(({ name }) => name)));
   return `the newest are ${names.slice(0, LISTED_BACKUPS_MAX).join(', ')}`;
 }

@@ -9,7 +9,7 @@ import { foldersOf, ShardArchives } from './shard-archives.ts';
 import type { SourcedPiece } from './shard-archives.ts';
 import { endOf } from './shard-ledger.ts';
 import type { Summary } from './shard-summary.ts';
-import { sourceAfter } from './source.ts';
+import { sourceAfter, sourceOfBackup } from './source.ts';
 import type { Source } from './source.ts';
 import { folderOf, periodsOf, timeText } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
@@ -62,9 +62,7 @@ export async function findCut(archive: Archive, target: RestoreTarget): Promise<
   if (historiesOf(summaries, 0).some(({ periods }) => (periods[0]?.fromMs ?? Infinity) <= timeMs))
     throw cannotRestore(archive, summaries, cuts, timeMs);
   const exact =
-    target.backup === undefined
-      ? sourceAfter(timeline, backup, target.timeMs ?? null, null)
-      : { backups: [backup], segments: [], untilMs: null, lastIndex: null };
+    target.backup === undefined ? sourceAfter(timeline, backup, target.timeMs ?? null, null) : sourceOfBackup(timeline, backup);
   return {
     backup,
     timeMs,

@@ -1,15 +1,16 @@
 /** Exempts backups from the recovery window. One of several shards first gets a hold on the files of all of them (holds.ts). */
+import { present } from '../../base/assert.ts';
 import { manifestName } from './archive.ts';
-import type { Archive, ArchivedEntry } from './archive.ts';
+import type { Archive } from './archive.ts';
 import { CONTENT_MARGIN_MS, Cuts } from './cut.ts';
 import type { Piece } from './cut.ts';
 import { epochAfter } from './find-cut.ts';
 import type { Hold } from './holds.ts';
+import { LogSurvey } from './log-survey.ts';
 import { commonPeriods, covers } from './periods.ts';
-import { Playback } from './playback.ts';
 import { foldersOf, ShardArchives } from './shard-archives.ts';
 import { applyLog } from './source.ts';
-import type { Manifest, Span } from './timeline.ts';
+import type { Manifest } from './timeline.ts';
 
 /** A backup of several shards stays as it is while the archive doesn't cover its time. */
 export async function keepBackup(archive: Archive, uid: string): Promise<void> {
@@ -58,23 +59,8 @@ async function writeHold(whole: Archive, backup: Manifest, timeMs: number): Prom
 
 async function shortestSource(archives: ShardArchives, piece: Piece): Promise<Hold['pieces'][number]['source']> {
   const source = await archives.sourceOf(piece);
-  const backups = source.backups.slice(0, 1);
-  const segments: Span[] = [];
-  for (const backup of backups) await applyLog(new Survey(await archives.open(piece.folder), backup, segments), source);
-  return { ...source, backups, segments };
-}
-
-/** Lists the segments from which a restore applies entries. */
-class Survey extends Playback {
-  readonly #used: Span[];
-
-  constructor(archive: Archive, backup: Manifest, used: Span[]) {
-    super(archive, backup);
-    this.#used = used;
-  }
-
-  protected async applyEntries({ length }: readonly ArchivedEntry[], span: Span): Promise<void> {
-    this.index += length;
-    if (length > 0) this.#used.push(span);
-  }
+  const backup = present(source.backups[0], 'a source has a backup');
+  const survey = new LogSurvey(await archives.open(piece.folder), backup);
+  await applyLog(survey, source);
+  return { ...source, backups: [backup], segments: survey.used };
 }

@@ -26,8 +26,8 @@ export const replayHere: LoadBackup = (archive, backup) => Replay.of(archive, ba
 
 export class Replay extends Playback implements StateBuilder {
   readonly state: StateMachine;
-  /** Size of the entries that were applied to the backup. */
-  logBytes = 0;
+  /** Of the log that was applied to the backup. */
+  readonly logSize = { bytes: 0, steps: 0, files: 0 };
   /** The blobs that the last segment has stored, including those that it has deleted again. */
   newBlobs: Blob[] = [];
   /** Called after each entry. */
@@ -86,7 +86,9 @@ export class Replay extends Playback implements StateBuilder {
 
   protected async applyEntries(entries: readonly ArchivedEntry[]): Promise<void> {
     checkFeatureLevel(this.state);
-    let pausedAtBytes = this.logBytes;
+    const { logSize } = this;
+    let pausedAtBytes = logSize.bytes;
+    logSize.files += 1;
     this.newBlobs = [];
     for (const entry of entries) {
       const { stateHash, payload } = entry;
@@ -95,9 +97,9 @@ export class Replay extends Playback implements StateBuilder {
       checkState(this.state, this.index, stateHash);
       if (this.#digests && payload.length > 0 && this.state.announcements.length > 0) await this.#digests.afterEntry(this.index);
       this.onEntry?.(entry);
-      this.logBytes += payload.length;
-      if (this.logBytes - pausedAtBytes < BYTES_PER_TURN) continue;
-      pausedAtBytes = this.logBytes;
+      logSize.bytes += payload.length;
+      if (logSize.bytes - pausedAtBytes < BYTES_PER_TURN) continue;
+      pausedAtBytes = logSize.bytes;
       await this.#cooler.cool(this.state.offlineKeyspace);
       await nextTurn();
     }
@@ -109,7 +111,9 @@ export class Replay extends Playback implements StateBuilder {
     this.state.spaces.onNewRow = (space, table, key) => {
       if (space === 'objects' && table === 'blobs') added.push(key.toString());
     };
+    const { work } = this.state;
     this.state.apply(this.index, payload);
+    this.logSize.steps += this.state.work - work;
     this.state.spaces.onNewRow = null;
     this.newBlobs.push(...added.flatMap((id) => storedBlob(this.objects, id) ?? []));
   }

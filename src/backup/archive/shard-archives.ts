@@ -59,14 +59,15 @@ export class ShardArchives {
 
   /** Returns a state that has all slots of the piece. */
   async read(piece: SourcedPiece, load: LoadBackup, progress?: RestoreProgress): Promise<Part> {
-    const { shard, folder, slots, timeMs, lastIndex } = piece;
-    const builder = await readSource(await this.open(folder), await this.sourceOf(piece), load, progress);
+    const { shard, folder, slots, timeMs } = piece;
+    const source = await this.sourceOf(piece);
+    const builder = await readSource(await this.open(folder), source, load, progress);
     const { index } = builder;
     const state = await builder.finish(slots);
     const owned = state.shard?.owned ?? (shard === 0 ? [ALL_SLOTS] : []);
     if (this.#folders.length === 0 && (state.shard?.isSharded === true || hasContentElsewhere(state.spaces.view('objects'))))
       throw new Error(NOT_ALL_SHARDS);
-    if (slotsWithout(slots, owned).length > 0 || index !== (lastIndex ?? index))
+    if (slotsWithout(slots, owned).length > 0 || index !== (source.lastIndex ?? index))
       throw new ArchiveDamagedError(folder, `shard ${shard} lacks slots ${slotsText(slots)} at ${timeText(timeMs)}`);
     return { state, index, slots };
   }

@@ -10,7 +10,7 @@ import { commonPeriods } from './periods.ts';
 import type { Replay } from './replay.ts';
 import { emptyHistory, withSighting } from './shard-summary.ts';
 import type { Audit, History, Sighting, Summary } from './shard-summary.ts';
-import { folderOf, periodsOf } from './timeline.ts';
+import { allBackupsOf, folderOf, periodsOf } from './timeline.ts';
 import type { Manifest } from './timeline.ts';
 
 export interface LedgerParts {
@@ -160,8 +160,15 @@ export class ShardLedger {
     const marginMs = this.#last?.hasObjects === true ? CONTENT_MARGIN_MS : 0;
     return this.#furtherShards.reduce((sum, shard) => {
       const taken = requests.flatMap(({ uid }) => this.#backupOf(shard, uid) ?? []);
-      const { timeMs = 0, keys = 0, bytes = 0 } = taken.sort((left, right) => right.timeMs - left.timeMs)[0] ?? {};
-      return { timeMs: Math.max(sum.timeMs, timeMs + marginMs), keys: sum.keys + keys, bytes: sum.bytes + bytes };
+      const [newest] = taken.sort((left, right) => right.timeMs - left.timeMs);
+      const { timeMs = 0, keys = 0, bytes = 0, uploadedBytes = bytes, isFull = true } = newest ?? {};
+      return {
+        timeMs: Math.max(sum.timeMs, timeMs + marginMs),
+        keys: sum.keys + keys,
+        bytes: sum.bytes + bytes,
+        uploadedBytes: (sum.uploadedBytes ?? 0) + uploadedBytes,
+        isFull: sum.isFull === true && isFull,
+      };
     }, own);
   }
 
@@ -206,8 +213,10 @@ export class ShardLedger {
     const startMs = Math.min(...timelines.flatMap(periodsOf).map(({ fromMs }) => fromMs));
     const losses = this.audit.losses.filter(({ toMs }) => (toMs ?? Infinity) >= startMs);
     const backups = timelines
-      .flatMap((timeline) => timeline.backups)
-      .flatMap(({ requests, timeMs, keys, bytes }) => requests.map(({ uid }) => ({ uid, timeMs, keys, bytes })));
+      .flatMap(allBackupsOf)
+      .flatMap(({ requests, timeMs, keys, bytes, uploadedBytes, isFull }) =>
+        requests.map(({ uid }) => ({ uid, timeMs, keys, bytes, uploadedBytes, isFull })),
+      );
     return {
       number: this.#number,
       clusterId,

@@ -8,6 +8,7 @@ import type { DeepReadonly } from '../../api/schema.ts';
 import { joinRanges, slotsWithout } from '../../base/slots.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import type { ShardState } from '../../storage/keyspace/shard/shard-state.ts';
+import { costSchema } from './timeline.ts';
 
 const period = z.object({ fromMs: z.int(), toMs: z.int() });
 
@@ -65,7 +66,7 @@ export const summarySchema = z.object({
   /** Only for shard 0: the backups that all shards must take. */
   wanted: z.array(backupRequest),
   /** Those of them that this shard has taken. */
-  backups: z.array(z.object({ uid: z.string(), timeMs: z.int(), keys: z.int(), bytes: z.int() })),
+  backups: z.array(z.object({ uid: z.string(), timeMs: z.int(), keys: z.int(), bytes: z.int(), ...costSchema.shape })),
 });
 export type Summary = DeepReadonly<z.output<typeof summarySchema>>;
 

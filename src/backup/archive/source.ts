@@ -1,10 +1,11 @@
 /** The files that lead to one state of one shard, and how a restore reads them. */
+import { present } from '../../base/assert.ts';
 import type { SlotRange } from '../../base/slots.ts';
 import type { StateMachine } from '../../storage/keyspace/state-machine.ts';
 import type { Archive } from './archive.ts';
 import type { Playback } from './playback.ts';
 import { ArchiveDamagedError } from './store.ts';
-import { restorablePart, runsOf } from './timeline.ts';
+import { baseOf, restorablePart, runsOf } from './timeline.ts';
 import type { Manifest, Span, Timeline } from './timeline.ts';
 
 export interface Source {
@@ -36,6 +37,12 @@ export function sourceAfter(timeline: Timeline, backup: Manifest, untilMs: numbe
   const { after = backup.index } = runsOf({ segments }).find(({ last }) => last >= backup.index) ?? {};
   const earlier = timeline.backups.slice(0, timeline.backups.indexOf(backup)).filter(({ index }) => index >= after);
   return { backups: [backup, ...earlier.reverse()], segments, untilMs, lastIndex };
+}
+
+/** Exactly this backup. */
+export function sourceOfBackup(timeline: Timeline, backup: Manifest): Source {
+  if (!backup.point) return { backups: [backup], segments: [], untilMs: null, lastIndex: null };
+  return sourceAfter(timeline, present(baseOf(timeline, backup), 'a listed point has a snapshot'), null, backup.index);
 }
 
 export async function readSource(
@@ -75,6 +82,7 @@ export async function applyLog(playback: Playback, source: Source): Promise<void
   const untilMs = source.untilMs ?? Infinity;
   for (const span of playback.segments(source)) {
     const { index, throughMs } = playback;
+    if (index === source.lastIndex) return;
     const looksComplete = Math.min(throughMs, span.throughMs) >= untilMs;
     if (looksComplete && span.last === index) continue;
     try {

@@ -9,6 +9,13 @@ import type { DeepReadonly } from '../../api/schema.ts';
 import type { Generation } from '../../base/ids.ts';
 import type { Period } from './periods.ts';
 
+export const costSchema = z.object({
+  /** Its snapshot, and the log since the previous backup. This and the next field are absent up to release 0.6.0. */
+  uploadedBytes: z.int().optional(),
+  /** Whether it was taken with a snapshot. */
+  isFull: z.boolean().optional(),
+});
+
 export const manifestSchema = z.object({
   id: z.string(),
   clusterId: clusterId(),
@@ -25,11 +32,17 @@ export const manifestSchema = z.object({
   /** How many blobs it refers to; absent in release 0.2.0. */
   blobs: z.int().optional(),
   parts: z.int(),
+  /** Of the snapshot that a restore starts from. */
   bytes: z.int(),
+  ...costSchema.shape,
+  /** The key that encrypts it and the log after it; absent up to release 0.6.0. */
+  keyId: z.string().optional(),
+  /** Set if it has no snapshot of its own: the one that it was verified with, and the size of the log since. */
+  point: z.object({ baseId: z.string(), logBytes: z.int() }).optional(),
   /** With several shards: the time that its requests stand for, and the sums of all shards' backups. */
-  whole: z.object({ timeMs: z.int(), keys: z.int(), bytes: z.int() }).optional(),
+  whole: z.object({ timeMs: z.int(), keys: z.int(), bytes: z.int(), ...costSchema.shape }).optional(),
 });
-/** Describes a backup. It is written last, after the snapshot was restored from the archive and verified. */
+/** Describes a backup. It is written last, after its state was restored from the archive and verified. */
 export type Manifest = DeepReadonly<z.output<typeof manifestSchema>>;
 
 export const checkSchema = z.object({ nextAtMs: z.number(), damage: z.string().optional() });
@@ -47,12 +60,28 @@ export interface Span {
 
 export interface Timeline {
   readonly folder: string;
-  /** Oldest first. */
+  /** Those with a snapshot, oldest first. */
   readonly backups: readonly Manifest[];
+  /** The other backups, as far as a snapshot and the log lead to them. */
+  readonly points?: readonly Manifest[];
   /** Ordered by `after`. */
   readonly segments: readonly Span[];
   /** The archive has all chunks of every state from `after` to `last`. */
   readonly complete?: readonly Span[];
+}
+
+export function byAge(left: Manifest, right: Manifest): number {
+  return left.index - right.index || left.timeMs - right.timeMs;
+}
+
+/** With and without a snapshot, oldest first. */
+export function allBackupsOf({ backups, points = [] }: Timeline): readonly Manifest[] {
+  return [...backups, ...points].sort(byAge);
+}
+
+/** The snapshot from which a restore of this point starts. */
+export function baseOf({ backups }: Timeline, point: Manifest): Manifest | undefined {
+  return backups.findLast(({ index, timeMs }) => index <= point.index && timeMs <= point.timeMs);
 }
 
 export function isKept({ requests }: Manifest): boolean {
@@ -98,6 +127,16 @@ export function restorablePart(timeline: Timeline): Timeline {
   return { ...timeline, segments: segments.filter(({ hasObjects, last }) => hasObjects !== true || isComplete(last)) };
 }
 
+/** Drops the points that lack a snapshot or a piece of the log, and those that have got their own snapshot since. */
+export function restorablePoints(timeline: Timeline, points: readonly Manifest[]): readonly Manifest[] {
+  const runs = points.length === 0 ? [] : runsOf(restorablePart(timeline));
+  return points.filter((point) => {
+    const base = baseOf(timeline, point);
+    if (!base || timeline.backups.some(({ id }) => id === point.id)) return false;
+    return base.index === point.index || runs.some(({ after, last }) => after <= base.index && point.index <= last);
+  });
+}
+
 /** Whether the archive has log after the newest backup that cannot be applied, because entries before it are missing. */
 export function endsWithGap(timeline: Timeline): boolean {
   return (runsOf(timeline).at(-1)?.after ?? 0) > (timeline.backups.at(-1)?.index ?? 0);
@@ -116,14 +155,16 @@ export function periodsOf(timeline: Timeline): readonly Period[] {
   for (const { index, timeMs } of timeline.backups) {
     const run = runs.find(({ after, last }) => after <= index && index <= last);
     const continued = index <= reachedIndex ? periods.pop() : undefined;
-    periods.push({ fromMs: continued?.fromMs ?? timeMs, toMs: Math.max(timeMs, run?.throughMs ?? 0) });
     reachedIndex = run?.last ?? index;
+    // Like a snapshot, a point has the time of its last entry, which can be just after that of its segment.
+    const pointMs = timeline.points?.findLast((point) => point.index === reachedIndex)?.timeMs ?? 0;
+    periods.push({ fromMs: continued?.fromMs ?? timeMs, toMs: Math.max(timeMs, pointMs, run?.throughMs ?? 0) });
   }
   return periods;
 }
 
 /**
- * What no restore to `startMs` or later needs. The newest backup before that time is the base of the window, so it stays.
+ * What no restore to `startMs` or later needs. The newest snapshot before that time is the base of the window, so it stays, with all the log after it.
  * @param isSuperseded a later generation has a verified backup
  */
 export function expiredIn(timeline: Timeline, startMs: number, isSuperseded: boolean): Pick<Timeline, 'backups' | 'segments'> {

@@ -107,7 +107,7 @@ export class ArchivePeer implements Peer {
     }
     // A listing has no sizes, so the unread entries count with the average size so far.
     const unread = Math.max(0, (runsOf(timeline).at(-1)?.last ?? 0) - replay.index);
-    const unreadBytes = Math.ceil((unread * replay.logBytes) / Math.max(1, replay.index - replay.backup.index));
+    const unreadBytes = Math.ceil((unread * replay.logSize.bytes) / Math.max(1, replay.index - replay.backup.index));
     return page && { ...page, behindBytes: page.behindBytes + unreadBytes };
   }
 

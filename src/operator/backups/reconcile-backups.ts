@@ -1,5 +1,6 @@
 /** Reconciles the Backups and the ScheduledBackups of one cluster. It has its own queue, so it never delays a repair. */
 import { WANTED_BACKUPS_MAX } from '../../api/archiver-calls.ts';
+import type { BackupRequest } from '../../api/archiver-calls.ts';
 import { SCHEDULE_LABEL } from '../../api/backup.ts';
 import { API_VERSION, LABELS, parseStorageCluster } from '../../api/storage-cluster.ts';
 import type { StorageCluster } from '../../api/storage-cluster.ts';
@@ -63,13 +64,18 @@ function archived(cluster: StorageCluster): Result<StorageCluster, string> {
   return spec.hibernate ? refuse(`StorageCluster ${metadata.name} is hibernated`) : succeed(cluster);
 }
 
+/** A kept backup outlasts the snapshots before it. */
+function requestOf({ metadata: { uid, name }, spec }: Backup): BackupRequest {
+  return { uid, name, ...((spec.full === true || spec.keep === true) && { isFull: true }) };
+}
+
 async function updateBackups(
   world: BackupsWorld,
   source: Result<StorageCluster, string>,
   backups: readonly Backup[],
   signal: AbortSignal,
 ): Promise<void> {
-  const wanted = backups.filter(isUnfinished).map(({ metadata: { uid, name } }) => ({ uid, name }));
+  const wanted = backups.filter(isUnfinished).map(requestOf);
   const retention = backups.filter(awaitsRetention).map(({ metadata: { uid }, spec }) => ({ uid, keep: spec.keep === true }));
   const ask = async (cluster: StorageCluster) => {
     const pods = world.caches.pods.ofCluster(cluster.metadata.namespace, cluster.metadata.name);
@@ -114,7 +120,7 @@ async function updateSchedule(
   }
 }
 
-function backupOf({ metadata, spec: { cluster, deadlineSeconds, keep } }: ScheduledBackup, backupName: string) {
+function backupOf({ metadata, spec: { cluster, deadlineSeconds, keep, full } }: ScheduledBackup, backupName: string) {
   const { name, namespace = '', uid } = metadata;
   const labels = { [LABELS.cluster]: cluster, [SCHEDULE_LABEL]: name };
   const ownerReferences = [{ apiVersion: API_VERSION, kind: SCHEDULED_BACKUPS.kind, name, uid, controller: true }];
@@ -122,7 +128,7 @@ function backupOf({ metadata, spec: { cluster, deadlineSeconds, keep } }: Schedu
     apiVersion: API_VERSION,
     kind: BACKUPS.kind,
     metadata: { name: backupName, namespace, labels, ownerReferences },
-    spec: { cluster, deadlineSeconds, keep },
+    spec: { cluster, deadlineSeconds, keep, full },
   };
 }
 

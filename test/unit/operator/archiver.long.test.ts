@@ -17,6 +17,7 @@ import { field } from '../../support/model-api.ts';
 import { clusterOf } from '../../support/operator-observation.ts';
 
 const ARCHIVER = '/apis/apps/v1/namespaces/shop/deployments/orders-archiver';
+const SCHEDULES = '/apis/quorate.io/v1alpha1/namespaces/shop/scheduledbackups';
 const storage = { s3: { bucket: 'backups', credentialsSecret: 's3' } };
 const backup = { storage };
 const EMPTY = succeed({ task: 'restore' as const, problem: 'in any words', problemCode: EMPTY_ARCHIVE_CODE });
@@ -26,6 +27,8 @@ let archiving: Result<ArchiverReport, string>;
 let restoring: Result<ArchiverReport, string>;
 const container = (path: string): unknown => field(model.get(ARCHIVER), `spec.template.spec.containers.0.${path}`);
 
+let wanted: readonly { readonly name: string; readonly isFull?: boolean | undefined }[] = [];
+
 function newModel(links?: { linkReport: () => Promise<Result<LinkReport, string>> }): GitOpsModel {
   const created = new GitOpsModel();
   for (const plural of ['backups', 'scheduledbackups']) {
@@ -34,13 +37,19 @@ function newModel(links?: { linkReport: () => Promise<Result<LinkReport, string>
   }
   archiving = succeed({ task: 'archive' as const, problem: null, recoverable: { lastBackupTime: '2026-01-01T00:00:00Z' } });
   created.run('operator', undefined, {
-    archivers: { report: async ({ status }) => (status?.clusterId ? archiving : restoring) },
+    archivers: {
+      report: async ({ status }, _pods, _token, backups) => {
+        wanted = backups ?? wanted;
+        return status?.clusterId ? archiving : restoring;
+      },
+    },
     links,
   });
   return created;
 }
 
 beforeEach(() => {
+  wanted = [];
   restoring = EMPTY;
   model = newModel();
 });
@@ -185,7 +194,6 @@ test('a new standby is only archived after it has stopped being an empty primary
 });
 
 describe('an object that Kubernetes rejects', () => {
-  const SCHEDULES = '/apis/quorate.io/v1alpha1/namespaces/shop/scheduledbackups';
   const rejectedKinds = (): readonly string[] =>
     (model.status.blockedBy ?? []).flatMap(({ message }) => rejectedKindsIn(message));
 
@@ -223,6 +231,16 @@ describe('an object that Kubernetes rejects', () => {
     await model.until('the first has a Backup', () => statusOf('first', 'lastBackup') !== undefined, 30_000);
     expect(statusOf('first', 'conditions')).toContainEqual(expect.objectContaining({ type: 'Ready', status: 'True' }));
   });
+});
+
+test('the archiver is asked for a snapshot only if a backup is full or kept', async () => {
+  await model.deploy({ replicas: 1, backup });
+  for (const [name, fields] of Object.entries({ plain: {}, full: { full: true }, kept: { keep: true } })) {
+    const spec = { cluster: 'orders', schedule: '0 3 1 6 *', immediate: true, ...fields };
+    model.call('POST', SCHEDULES, { apiVersion: 'quorate.io/v1alpha1', kind: 'ScheduledBackup', metadata: { name }, spec });
+  }
+  await model.until('all are wanted', () => wanted.length === 3, 30_000);
+  expect(wanted.flatMap(({ name, isFull }) => (isFull === true ? name.slice(0, 4) : [])).sort()).toEqual(['full', 'kept']);
 });
 
 test('the archiver of a rebuilt cluster learns which one it has replaced', async () => {

@@ -6,7 +6,7 @@ import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { Logger } from 'pino';
 import type { Archive } from '../../../backup/archive/archive.ts';
 import { restore } from '../../../backup/archive/restore.ts';
-import type { WholeState } from '../../../backup/archive/restore.ts';
+import { savedFileOf } from '../../../backup/archive/own-snapshot.ts';
 import { Cuts, historiesOf } from '../../../backup/archive/cut.ts';
 import { covers } from '../../../backup/archive/periods.ts';
 import type { Period } from '../../../backup/archive/periods.ts';
@@ -14,11 +14,8 @@ import { SHARDS_MAX } from '../../../api/constants.ts';
 import { claimsInText } from '../../../api/shards.ts';
 import { UsageError } from '../../../system/command.ts';
 import { foldersOf } from '../../../backup/archive/shard-archives.ts';
-import { isKept, periodsOf, timeText } from '../../../backup/archive/timeline.ts';
-import { BUILD_VERSION } from '../../../base/build.ts';
-import { encodeOrigin } from '../../../replication/log/saved-snapshot.ts';
+import { allBackupsOf, isKept, periodsOf, timeText } from '../../../backup/archive/timeline.ts';
 import { showScratchFiles } from '../../../replication/log/scratch-pages.ts';
-import { encodeSnapshot } from '../../../replication/log/snapshot-codec.ts';
 import type { CommandContext } from '../../../system/command.ts';
 import { openArchive, restoringCommand, storageCommand } from './archive-options.ts';
 import { DAMAGED_OBJECTS, RECOVERY_WINDOW } from '../../../api/archive-fields.ts';
@@ -86,7 +83,7 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
   const lines = timelines.flatMap((timeline) => [
     `Cluster ${id}, generation ${timeline.backups[0]?.generation.number}`,
     ...periodLines(whole === null ? periodsOf(timeline) : []),
-    ...timeline.backups.map((backup) => {
+    ...allBackupsOf(timeline).map((backup) => {
       const { timeMs, keys } = backup.whole ?? backup;
       const isPartial =
         whole !== null &&
@@ -97,6 +94,7 @@ async function clusterLines(archive: Archive, id: string): Promise<readonly stri
         );
       const notes = [
         ...backup.requests.map(({ name }) => name),
+        ...(backup.point ? ['(point in the log)'] : []),
         ...(archive.keeps(backup) ? ['(kept)'] : []),
         ...(whole === null || covers(whole, timeMs) || archive.holds.has(backup)
           ? []
@@ -155,16 +153,11 @@ function addExportCommand(parent: CommandUnknownOpts, context: CommandContext): 
       const out = outputFile(options.out);
       const replay = await restore(await openArchive(location, options, context), { ...options, timeMs: options.time });
       if (!options.withoutObjects) requireNoObjects(replay.state);
-      await writeFile(`${out}.part`, savedSnapshot(replay), { mode: 0o600, flush: true });
+      const file = savedFileOf(replay.state.offlineKeyspace, { ...replay.backup, index: replay.index, timeMs: replay.throughMs });
+      await writeFile(`${out}.part`, file, { mode: 0o600, flush: true });
       await rename(`${out}.part`, out);
       context.stdout.write(`${out} contains ${replay.state.keys} keys, as of ${timeText(replay.throughMs)}.\n`);
     });
-}
-
-async function* savedSnapshot({ backup, state, index, throughMs }: WholeState): AsyncGenerator<Uint8Array, void, undefined> {
-  yield encodeOrigin({ ...backup, takenFrom: 'archive', version: BUILD_VERSION, takenAtMs: throughMs });
-  const base = { index, term: 1, configuration: { index: 0, members: [], removed: [] } };
-  yield* encodeSnapshot({ base, featureLevel: state.featureLevel }, state.chunks());
 }
 
 function addRunCommand(parent: CommandUnknownOpts, context: CommandContext): void {

@@ -26,6 +26,7 @@ const BACKUP_COLUMNS: readonly Column<BackupRow>[] = [
   ['Verified', ({ verifiedTime }) => <Time at={verifiedTime} />],
   ['Keys', ({ keys }) => (keys === undefined ? null : countText(keys)), 'number'],
   ['Size', ({ bytes }) => (bytes === undefined ? null : bytesText(bytes)), 'number'],
+  ['Uploaded', ({ uploadedBytes }) => (uploadedBytes === undefined ? null : bytesText(uploadedBytes)), 'number'],
 ];
 
 const SCHEDULE_COLUMNS: readonly Column<ScheduleRow>[] = [

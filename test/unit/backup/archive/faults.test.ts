@@ -295,6 +295,7 @@ test('S33: a backup whose content differs from that of the leader is not verifie
   await set('a', 'right');
   await round('intact');
   expect(timeline().backups.at(-1)?.digest).toMatch(/^[0-9a-f]{16}$/);
+  await setUnseen();
   const snapshot = await client.snapshot();
   jest.spyOn(client, 'snapshot').mockResolvedValueOnce({ ...snapshot, digest: () => '0'.repeat(16) });
   await expect(round('other')).rejects.toThrow('the content of the restored backup has the digest');

@@ -48,6 +48,9 @@ export class Shard {
   readonly entries: NonNullable<LogPage['entries']>[number][] = [];
   /** The members no longer have the entries up to this index. */
   forgotten = 0;
+  /** The members hand out no entry after this index yet. */
+  handedOut = Infinity;
+  snapshotsSent = 0;
   archiver;
   readonly #cluster: ShardedArchive;
   readonly #skewMs: number;
@@ -115,12 +118,13 @@ export class Shard {
     return {
       log: async (after) => ({
         ...identity,
-        lastIndex: this.entries.length,
+        lastIndex: Math.min(this.entries.length, this.handedOut),
         confirmed: { index: this.entries.length, timeMs: this.nowMs - 1 },
         hasObjects: this.state.spaces.view('objects').bytes > 0,
-        entries: after === null ? [] : after < this.forgotten ? null : this.entries.slice(after),
+        entries: after === null ? [] : after < this.forgotten ? null : this.entries.slice(after, this.handedOut),
       }),
       snapshot: async () => {
+        this.snapshotsSent += 1;
         const [index, { stateHash, featureLevel }, chunks] = [this.entries.length, this.state, this.state.chunks()];
         const base = { index, term: 1, configuration: { index: 0, members: [], removed: [] } };
         async function* file(): AsyncGenerator<Buffer> {

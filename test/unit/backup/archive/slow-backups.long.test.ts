@@ -18,7 +18,7 @@ const MINUTE_MS = 60_000;
 const STEP_MS = 10_000;
 const MEBIBYTE = 'x'.repeat(2 ** 20);
 const ROOMY = { scratchBytes: 2 ** 30 };
-const WANTED = { wanted: [{ uid: 'slow', name: 'slow' }] };
+const WANTED = { wanted: [{ uid: 'slow', name: 'slow', isFull: true }] };
 
 type Call = 'put' | 'get' | 'remove';
 
