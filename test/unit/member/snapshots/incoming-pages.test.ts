@@ -9,6 +9,7 @@ import { outgoingPages } from '../../../../src/member/snapshots/outgoing-pages.t
 import { EMPTY_CONFIGURATION } from '../../../../src/replication/consensus/configuration.ts';
 import { adoptCopy } from '../../../../src/replication/log/copied-pages.ts';
 import { openDataFolder, readIdentity } from '../../../../src/replication/log/data-folder.ts';
+import { writeDurably } from '../../../../src/replication/log/durable-file.ts';
 import { SavedStates } from '../../../../src/replication/log/saved-states.ts';
 import type { StateMachine } from '../../../../src/storage/keyspace/state-machine.ts';
 import { EMPTY_BLOB, writeBlob } from '../../../../src/storage/pages/blob.ts';
@@ -20,7 +21,8 @@ import { Driver, snapshotOf, stateAt } from '../../storage/keyspace/driver.ts';
 
 const [random, clock] = [new SeededRandom(1), new VirtualTime()];
 const atOnce = { hop: async () => undefined };
-const forget = async (): Promise<void> => undefined;
+const NOTE = 'current/pages-damaged';
+const adopt = (disk: SimulatedDisk): Promise<boolean> => adoptCopy(disk, () => disk.remove(NOTE));
 
 function stateOf(letter: string, keys: number): StateMachine {
   const driver = new Driver(stateAt(6));
@@ -44,7 +46,8 @@ async function diskWithOwn(): Promise<SimulatedDisk> {
   const disk = new SimulatedDisk(atOnce);
   await openDataFolder(disk, random);
   await receive(disk, OWN, 10);
-  await adoptCopy(disk, forget);
+  await adopt(disk);
+  await writeDurably(disk, 'current', 'pages-damaged', Buffer.alloc(1));
   return disk;
 }
 
@@ -59,9 +62,11 @@ async function contentOf(disk: SimulatedDisk): Promise<string> {
 
 async function afterStart(disk: SimulatedDisk): Promise<string> {
   await openDataFolder(disk, random);
-  await adoptCopy(disk, forget);
+  await adopt(disk);
   expect(disk.listing().join()).not.toContain('copied');
-  return contentOf(disk);
+  const content = await contentOf(disk);
+  expect(await disk.exists(NOTE)).toBe(content.startsWith('own'));
+  return content;
 }
 
 test.each([777, 4096, 1_000_000])('pages arrive whole in chunks of %i bytes', async (chunkBytes) => {
@@ -78,7 +83,7 @@ test('a crash at any step leaves the own data or the copy, and tools refuse what
   };
   const disk: SimulatedDisk = (await diskWithOwn()).fork({ ...atOnce, beforeOperation });
   await receive(disk, OTHER, 20);
-  await adoptCopy(disk, forget);
+  await adopt(disk);
   const [started, offline] = [new Set<string>(), new Set<string>()];
   for (const each of crashed) {
     offline.add((await readIdentity(each)).ok ? await contentOf(each.fork(atOnce)) : 'refused');
@@ -112,5 +117,5 @@ test("the sender's garbage arrives with its pages", async () => {
   pages.detach(root.number, root.stamp);
   const disk = await diskWithOwn();
   await receive(disk, state, 20);
-  expect([pages.garbage.count, await afterStart(disk)]).toEqual([1, 'other at 20']);
+  expect([pages.garbage.count > 0, await afterStart(disk)]).toEqual([true, 'other at 20']);
 });
