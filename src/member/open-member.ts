@@ -87,7 +87,7 @@ async function continueLog(
     reserveBytes: () => late.serving?.volume.neededFreeBytes ?? 0,
   });
   if (!opened.ok) return refuse({ damage: opened.reason, hasPeers: hasPeers(base, identity.memberId) });
-  const { recovered, log } = opened.value;
+  const { recovered, log, unusedTerm } = opened.value;
   await pages.dropDamagedCheckpoints().catch(async (error: unknown) => {
     await log.close();
     throw error;
@@ -105,7 +105,7 @@ async function continueLog(
     parts.log.warn({ event: 'log-torn', tornBytes: recovered.tornBytes }, 'removed an incomplete write from the end of the log');
   const appliedIndex = recovered.state.base.index;
   const serving = new RunningMember(parts, {
-    inForce,
+    inForce: { ...inForce, unusedTerm },
     createCore: coreFactory(parts, false),
     state,
     log,

@@ -194,6 +194,7 @@ export class RunningMember implements PeerHandler {
   readonly memory: MemoryKeeper;
   readonly pageKeeper: PageKeeper;
   readonly cooler: Cooler;
+  readonly spaceChanges: SpaceChanges;
   /** Number of rejected peer connections since the start. */
   peerRefusals = 0;
   readonly #parts: RunningMemberParts;
@@ -446,7 +447,8 @@ export class RunningMember implements PeerHandler {
       ownCatchUp: parts.ownCatchUp,
     };
     this.#frameTargets = { replica, commands, reads, replicas, membership, channels, watchdog, ...others, ...internal };
-    this.replica.register(new SpaceChanges(this.replica, parts.spaceListeners));
+    this.spaceChanges = new SpaceChanges(this.replica, parts.spaceListeners);
+    this.replica.register(this.spaceChanges);
     const copying = { replica, copies: this.#copies, space: this.space, limits, log: parts.log };
     this.#logKeeper = new LogKeeper({ ...copying, kept: opened.log.kept });
     this.catchUp = new CatchUp({ ...copying, keeper: this.#logKeeper });

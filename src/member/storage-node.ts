@@ -579,6 +579,7 @@ export class StorageNode {
     await this.#open();
     // The log may have overtaken the snapshot during its transfer.
     this.subscriptions.publishedThrough = appliedIndex;
+    this.serving?.spaceChanges.installed();
   }
 
   async #onHealed(): Promise<void> {

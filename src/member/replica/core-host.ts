@@ -29,6 +29,8 @@ export interface CoreInForce {
   readonly protocol: Protocol;
   readonly since: number;
   readonly core: ReplicationCore;
+  /** See `OpenedLog`. */
+  readonly unusedTerm?: number | undefined;
 }
 
 /** Where the next protocol starts. */
@@ -198,7 +200,8 @@ export class CoreHost {
     this.#isReplacing = true;
     // A new term for this member, because the positions of different protocols can't be compared (rule S12). With a snapshot, the new
     // protocol may already have a leader in the term of the snapshot, which continues.
-    const hardState = { term: Math.max(this.status().term + 1, end.term), vote: null };
+    const { term } = this.status();
+    const hardState = { term: Math.max(isSnapshot && term === this.#inForce.unusedTerm ? term : term + 1, end.term), vote: null };
     const sequence = this.#lastSequence + 1;
     // The log may lack entries before the snapshot, so it starts again after it.
     const cut = isSnapshot ? { base: end, truncateFrom: null } : { base: null, truncateFrom: end.index + 1 };

@@ -64,6 +64,8 @@ export interface OpenLogOptions extends LogRules {
 export interface OpenedLog {
   readonly recovered: RecoveredLog;
   readonly log: WriteAheadLog;
+  /** Set if the member has only now taken its term from the base, and so has done nothing in it. */
+  readonly unusedTerm?: number;
 }
 
 /**
@@ -116,7 +118,8 @@ export async function openLog(parts: OpenLogOptions): Promise<Result<OpenedLog, 
     tornBytes: recovery.value?.tornBytes ?? 0,
     salvagedFrom: null,
   };
-  return succeed({ recovered, log: writer });
+  const isUnused = replay.hardState.term < base.term && parts.identity.lostThroughTerm === null;
+  return succeed({ recovered, log: writer, ...(isUnused && { unusedTerm: base.term }) });
 }
 
 function stateOf(
