@@ -23,6 +23,8 @@ const PIECE_BYTES = 512 * 1024;
 const CATCH_UP_MS_MAX = 2000;
 /** After this long without a request, the excerpt is dropped. */
 const IDLE_MS_MAX = 5000;
+/** If its disk takes this long for a page, it stops answering, so that the leader doesn't hold its writes for a disk that hangs. */
+const READ_MS_MAX = 3000;
 const NO_BYTES = Buffer.alloc(0);
 
 export interface ExcerptSourceParts extends ForkReadingParts {
@@ -34,6 +36,8 @@ export interface ExcerptSourceParts extends ForkReadingParts {
 interface Transfer {
   readonly to: PeerAddress;
   askedAtMs: number;
+  /** When it began to read the current page; null unless it is reading. */
+  readsSinceMs: number | null;
   /** It is repeated until the next piece is requested. */
   answer: ExcerptAnswer;
   reading: ForkReading | null;
@@ -54,12 +58,12 @@ export class ExcerptSource {
     if (known?.answer.request === request) {
       known.askedAtMs = askedAtMs;
       if (piece === known.answer.piece + 1) this.#sendPiece(known, piece);
-      else this.#send(known);
+      else if (askedAtMs - (known.readsSinceMs ?? askedAtMs) < READ_MS_MAX) this.#send(known);
       return;
     }
     known?.reading?.end();
     const answer = { type: 'excerpt-answer', request, piece, state: 'preparing', checksum: 0, bytes: NO_BYTES } as const;
-    const transfer: Transfer = { to: from, askedAtMs, answer, reading: null, chunks: null };
+    const transfer: Transfer = { to: from, askedAtMs, readsSinceMs: null, answer, reading: null, chunks: null };
     this.#transfers.set(from.id, transfer);
     void this.#begin(transfer, parsedJson(wantedSchema, text));
   }
@@ -94,9 +98,12 @@ export class ExcerptSource {
     const nothing = new Keyspace(fork.catalog, fork.pages);
     if (!hasEntry()) return damageKeeper.isStopped ? nothing : null;
     const [excerpt, bytesMax] = [new Excerpt(fork, wanted), roomBytes()];
-    await reading.read(excerpt.read(), () => {
+    const onProgress = (): void => {
+      transfer.readsSinceMs = clock.monotonicMs();
       if (fork.pages.counts.own * PAGE_BYTES > bytesMax) fork.end();
-    });
+    };
+    transfer.readsSinceMs = clock.monotonicMs();
+    await reading.read(excerpt.read(), onProgress).finally(() => (transfer.readsSinceMs = null));
     try {
       await runInTurns(whileOpen(fork, excerpt.advance(entries)), clock);
     } catch (error) {

@@ -223,6 +223,23 @@ describe('S32: if every member has another bad page', () => {
     await expectWhole(group, ALL);
   });
 
+  test('the leader does not hold its writes for a member whose disk hangs', async () => {
+    const group = await withCheckpoints(3);
+    for (const [at, member] of group.members.entries()) damageKey(member, DAMAGED[at] ?? 0);
+    let isAsked = false;
+    group.passes = ({ frame }) => {
+      if (frame.type !== 'excerpt-request' || isAsked) return true;
+      const { background } = group.servingOf(present(group.followers()[0], 'of three')).replica.state.pages.store;
+      jest.spyOn(background, 'readInto').mockReturnValue(new Promise(() => undefined));
+      return (isAsked = true);
+    };
+    for (const [at, member] of group.members.entries()) group.begin(member, 'GET', `k${DAMAGED[at]}`);
+    await group.until('it asks the others', () => isAsked, 20_000);
+    const leader = present(group.leader(), 'elected');
+    await group.until('the third member has repaired it', () => leader.logged.includes('ranges-repaired'), 10_000);
+    expect(await group.run(leader, 'SET', 'later', '1')).toContain('OK');
+  });
+
   test('no key is lost if all replays stop at their pages', async () => {
     const group = await withCheckpoints(3);
     for (const key of DAMAGED) await group.run(present(group.leader(), 'elected'), 'APPEND', `k${key}`, '!');
