@@ -564,6 +564,7 @@ export class StorageNode {
       await this.damage.save();
       if (!this.#stopping && !this.#halt) await this.#open(reopening);
       this.subscriptions.publishedThrough = Math.max(this.subscriptions.publishedThrough, serving.replica.appliedIndex);
+      this.serving?.spaceChanges.installed();
     });
   }
 

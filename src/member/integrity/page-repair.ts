@@ -154,6 +154,7 @@ class SnapshotFetch {
   }
 
   async #accept(offer: SnapshotOffer): Promise<IncomingCopy> {
+    if (this.#isDone) throw new Error('another copy has already arrived');
     const { index } = offer.position;
     if (index < this.#base.index)
       throw new Error(`the copy ends at entry ${index}, but the log begins after ${this.#base.index}`);

@@ -1,6 +1,7 @@
 /** Where the pages of another member go (outgoing-pages.ts). Each one is checked, and written under its own number to a new file (rule S40). */
 import { present } from '../../base/assert.ts';
 import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/error-message.ts';
 import { runInTurns } from '../../base/steps.ts';
 import { ARRIVING_PAGES_FILE, commitCopy, dropCopy } from '../../replication/log/copied-pages.ts';
 import type { Disk, OpenPageFile } from '../../replication/log/disk.ts';
@@ -124,7 +125,9 @@ export class IncomingPages implements IncomingCopy {
     const part = Buffer.from(bytes.subarray(0, this.#notesBytes - this.receivedBytes));
     this.#noted.push(part);
     if (this.receivedBytes + part.length < this.#notesBytes) return part.length;
-    this.#notes = await readNotes(Buffer.concat(this.#noted.splice(0)), this.#parts);
+    this.#notes = await readNotes(Buffer.concat(this.#noted.splice(0)), this.#parts).catch((error: unknown) => {
+      throw new UnusablePagesError('PAGES_FLAWED', `their checkpoint cannot be opened: ${errorMessage(error)}`);
+    });
     this.#beginExtent(this.#notes);
     return part.length;
   }

@@ -92,6 +92,12 @@ test('a crash at any step leaves the own data or the copy, and tools refuse what
   expect([started, offline]).toEqual([new Set(['own at 10', 'other at 20']), new Set(['own at 10', 'refused', 'other at 20'])]);
 });
 
+test('pages whose checkpoint cannot be opened are unusable, so that the leader tries another sender', async () => {
+  const parts = { disk: await diskWithOwn(), catalog: CATALOG, clock };
+  const incoming = new IncomingPages(parts, { notesBytes: 100, fileBytes: 4096 });
+  await expect(incoming.write(Buffer.alloc(100))).rejects.toMatchObject({ code: 'PAGES_FLAWED' });
+});
+
 test('a copy is dropped if the member has a later checkpoint', async () => {
   const disk = await diskWithOwn();
   await receive(disk, OTHER, 9);
