@@ -992,6 +992,7 @@
                   f:reason: {}
                   f:status: {}
                   f:type: {}
+              f:full: {}
               f:id: {}
               f:index: {}
               f:keys: {}
@@ -999,6 +1000,7 @@
               f:phase: {}
               f:stateHash: {}
               f:time: {}
+              f:uploadedBytes: {}
               f:verifiedTime: {}
           manager: quorate-operator
           operation: Update
@@ -1025,6 +1027,7 @@
           reason: Completed
           status: 'True'
           type: Ready
+      full: true
       id: 1577836800123-0a1b2c3d
       index: 7
       keys: 1
@@ -1032,6 +1035,7 @@
       phase: Completed
       stateHash: 243f6a8885a308d3
       time: <time>
+      uploadedBytes: 300
       verifiedTime: <time>
   code: 200
   step: PATCH /apis/quorate.io/v1alpha1/namespaces/$ns/backups/first/status?fieldManager=quorate-operator
@@ -1081,6 +1085,7 @@
                   f:reason: {}
                   f:status: {}
                   f:type: {}
+              f:full: {}
               f:id: {}
               f:index: {}
               f:keys: {}
@@ -1088,6 +1093,7 @@
               f:phase: {}
               f:stateHash: {}
               f:time: {}
+              f:uploadedBytes: {}
               f:verifiedTime: {}
           manager: quorate-operator
           operation: Update
@@ -1114,6 +1120,7 @@
           reason: Completed
           status: 'True'
           type: Ready
+      full: true
       id: 1577836800123-0a1b2c3d
       index: 7
       keys: 1
@@ -1121,6 +1128,7 @@
       phase: Completed
       stateHash: 243f6a8885a308d3
       time: <time>
+      uploadedBytes: 300
       verifiedTime: <time>
   code: 200
   step: GET /apis/quorate.io/v1alpha1/namespaces/$ns/backups/first
@@ -1171,6 +1179,7 @@
                       f:reason: {}
                       f:status: {}
                       f:type: {}
+                  f:full: {}
                   f:id: {}
                   f:index: {}
                   f:keys: {}
@@ -1178,6 +1187,7 @@
                   f:phase: {}
                   f:stateHash: {}
                   f:time: {}
+                  f:uploadedBytes: {}
                   f:verifiedTime: {}
               manager: quorate-operator
               operation: Update
@@ -1204,6 +1214,7 @@
               reason: Completed
               status: 'True'
               type: Ready
+          full: true
           id: 1577836800123-0a1b2c3d
           index: 7
           keys: 1
@@ -1211,6 +1222,7 @@
           phase: Completed
           stateHash: 243f6a8885a308d3
           time: <time>
+          uploadedBytes: 300
           verifiedTime: <time>
       type: MODIFIED
   step: watch /apis/quorate.io/v1alpha1/namespaces/$ns/backups?resourceVersion=$second

@@ -86,6 +86,8 @@
       stateHash: 243f6a8885a308d3
       keys: 1
       bytes: 300
+      full: true
+      uploadedBytes: 300
       conditions: [{ type: Ready, status: 'True', reason: Completed, message: ok, lastTransitionTime: *time }]
 - GET: /apis/quorate.io/v1alpha1/namespaces/$ns/backups/first
 - watch: /apis/quorate.io/v1alpha1/namespaces/$ns/backups?resourceVersion=$second
