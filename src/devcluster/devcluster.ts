@@ -1,6 +1,6 @@
 /**
  * Runs a Kubernetes cluster in one process: the model runs in real time, serves its API over HTTP, and starts pods as local
- * processes (docs/how-it-works/kubernetes-model.md). Use it for experiments and tests, not for data that matters.
+ * processes (docs/guides/development-cluster.md). Use it for experiments and tests, not for data that matters.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir, totalmem } from 'node:os';

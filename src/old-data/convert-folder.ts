@@ -27,7 +27,7 @@ export async function convertFolder(parts: ConversionParts): Promise<Result<null
     return succeed(null);
   } catch (error) {
     if (!(error instanceof DiskError || error instanceof MalformedBytesError || isPageError(error))) throw error;
-    const message = `failed to convert the data of an earlier release, and nothing is lost: ${error.message}; see docs/guides/upgrade.md`;
+    const message = `failed to convert the data of an earlier release, and nothing is lost: ${error.message}; see docs/guides/update.md`;
     return refuse({ type: 'damaged', file: CURRENT_FOLDER, message });
   }
 }

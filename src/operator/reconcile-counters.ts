@@ -56,7 +56,7 @@ export const CLUSTER_METRICS: MetricTable<ScrapedMetric<Clusters>> = {
   quorate_operator_members_share_node: { kind: 'gauge', help: '1 if the failure of one node would cost a shard its quorum, else 0.',
     check: '1: see `status.placementWarning`', ...perCluster([], (status) => [[Number(sharesNode(status))]]) },
   quorate_operator_shards_lost: { kind: 'gauge', help: 'Shards that have lost all their volumes, in each cluster with several.',
-    check: 'not 0: [replace them](../guides/shard-backups.md#replace-a-lost-shard)',
+    check: 'not 0: [replace them](../guides/restore.md#replace-a-lost-shard)',
     ...perCluster([], ({ sharding }) => sampleOf(sharding && (sharding.lost?.length ?? 0))) },
   quorate_operator_archive_failing: { kind: 'gauge', help: '1 while archiving fails, else 0.',
     check: '1: see [backups](../guides/back-up.md)', ...perArchive(({ state }) => Number(state === 'Failing')) },

@@ -234,6 +234,7 @@ export async function readChart(reader: ClusterReader): Promise<void> {
   const reading = new Reading('the chart');
   await shell.run(reading.next('helm upgrade --install'));
   await reader.ready(3);
+  await shell.run(new Reading('a new operator').next('helm upgrade'));
   await shell.run(reading.next('kubectl annotate crd'));
   await shell.run(reading.next('deletion-protection=true'));
   expect(reading.unread).toEqual([]);

@@ -57,10 +57,10 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'a restore of shards',
     page: 'docs/guides/restore.md',
-    headings: ['Restore into any number of shards'],
+    headings: ['Restore several shards'],
     test: SHARD_BACKUPS,
   },
-  { name: 'a lost shard', page: 'docs/guides/shard-backups.md', headings: ['Replace a lost shard'], test: SHARD_BACKUPS },
+  { name: 'a lost shard', page: 'docs/guides/restore.md', headings: ['Replace a lost shard'], test: SHARD_BACKUPS },
   {
     name: 'upgrading',
     page: 'docs/guides/update.md',
@@ -209,10 +209,12 @@ export const SESSIONS: readonly Session[] = [
   },
   {
     name: 'release files',
-    page: 'docs/guides/install.md',
-    headings: ['Install the files', 'Create a cluster', 'Upgrade to this release'],
+    page: 'docs/guides/get-started.md',
+    headings: ['Install the files', 'Create a cluster'],
     test: 'test/suites/release/run.ts',
   },
+  { name: 'release files', page: 'docs/guides/update.md', headings: ['From 0.6.0'], test: 'test/suites/release/run.ts' },
+  { name: 'a new operator', page: 'docs/guides/update.md', headings: ['Upgrade the operator'], test: CLUSTER_PAGES },
   {
     name: 'the chart',
     page: 'charts/quorate/README.md',
@@ -227,6 +229,11 @@ export const NOT_RUN: readonly { readonly page: string; readonly heading: string
     page: 'README.md',
     heading: 'Quorate',
     why: '`make test` is what runs these tests; other tests install the program, run `quorate serve`, and start the cluster of `make run`',
+  },
+  {
+    page: 'docs/guides/get-started.md',
+    heading: 'Build the image yourself',
+    why: "it needs Docker and the reader's registry; the tests on kind build the same Dockerfile, and install the same chart",
   },
   {
     page: 'docs/guides/monitor.md',

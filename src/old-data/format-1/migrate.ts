@@ -64,7 +64,7 @@ export async function migrateFolder(parts: MigrationParts, former: Identity): Pr
     });
   } catch (error) {
     if (!(error instanceof MalformedBytesError)) throw error;
-    const message = `failed to migrate the data of release 0.1.0, which is unchanged: ${error.message}; see docs/guides/upgrade.md`;
+    const message = `failed to migrate the data of release 0.1.0, which is unchanged: ${error.message}; see docs/guides/update.md`;
     return refuse({ type: 'damaged', file: CURRENT_FOLDER, message });
   }
   return openDataFolder(parts.disk, parts.random);

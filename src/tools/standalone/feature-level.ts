@@ -28,5 +28,5 @@ export function upgradeObstacle(others: readonly Levels[]): string | null {
   // A member without open data reports 0, and one that is catching up may report less than its cluster has.
   const level = Math.max(0, ...others.map(({ featureLevel }) => featureLevel));
   if (level === 0 || level >= ACTIVE_LEVEL_MIN) return null;
-  return `the cluster has feature level ${level}; start 0.6.0 here again and raise the level to ${ACTIVE_LEVEL_MIN} (docs/guides/upgrade.md), or ${advice}`;
+  return `the cluster has feature level ${level}; start 0.6.0 here again and raise the level to ${ACTIVE_LEVEL_MIN} (docs/guides/update.md), or ${advice}`;
 }

@@ -1,4 +1,4 @@
-/** A write load on the cluster of docs/guides/install.md, which must be in KUBECONFIG. */
+/** A write load on the cluster of docs/guides/get-started.md, which must be in KUBECONFIG. */
 import assert from 'node:assert/strict';
 import type { TestCluster } from '../../scenarios/test-cluster.ts';
 import { summarize, verifyWorkload } from '../../support/history/verification.ts';

@@ -1,7 +1,7 @@
 /**
- * Follows docs/guides/install.md on kind, in a folder that has only the files of a release. First they upgrade earlier releases with
- * a cluster that has data and a write load, then they are installed from scratch. It removes the operator and its CRDs, so the kind
- * cluster must have no other user.
+ * Follows docs/guides/get-started.md and update.md on kind, in a folder that has only the files of a release. First they upgrade earlier
+ * releases with a cluster that has data and a write load, then they are installed from scratch. It removes the operator and its CRDs, so
+ * the kind cluster must have no other user.
  */
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
@@ -114,7 +114,7 @@ export async function main(run: Run): Promise<void> {
     }
     await step(`Under load, the members are updated to ${VERSION} and its feature level, and each has all keys`, async () => {
       const summary = await underLoad(orders, `from-${old}`, async () => {
-        await follow('Upgrade to this release');
+        await follow(`From ${PREVIOUS}`);
         await raiseFeatureLevel(orders);
         await untilReady(shell);
       });

@@ -137,7 +137,7 @@ describe('a SPDY session', () => {
   });
 });
 
-test('a session has the limits that docs/how-it-works/kubernetes-model.md documents', () => {
+test('a session limits its frames, headers and streams', () => {
   expect(SPDY_LIMITS).toEqual({ frameBytesMax: 1024 * 1024, headerBytesMax: 64 * 1024, streamsMax: 512 });
 });
 
