@@ -8,7 +8,7 @@ import type { NodeSettings } from '../../api/node-settings.ts';
 import { addressText } from '../../base/address-book.ts';
 import type { Address } from '../../base/address-book.ts';
 import { present } from '../../base/assert.ts';
-import { FEATURE_LEVEL_MAX } from '../../base/build.ts';
+import { FEATURE_LEVEL_MAX, NEW_CLUSTER_FEATURE_LEVEL } from '../../base/build.ts';
 import type { EvictionChoice } from '../../base/eviction-policy.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { TlsSettings } from '../../system/tls/files.ts';
@@ -35,8 +35,6 @@ const ROUND_MS = 1000;
 /** A start that takes longer says what it waits for. */
 const QUIET_WAIT_MS = 3000;
 const MODES_FILE = `${MEMBER_TLS_FOLDER}/modes.yaml`;
-/** A member that ended before it ever answered would probably do so again, so it is started only this often. */
-const FAILED_START_RETRY_MS = 60_000;
 
 export interface StoreSettings {
   readonly folder: StoreFolder;
@@ -61,7 +59,7 @@ export interface StoreSettings {
   readonly eviction: EvictionChoice | undefined;
 }
 
-/** A local member that has halted, or whose process has ended. */
+/** A local member that has halted, or whose process has ended and isn't restarted at once. */
 interface FailedMember {
   readonly name: string;
   /** What happened, and what to do. */
@@ -88,6 +86,8 @@ export class LocalStore {
   #lastSaid = '';
   /** The highest that a local member has reported. */
   #featureLevel = 0;
+  /** Whether this run has created the cluster. */
+  #isFounder = false;
 
   /** @throws if a port is in use */
   static async prepare(settings: StoreSettings, context: CommandContext): Promise<LocalStore> {
@@ -192,6 +192,7 @@ export class LocalStore {
   async #becomeReady(signal: AbortSignal): Promise<ReadyStore | null> {
     const startedAtMs = systemClock.monotonicMs();
     do {
+      this.#restart(({ mayRestart }) => mayRestart);
       const outcome = await this.#advance();
       if (typeof outcome !== 'string') return outcome;
       if (systemClock.monotonicMs() - startedAtMs > QUIET_WAIT_MS) this.#say(`Waiting: ${outcome}`);
@@ -221,11 +222,17 @@ export class LocalStore {
     const unreachable = await this.#exchangeAddresses();
     // Until it has met the others, this store must not serve in place of the one that the user asked for.
     if (this.#isAlone && unreachable !== null) return unreachable;
-    if (this.#isAlone && this.#discovery.clusterId === null)
+    if (this.#isAlone && this.#discovery.clusterId === null) {
+      this.#isFounder = true;
       return (await this.#membership.bootstrap(first)) ?? 'creating the cluster';
+    }
     const leader = await this.#membership.leaderAmong(this.#discovery.members);
     if (leader === null) return unreachable ?? [NO_LEADER, ...failed.map(({ text }) => text)].join('\n');
     requireRollingUpdate([leader]);
+    // A member that is killed while it creates the cluster forgets the level to begin with.
+    const { featureLevel } = leader.status;
+    if (this.#isFounder && this.#isAlone && featureLevel < NEW_CLUSTER_FEATURE_LEVEL)
+      return (await this.#membership.raiseFeatureLevel(leader, featureLevel + 1)) ?? 'raising the feature level';
     // Only a start adds members, so one that has never joined would stay outside.
     if (failed.some(({ name }) => !leader.configuration.members.some((member) => member.name === name)))
       throw new Error(textOf(failed));
@@ -239,7 +246,8 @@ export class LocalStore {
   }
 
   #failedAmong(seen: readonly SeenMember[]): readonly FailedMember[] {
-    return [...this.#processes].flatMap(([name, { end }]) => {
+    return [...this.#processes].flatMap(([name, { end, mayRestart }]) => {
+      if (mayRestart) return [];
       const halt = seen.find(({ status }) => status.name === name)?.status.halt;
       const what = end ?? (halt && `has halted (${halt.reason}): ${halt.message}`);
       return what ? [{ name, text: `${name} ${what}${this.#remedyFor(name)}` }] : [];
@@ -290,13 +298,10 @@ export class LocalStore {
   }
 
   async #maintain(): Promise<void> {
-    for (const [name, { end, hasAnswered, startedAtMs }] of this.#processes) {
-      if (end === null || (!hasAnswered && systemClock.monotonicMs() - startedAtMs < FAILED_START_RETRY_MS)) continue;
-      this.#context.stdout.write(`${name} ${end}; restarting it\n`);
-      this.#start(name);
-    }
+    this.#restart(({ isRestartDue }) => isRestartDue);
     await this.#exchangeAddresses();
     const seen = await this.#seeOwn();
+    for (const { status } of seen) this.#processes.get(status.name)?.markStarted();
     const configuration = seen.find(({ status }) => status.ready)?.status.replication?.configuration;
     if (configuration) this.#discovery.keepOnly(configuration.members.map(({ name }) => name));
     this.#warnOf(this.#failedAmong(seen));
@@ -317,10 +322,19 @@ export class LocalStore {
     );
   }
 
+  #restart(isDue: (member: MemberProcess) => boolean): void {
+    for (const [name, member] of this.#processes) {
+      if (!isDue(member)) continue;
+      this.#context.stdout.write(`${name} ${member.end}; restarting it\n`);
+      this.#start(name);
+    }
+  }
+
   #start(name: string): void {
     const { folder, memoryBytes } = this.#settings;
     mkdirSync(join(folder.path, name), { recursive: true });
-    this.#processes.set(name, new MemberProcess(join(this.#configFolder.path, `${name}.yaml`), memoryBytes, this.#context.env));
+    const configFile = join(this.#configFolder.path, `${name}.yaml`);
+    this.#processes.set(name, new MemberProcess(configFile, memoryBytes, this.#context.env, this.#processes.get(name)));
   }
 
   #updateFiles(): void {
