@@ -37,7 +37,7 @@ export const evictionField = field(
     .object({
       policy: field(
         policy(),
-        "Which keys are evicted, with the values of Redis' maxmemory-policy: allkeys-lru, allkeys-lfu, allkeys-lrm and allkeys-random; the same with volatile-, and volatile-ttl, which only evict keys that have a time to live; or noeviction.",
+        "Which keys are evicted, as with Redis' maxmemory-policy. The volatile policies only evict keys that have a time to live.",
       ),
       databases: field(databases().optional(), 'If set, only keys in these databases are evicted.', { listType: 'atomic' }),
       prefixes: field(
@@ -60,7 +60,7 @@ function listIn(value: unknown): unknown {
 }
 
 export const evictionSettings = z.strictObject({
-  policy: policy().describe(`which keys are deleted when the memory is full: ${EVICTION_POLICIES.join(', ')}`),
+  policy: policy().describe(`which keys are deleted when the data reaches its limit: ${EVICTION_POLICIES.join(', ')}`),
   databases: z
     .preprocess(listIn, databases())
     .optional()

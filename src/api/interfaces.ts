@@ -116,7 +116,7 @@ const s3Status = z.object({
   objects: count('Number of objects in all buckets.'),
   uploads: count('Number of multipart uploads in progress.'),
   contentBytes: count('Size of one copy of the content of objects and uploads, in all shards together.'),
-  memoryBytes: count('Memory for names, and for small objects. It counts towards spec.limits.dataBytesMax.'),
+  memoryBytes: count('Size of the names, and of small objects. It counts towards spec.limits.dataBytesMax.'),
   chunksLackingCopies: count('Number of chunks that are not on a majority of the voters, including the lost ones.'),
   chunksLost: count('Number of chunks of which no member has an intact copy.'),
   freeBytes: diskBytes('Room for more objects on the fullest volume, after the reserve for the log.'),
@@ -130,7 +130,7 @@ const etcdStatus = z.object({
   compactedRevision: count('Oldest revision that clients can read or watch; 0 before the first compaction.'),
   leases: count('Number of leases.'),
   watches: count('Number of watches on all members that answered.'),
-  memoryBytes: count('Memory for keys, values and their history. It counts towards spec.limits.dataBytesMax.'),
+  memoryBytes: count('Size of the keys, values and their history. It counts towards spec.limits.dataBytesMax.'),
 });
 
 export const interfacesStatusField = field(

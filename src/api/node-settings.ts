@@ -30,14 +30,14 @@ const limits = z.strictObject({
     .describe(`bytes of keys and values: at least ${BYTES_MIN}, or 0 for what the volume holds, even with eviction`),
   cacheBytesMax: wholeNumber(BYTES_MIN).describe('bytes of pages in memory'),
   segmentBytes: wholeNumber(BYTES_MIN).describe('bytes of one segment of the log'),
-  snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a snapshot is taken'),
+  snapshotLogBytes: wholeNumber(1).describe('bytes of log after which a checkpoint is written'),
   logMemoryBytesMax: wholeNumber(BYTES_MIN).describe('bytes of the log that stay in memory'),
   keptLogBytesMax: wholeNumber(0).describe('bytes of the log that stay on disk for members, archivers and links that are behind'),
   writeBytesPerSecondMin: wholeNumber(1).describe(
     'bytes of writes per second that a leader with enough disk space accepts while a member catches up',
   ),
-  trailingEntries: wholeNumber(0).describe('log entries kept after a snapshot'),
-  trailingBytesMax: wholeNumber(0).describe('bytes of the log entries kept after a snapshot'),
+  trailingEntries: wholeNumber(0).describe('log entries kept after a checkpoint'),
+  trailingBytesMax: wholeNumber(0).describe('bytes of the log entries kept after a checkpoint'),
   snapshotBytesPerSecond: wholeNumber(BYTES_MIN).describe(
     'bytes of pages or snapshots that a member sends per second, to all members together',
   ),

@@ -213,10 +213,7 @@ export const storageClusterSpecSchema = field(
         z.string().min(1).max(512).optional(),
         'Image that the members run, with its registry and tag or digest. Set either this or spec.version.',
       ),
-      imagePullPolicy: field(
-        z.enum(IMAGE_PULL_POLICIES).default('IfNotPresent'),
-        'Pull policy of the image: Always, IfNotPresent or Never.',
-      ),
+      imagePullPolicy: field(z.enum(IMAGE_PULL_POLICIES).default('IfNotPresent'), 'Pull policy of the image.'),
       replication: field(
         z
           .object({
@@ -325,11 +322,11 @@ export const storageClusterSpecSchema = field(
           .object({
             dataBytesMax: field(
               bytes(true).optional(),
-              'Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead. The default is what the volume holds after compression, and a higher value has no effect. Up to version 0.6, it can be at most 40% of the volume. With spec.eviction, the default is what fits into memory: 40% of 512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.',
+              'Maximum size of all keys and values in each member, uncompressed and with overhead. Above it, writes that add data fail with OOM, unless spec.eviction makes room. The default is what the volume holds, and a higher value has no effect. With spec.eviction, the default is what fits into memory, and "0" selects the whole volume. Before version 0.7.0, it must be above 0 and at most 40% of the volume.',
             ),
             clientsMax: field(
               z.int().min(1).max(100_000).optional(),
-              'Maximum number of client connections per member. Further connections get an error and are closed. The default depends on the version.',
+              'Maximum number of client connections per member; 10000 by default. Further connections get an error and are closed.',
               { format: 'int32' },
             ),
             scriptSecondsMax: field(

@@ -188,7 +188,7 @@ spec:
                   minLength: 1
                   maxLength: 512
                 imagePullPolicy:
-                  description: 'Pull policy of the image: Always, IfNotPresent or Never.'
+                  description: Pull policy of the image.
                   type: string
                   default: IfNotPresent
                   enum:
@@ -1921,11 +1921,10 @@ spec:
                   properties:
                     dataBytesMax:
                       description: >-
-                        Maximum size of all keys and values in each member, such as 1Gi. Above it, writes that add data fail with
-                        OOM, unless spec.eviction makes room; deletes still work. It counts uncompressed data with its overhead.
-                        The default is what the volume holds after compression, and a higher value has no effect. Up to version
-                        0.6, it can be at most 40% of the volume. With spec.eviction, the default is what fits into memory: 40% of
-                        512Mi, and up to 70% of a higher limit. From version 0.7.0, "0" lets a cache use the whole volume, too.
+                        Maximum size of all keys and values in each member, uncompressed and with overhead. Above it, writes that
+                        add data fail with OOM, unless spec.eviction makes room. The default is what the volume holds, and a
+                        higher value has no effect. With spec.eviction, the default is what fits into memory, and "0" selects the
+                        whole volume. Before version 0.7.0, it must be above 0 and at most 40% of the volume.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -1936,8 +1935,8 @@ spec:
                           message: a size this large is not supported; the limit is 4Pi
                     clientsMax:
                       description: >-
-                        Maximum number of client connections per member. Further connections get an error and are closed. The
-                        default depends on the version.
+                        Maximum number of client connections per member; 10000 by default. Further connections get an error and
+                        are closed.
                       type: integer
                       minimum: 1
                       maximum: 100000
@@ -1982,9 +1981,8 @@ spec:
                   properties:
                     policy:
                       description: >-
-                        Which keys are evicted, with the values of Redis' maxmemory-policy: allkeys-lru, allkeys-lfu, allkeys-lrm
-                        and allkeys-random; the same with volatile-, and volatile-ttl, which only evict keys that have a time to
-                        live; or noeviction.
+                        Which keys are evicted, as with Redis' maxmemory-policy. The volatile policies only evict keys that have a
+                        time to live.
                       type: string
                       enum:
                         - noeviction
@@ -4548,7 +4546,7 @@ spec:
                           minimum: 0
                           format: int64
                         memoryBytes:
-                          description: Memory for names, and for small objects. It counts towards spec.limits.dataBytesMax.
+                          description: Size of the names, and of small objects. It counts towards spec.limits.dataBytesMax.
                           type: integer
                           minimum: 0
                           format: int64
@@ -4615,7 +4613,7 @@ spec:
                           minimum: 0
                           format: int64
                         memoryBytes:
-                          description: Memory for keys, values and their history. It counts towards spec.limits.dataBytesMax.
+                          description: Size of the keys, values and their history. It counts towards spec.limits.dataBytesMax.
                           type: integer
                           minimum: 0
                           format: int64
