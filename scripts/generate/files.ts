@@ -14,32 +14,35 @@ import { GROUPS } from '../../src/interfaces/redis/command-row.ts';
 import { catalogue } from '../../src/interfaces/redis/server-commands/local-commands.ts';
 import { ALL_NODE_METRICS } from '../../src/server/metrics.ts';
 import type { MetricTable } from '../../src/system/metrics.ts';
+import { COMMON_FIELDS, commonFieldTable, fieldTable, validationErrors } from './fields.ts';
 import { pageWith, table } from './markdown.ts';
-import { definitionFiles, fieldTables } from './resources.ts';
+import { definitionFiles } from './resources.ts';
 import { resultFiles } from './results/files.ts';
 
 /** The content of each file, by its path in the repository. */
 export function generatedFiles(): ReadonlyMap<string, string> {
   const [cluster, backup, schedule] = [customResourceDefinition(), backupDefinition(), scheduledBackupDefinition()];
   const aclRows = aclTable().map((row) => `  ${JSON.stringify(row)}`);
-  const operatorRows = settingRows(OPERATOR_SETTINGS, operatorSettings.shape).map(([, ...cells]) => cells);
+  const nodeRows = settingRows(NODE_SETTINGS, nodeSettings.shape, (key) => `\`${key}\`, \`${variableOf(key)}\``);
+  const operatorRows = settingRows(OPERATOR_SETTINGS, operatorSettings.shape, (key) => `\`${variableOf(key)}\``);
   return new Map([
     ...definitionFiles(cluster, 'storageclusters', 'crd'),
     ...definitionFiles(storageShardDefinition(), 'storageshards'),
     ...definitionFiles(backup, 'backups'),
     ...definitionFiles(schedule, 'scheduledbackups'),
     ['src/api/users/commands.json', `[\n${aclRows.join(',\n')}\n]\n`],
-    pageWith('docs/reference/storagecluster.md', { fields: fieldTables(cluster) }),
+    pageWith('docs/reference/storagecluster.md', {
+      'common fields': commonFieldTable(cluster, COMMON_FIELDS),
+      'other fields': fieldTable(cluster, COMMON_FIELDS),
+      'validation errors': validationErrors(cluster),
+    }),
     pageWith('docs/reference/backup.md', {
-      'Backup fields': fieldTables(backup),
-      'ScheduledBackup fields': fieldTables(schedule),
+      'Backup fields': fieldTable(backup),
+      'ScheduledBackup fields': fieldTable(schedule),
     }),
     pageWith('docs/reference/configuration.md', {
-      'node settings': table(
-        ['In the file', 'In the environment', 'Value', 'Default'],
-        settingRows(NODE_SETTINGS, nodeSettings.shape),
-      ),
-      'operator settings': table(['Variable', 'Value', 'Default'], operatorRows),
+      'node settings': table(['Setting', 'Value'], nodeRows),
+      'operator settings': table(['Variable', 'Value'], operatorRows),
     }),
     pageWith('docs/reference/compatibility.md', { commands: commandList() }),
     pageWith('docs/reference/metrics.md', {
@@ -60,29 +63,30 @@ function commandList(): string {
 
 function metricList(metrics: MetricTable): string {
   const rows = Object.entries(metrics).map(([name, { kind, labels, help, check = '' }]) => [
-    `\`${name}${labels ? `{${labels.join(',')}}` : ''}\``,
-    kind,
+    `\`${name}${labels ? `{${labels.join(',')}}` : ''}\`${kind === impliedKindOf(name) ? '' : ` (${kind})`}`,
     help,
     check,
   ]);
-  return table(['Metric', 'Type', 'Meaning', 'Check when'], rows);
+  return table(['Metric', 'Meaning', 'Check when'], rows);
 }
 
-/** A row for each setting: key, variable, meaning, default. */
-function settingRows(meanings: SettingDescriptions, shape: Readonly<Record<string, z.ZodType>>): readonly (readonly string[])[] {
-  return Object.entries(meanings).map(([key, meaning]) => {
-    const schema = shape[key];
-    return [
-      `\`${key}\``,
-      `\`${variableOf(key)}\``,
-      meaning.replace(/^./, (first) => first.toUpperCase()),
-      schema ? defaultOf(schema) : key.startsWith('limits.') ? '[limits.md](limits.md)' : '',
-    ];
-  });
+function impliedKindOf(metric: string): string {
+  return /_(total|sum|count)$/.test(metric) ? 'counter' : 'gauge';
 }
 
-function defaultOf(schema: z.ZodType): string {
-  const initial = schema.safeParse(undefined);
-  if (!initial.success) return 'required';
-  return typeof initial.data === 'string' || typeof initial.data === 'number' ? `\`${initial.data}\`` : '';
+/** A row for each setting, except for the limits, which limits.md explains. */
+function settingRows(
+  meanings: SettingDescriptions,
+  shape: Readonly<Record<string, z.ZodType>>,
+  nameOf: (key: string) => string,
+): readonly (readonly string[])[] {
+  return Object.entries(meanings)
+    .filter(([key]) => !key.startsWith('limits.'))
+    .map(([key, meaning]) => [nameOf(key), `${meaning.replace(/^./, (first) => first.toUpperCase())}${defaultOf(shape[key])}`]);
+}
+
+function defaultOf(schema: z.ZodType | undefined): string {
+  const initial = schema?.safeParse(undefined);
+  if (initial?.success === false) return '; **required**';
+  return typeof initial?.data === 'string' || typeof initial?.data === 'number' ? `; \`${initial.data}\` by default` : '';
 }

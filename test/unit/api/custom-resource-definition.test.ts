@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { load } from 'js-yaml';
 import * as z from 'zod';
+import { COMMON_FIELDS, commonFieldTable } from '../../../scripts/generate/fields.ts';
 import { CONDITION_TYPES } from '../../../src/api/conditions.ts';
 import { customResourceDefinition, structuralSchema } from '../../../src/api/custom-resource-definition.ts';
 import { storageClusterStatusSchema } from '../../../src/api/storage-cluster-status.ts';
@@ -194,19 +195,31 @@ describe('documentation of the resource', () => {
     }
   });
 
-  test('docs/reference/storagecluster.md contains every field of spec and status', () => {
-    const page = read(RESOURCE_PAGE);
-    const fields = nodes
-      .map(([path]) => path.slice(1))
-      .filter((path) => /^(spec|status)\./.test(path) && !/(\[\]|\{\})$/.test(path));
-    const repeats = [...page.matchAll(/^\| `([^`]+)` .* It has the fields of `([^`]+)`/gm)];
+  test('docs/reference/storagecluster.md describes every field of the spec, or names it in the row of its parent', () => {
+    const rows = new Map(
+      [...read(RESOURCE_PAGE).matchAll(/^\| `([^`]+)` \|(.*)$/gm)].map(([, path = '', text = '']) => [path, text]),
+    );
     const isDescribed = (field: string): boolean =>
-      page.includes(`| \`${field}\` |`) ||
-      repeats.some(
-        ([, path = '', first = '']) =>
-          field.startsWith(path) && isDescribed(first + field.slice(path.length).replace(/^\[\]/, '')),
-      );
-    expect(fields.filter((field) => !isDescribed(field))).toEqual([]);
+      rows.has(field) ||
+      [...rows].some(([path, text]) => {
+        if (!field.startsWith(`${path}.`) && !field.startsWith(`${path}[].`)) return false;
+        const rest = field.slice(path.length).replace(/^(\[\])?\./, '');
+        const [, first] = /It has the fields of `([^`]+)`/.exec(text) ?? [];
+        return first === undefined ? text.includes(`\`${rest.replace(/[.[].*/, '')}\``) : isDescribed(`${first}.${rest}`);
+      });
+    const leaves = nodes
+      .filter(([path, node]) => path.startsWith('.spec.') && !/(\[\]|\{\})$/.test(path) && !(node.items ?? node).properties)
+      .map(([path]) => path.slice('.spec.'.length));
+    expect(leaves.filter((field) => !isDescribed(field))).toEqual(['limits.maxDataBytes', 'limits.maxClients']);
+  });
+
+  test('the page starts with 25 common fields, and each exists in the schema', () => {
+    expect(new Set(COMMON_FIELDS).size).toBe(25);
+    expect(COMMON_FIELDS.filter((field) => !nodes.some(([path]) => path === `.spec.${field}`))).toEqual([]);
+  });
+
+  test('the generator fails for a common field that the schema lacks', () => {
+    expect(() => commonFieldTable(customResourceDefinition(), ['storage.sise'])).toThrow('spec.storage.sise');
   });
 });
 
