@@ -31,13 +31,17 @@ export const COMMON_FIELDS: readonly string[] = [
   'hibernate',
 ];
 
-/** Types of Kubernetes, which get one row that names their fields. */
+/** Types of Kubernetes and identities of clouds, which get one row that names their fields. */
 const EMBEDDED =
-  /^(networkPolicy\.(clients|monitoring)|service\.leader|tls\.issuerRef)$|\.tolerations$|^podTemplate\.(metadata|spec\.(imagePullSecrets|securityContext|env|volumes|volumeMounts|initContainers|sidecars))$/;
+  /^(networkPolicy\.(clients|monitoring)|service\.leader|tls\.issuerRef|backup\.resources)$|Identity$|\.tolerations$|^podTemplate\.(metadata|spec\.(imagePullSecrets|securityContext|env|volumes|volumeMounts|initContainers|sidecars))$/;
 /** Only stored resources of early releases have these names. */
 const FORMER_NAMES: ReadonlySet<string> = new Set(['limits.maxDataBytes', 'limits.maxClients']);
 /** A group gets no row if its description is no more than a title for the rows of its fields. */
 const TITLE = /^(\S+ ){0,9}\S+$/;
+
+/** Rules that the description of their field, or the text of the page, already states. */
+const STATED =
+  /^(not a valid quantity|a size this large|replicas must|replication\.protocol must|version must|set either spec\.version|adoptClusterId must|spec\.adoptClusterId|eviction\.prefixes|auth\.enabled cannot|interfaces\.s3 cannot be disabled)|needs the type|with sites\.peer\.archive/;
 
 interface Rule {
   readonly rule: string;
@@ -82,7 +86,7 @@ export function fieldTable(definition: JsonObject, except: readonly string[] = [
   return tableOf(fieldsOf(specOf(definition), '', new Map()).filter((field) => !except.includes(field.path) && !isTitle(field)));
 }
 
-/** Each rule once, without its reason. Leaves out the format of quantities, and rules that depend on an earlier release. */
+/** Each rule once, without its reason. Leaves out rules that depend on an earlier release. */
 export function validationErrors(definition: JsonObject): string {
   const spec = specOf(definition);
   const fields: readonly Field[] = [
@@ -93,7 +97,7 @@ export function validationErrors(definition: JsonObject): string {
   const pathsByMessage = new Map<string, readonly string[]>();
   for (const { path, node } of fields) {
     for (const { rule, message } of node['x-kubernetes-validations'] ?? []) {
-      if (/^(not a valid quantity|a size this large)/.test(message) || rule.includes("self.version.matches('^0[.]")) continue;
+      if (STATED.test(message) || rule.includes("self.version.matches('^0[.]")) continue;
       const demand = message.replace(/: [a-z\d].*/, '');
       pathsByMessage.set(demand, [...new Set([...(pathsByMessage.get(demand) ?? []), path])]);
     }
@@ -124,7 +128,7 @@ function fieldsOf(parent: SchemaNode, prefix: string, seen: Map<string, string>)
     const first = seen.get(key);
     if (first !== undefined && names.length > 1) return [{ path, node, summary: `It has the fields of \`${first}\`.` }];
     seen.set(key, own);
-    if (EMBEDDED.test(path)) return [{ path, node, summary: `Fields: \`${names.join('`, `')}\`.` }];
+    if (names.length > 0 && EMBEDDED.test(path)) return [{ path, node, summary: `Fields: \`${names.join('`, `')}\`.` }];
     return [{ path, node }, ...fieldsOf(node, `${own}.`, seen)];
   });
 }
@@ -134,12 +138,14 @@ function childrenOf(node: SchemaNode): Readonly<Record<string, SchemaNode>> {
 }
 
 function tableOf(fields: readonly Field[]): string {
-  const rows = fields.map(({ path, node, summary }) => [
-    `\`${path}\``,
-    `${typeOf(node)}${defaultOf(node)}`,
-    escaped([node.description, summary].filter((text) => text !== undefined).join(' ')),
-  ]);
-  return table(['Field', 'Type (default)', 'Description'], rows);
+  const rows = fields.map(({ path, node, summary }) => {
+    const facts = [typeOf(node), defaultOf(node)].filter((fact) => fact !== '' && fact !== 'string');
+    return [
+      `\`${path}\`${facts.length === 0 ? '' : ` (${facts.join('; ')})`}`,
+      escaped([node.description, summary].filter((text) => text !== undefined).join(' ')),
+    ];
+  });
+  return table(['Field (type; default)', 'Description'], rows);
 }
 
 function typeOf(node: SchemaNode): string {
@@ -150,7 +156,7 @@ function typeOf(node: SchemaNode): string {
 }
 
 function defaultOf({ default: value }: SchemaNode): string {
-  return value === undefined || typeof value === 'object' ? '' : ` (\`${JSON.stringify(value).replaceAll('"', '')}\`)`;
+  return value === undefined || typeof value === 'object' ? '' : `\`${JSON.stringify(value).replaceAll('"', '')}\``;
 }
 
 function escaped(text: string): string {

@@ -13,9 +13,9 @@ import { aclTable } from '../../src/interfaces/redis/acl-table.ts';
 import { GROUPS } from '../../src/interfaces/redis/command-row.ts';
 import { catalogue } from '../../src/interfaces/redis/server-commands/local-commands.ts';
 import { ALL_NODE_METRICS } from '../../src/server/metrics.ts';
-import type { MetricTable } from '../../src/system/metrics.ts';
 import { COMMON_FIELDS, commonFieldTable, fieldTable, validationErrors } from './fields.ts';
 import { pageWith, table } from './markdown.ts';
+import { metricList } from './metrics.ts';
 import { definitionFiles } from './resources.ts';
 import { resultFiles } from './results/files.ts';
 
@@ -38,7 +38,7 @@ export function generatedFiles(): ReadonlyMap<string, string> {
     }),
     pageWith('docs/reference/backup.md', {
       'Backup fields': fieldTable(backup),
-      'ScheduledBackup fields': fieldTable(schedule),
+      'ScheduledBackup fields': fieldTable(schedule, ['cluster', 'deadlineSeconds', 'keep', 'full']),
     }),
     pageWith('docs/reference/configuration.md', {
       'node settings': table(['Setting', 'Value'], nodeRows),
@@ -59,19 +59,6 @@ function commandList(): string {
     return [title, `\`${names.sort().join('` `')}\``];
   });
   return table(['Group', 'Commands'], rows);
-}
-
-function metricList(metrics: MetricTable): string {
-  const rows = Object.entries(metrics).map(([name, { kind, labels, help, check = '' }]) => [
-    `\`${name}${labels ? `{${labels.join(',')}}` : ''}\`${kind === impliedKindOf(name) ? '' : ` (${kind})`}`,
-    help,
-    check,
-  ]);
-  return table(['Metric', 'Meaning', 'Check when'], rows);
-}
-
-function impliedKindOf(metric: string): string {
-  return /_(total|sum|count)$/.test(metric) ? 'counter' : 'gauge';
 }
 
 /** A row for each setting, except for the limits, which limits.md explains. */

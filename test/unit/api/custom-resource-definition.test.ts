@@ -197,7 +197,7 @@ describe('documentation of the resource', () => {
 
   test('docs/reference/storagecluster.md describes every field of the spec, or names it in the row of its parent', () => {
     const rows = new Map(
-      [...read(RESOURCE_PAGE).matchAll(/^\| `([^`]+)` \|(.*)$/gm)].map(([, path = '', text = '']) => [path, text]),
+      [...read(RESOURCE_PAGE).matchAll(/^\| `([^`]+)`[^|]*\|(.*)$/gm)].map(([, path = '', text = '']) => [path, text]),
     );
     const isDescribed = (field: string): boolean =>
       rows.has(field) ||

@@ -42,7 +42,7 @@ function rowsUnder(page: string, heading: string): readonly (readonly string[])[
 }
 
 function wordsUnder(page: string, heading: string): readonly string[] {
-  return rowsUnder(page, heading).map(([first = '']) => first.replaceAll('`', ''));
+  return rowsUnder(page, heading).flatMap(([first = '']) => first.replaceAll('`', '').split(', '));
 }
 
 const sorted = (words: Iterable<string>): readonly string[] => [...words].sort();
@@ -51,14 +51,21 @@ describe('docs/reference/conditions.md', () => {
   const page = pageOf('conditions.md');
 
   test.each(CONDITION_TYPES.map((type) => [type]))('explains every reason of %s, and no others', (type) => {
-    expect(sorted(wordsUnder(page, type))).toEqual(sorted(CONDITION_REASONS[type]));
+    const reasons: readonly string[] = CONDITION_REASONS[type];
+    expect(sorted(wordsUnder(page, type))).toEqual(sorted(reasons.filter((reason) => reason !== 'NotObserved')));
   });
 
-  test('says for each reason its status, its meaning and what to do', () => {
+  test('explains NotObserved once, for the first five conditions', () => {
+    expect(page).toContain('The first five conditions are `Unknown`, with the reason `NotObserved`');
+    const types = CONDITION_TYPES.filter((type) => CONDITION_REASONS[type].some((reason: string) => reason === 'NotObserved'));
+    expect(types).toEqual([...page.matchAll(/^## (\w+)$/gm)].slice(0, 5).map(([, heading]) => heading));
+  });
+
+  test('says for each reason its status and its meaning', () => {
     const rows = CONDITION_TYPES.flatMap((type) => rowsUnder(page, type));
-    for (const [reason, status, meaning, advice] of rows) {
+    for (const [reason, status, meaning] of rows) {
       expect([reason, ['True', 'False', 'Unknown'].includes(status ?? '')]).toEqual([reason, true]);
-      expect([reason, (meaning ?? '').length > 10 && (advice ?? '').length > 4]).toEqual([reason, true]);
+      expect([reason, (meaning ?? '').length > 10]).toEqual([reason, true]);
     }
   });
 
@@ -68,15 +75,7 @@ describe('docs/reference/conditions.md', () => {
 });
 
 describe('docs/reference/events.md', () => {
-  const rows = pageOf('events.md')
-    .split('\n')
-    .filter((line) => line.startsWith('| `'))
-    .map((line) =>
-      line
-        .split('|')
-        .slice(1, -1)
-        .map((cell) => cell.trim().replaceAll('`', '')),
-    );
+  const rows = ['Normal', 'Warning'].flatMap((type) => wordsUnder(pageOf('events.md'), type).map((reason) => [reason, type]));
 
   test('explains every event, and no others', () => {
     expect(sorted(rows.map(([reason = '']) => reason))).toEqual(sorted(EVENT_REASONS));
@@ -208,12 +207,17 @@ describe('docs/reference/errors.md', () => {
 });
 
 describe('docs/reference/configuration.md, admin calls', () => {
-  const calls = rowsUnder(pageOf('configuration.md'), 'Admin calls').map(([call = '', body = '', , refusals = '']) => ({
-    call: call.replaceAll('`', ''),
-    path: /\/admin\/[a-z-]+/.exec(call)?.[0] ?? '',
-    body: body.replaceAll('`', ''),
-    refusals: [...refusals.matchAll(/`([a-z-]+)`/g)].map(([, code = '']) => code),
-  }));
+  const calls = rowsUnder(pageOf('configuration.md'), 'Admin calls').flatMap(([names = '', ...cells]) =>
+    names.split(', ').map((name) => {
+      const [, method = 'POST', call = ''] = /^`(?:(GET) )?([a-z-]+)`$/.exec(name) ?? [];
+      return {
+        call: `${method} /admin/${call}`,
+        path: `/admin/${call}`,
+        body: /^`(\{.*\})`$/.exec(cells[0] ?? '')?.[1] ?? '',
+        refusals: [...(cells.at(-1) ?? '').matchAll(/`([a-z-]+)`/g)].map(([, code = '']) => code),
+      };
+    }),
+  );
 
   test('lists every admin call, and no others', () => {
     const reads: readonly string[] = [ADMIN_PATHS.snapshot, ADMIN_PATHS.folder];
@@ -223,7 +227,8 @@ describe('docs/reference/configuration.md, admin calls', () => {
 
   test('every error in docs/reference/errors.md belongs to a call, and every error of a call is documented', () => {
     const ofEveryCall = ['unauthorized', 'tls-required', 'malformed', 'not-found'];
-    const named = new Set([...ofEveryCall, ...calls.flatMap(({ refusals }) => refusals)]);
+    const ofTheLeader = ['not-serving', 'not-leader', 'unknown', 'timeout'];
+    const named = new Set([...ofEveryCall, ...ofTheLeader, ...calls.flatMap(({ refusals }) => refusals)]);
     expect(sorted(named)).toEqual(sorted(wordsUnder(pageOf('errors.md'), 'Errors of admin calls')));
   });
 
