@@ -51,7 +51,7 @@ const MEMBER_METRICS: Metrics<RunningMember> = {
     read: ({ readCounts }) => readCounts.all - readCounts.local },
   quorate_discarded_commands: { kind: 'counter',
     help: 'With PrimaryReplica: log entries with commands that this member discarded because a new primary lacked them, since it last opened its data.',
-    check: 'it rises: [acknowledged writes may be lost](../how-it-works/primary-replica.md#what-it-guarantees)',
+    check: 'it rises: [acknowledged writes may be lost](../how-it-works/protocols.md#primary-replica)',
     read: ({ replica }) => replica.status.discardedCommands },
   quorate_peer_refusals: { kind: 'counter',
     help: 'Connections to or from other members that were rejected since the last restart.',

@@ -61,7 +61,7 @@ export interface Forecast extends Setup {
 
 /**
  * How long an isolated primary continues to accept writes, and an isolated replica continues to answer reads
- * (docs/how-it-works/primary-replica.md).
+ * (docs/how-it-works/protocols.md).
  */
 export const ISOLATED = { writesMs: 750, readsMs: 1_000 };
 

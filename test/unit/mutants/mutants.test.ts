@@ -32,7 +32,7 @@ test('every trap and every rule of the store has a mutant, except for those list
   const broken = new Set(
     [...breaks.matchAll(/trap ((?:\d+(?:, )?)+)/g)].flatMap(([, numbers = '']) => numbers.match(/\d+/g) ?? []),
   );
-  const [consensus = ''] = readFileSync('docs/maintainers/traps.md', 'utf8').split('## Operator traps');
+  const [, consensus = ''] = readFileSync('docs/how-it-works/safety.md', 'utf8').split(/^## Traps in .*$/m);
   const traps = [...consensus.matchAll(/^(\d+)\. /gm)].map(([, number = '']) => number);
   expect(traps).toHaveLength(24);
   const without = [...list.matchAll(/^Trap (\d+) has no mutant: /gm)].map(([, number]) => number);

@@ -1,5 +1,5 @@
 /**
- * Known mistakes of operators for stateful storage (docs/maintainers/traps.md) that no other test covers. Each scenario runs to
+ * Known mistakes of operators for stateful storage (docs/how-it-works/safety.md) that no other test covers. Each scenario runs to
  * convergence on the model of Kubernetes (operator-world.ts), which checks every pass.
  */
 import { describe, expect, jest, test } from '@jest/globals';
