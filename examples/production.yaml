@@ -7,6 +7,8 @@ metadata:
 spec:
   replicas: 3
   version: 0.7.0
+  # replication:
+  #   reads: Lease # local reads, if your machines are never paused or migrated
   storage:
     size: 50Gi
     # storageClassName: ssd

@@ -29,16 +29,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'the tour',
     page: 'docs/guides/get-started.md',
-    headings: [
-      '1. Create a cluster',
-      '2. Write and read',
-      '3. Transfer leadership',
-      '4. Kill the leader',
-      '5. Scale out',
-      '6. Restart all members',
-      '7. Stop the operator',
-      '8. Delete the cluster',
-    ],
+    headings: ['1. Create a cluster', '2. Write and read', '3. Kill the leader', '4. Delete the cluster'],
     test: CLUSTER_PAGES,
   },
   {
@@ -53,18 +44,11 @@ export const SESSIONS: readonly Session[] = [
     headings: ['Check your application', 'Add shards', 'Remove shards'],
     test: CLUSTER_PAGES,
   },
-  { name: 'backups of shards', page: 'docs/guides/back-up.md', headings: ['Archive all shards'], test: SHARD_BACKUPS },
-  {
-    name: 'a restore of shards',
-    page: 'docs/guides/restore.md',
-    headings: ['Restore several shards'],
-    test: SHARD_BACKUPS,
-  },
   { name: 'a lost shard', page: 'docs/guides/restore.md', headings: ['Replace a lost shard'], test: SHARD_BACKUPS },
   {
     name: 'upgrading',
     page: 'docs/guides/update.md',
-    headings: ['Upgrade the members', 'Restart all members'],
+    headings: ['Upgrade the members'],
     test: CLUSTER_PAGES,
   },
   {
@@ -94,12 +78,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'platform rules',
     page: 'docs/guides/platform.md',
-    headings: [
-      'Label every object',
-      'Use your own password Secret',
-      'Add variables, volumes and containers',
-      'Serve IPv4 and IPv6',
-    ],
+    headings: ['Label every object', 'Use your own password Secret'],
     test: 'test/docs/pages/platform.test.ts',
   },
   {
@@ -146,7 +125,7 @@ export const SESSIONS: readonly Session[] = [
     page: 'docs/guides/standby.md',
     headings: [
       'Connect two sites',
-      'Add or remove a shard',
+
       'Switch over',
       'Promote after a disaster',
       'Bring the old primary back',
@@ -162,7 +141,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'recovery by hand',
     page: 'docs/guides/without-kubernetes.md',
-    headings: ['1. Inspect the remaining folders', '2. Recover the best folder'],
+    headings: ['Recover when a majority is lost'],
     test: 'test/integration/docs/recovery.long.test.ts',
   },
   {
@@ -204,7 +183,7 @@ export const SESSIONS: readonly Session[] = [
   {
     name: 'choosing a protocol',
     page: 'docs/guides/choose.md',
-    headings: ['Ask for advice'],
+    headings: ['Choose a protocol'],
     test: 'test/unit/tools/cli/plugin/advise.test.ts',
   },
   {

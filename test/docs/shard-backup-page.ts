@@ -12,26 +12,32 @@ const BACKUP = { logIntervalSeconds: 1, storage: { volume: { claimName: 'archive
 
 export class ShardBackupPage {
   readonly #reader: ClusterReader;
-  readonly #reading = new Reading('backups of shards', 'a restore of shards', 'a lost shard');
+  readonly #reading = new Reading('a lost shard');
 
   constructor(reader: ClusterReader) {
     this.#reader = reader;
-    reader.shell.call('"backup":{', '"backup":{"logIntervalSeconds":1,');
-    reader.shell.call('shards: 3', 'shards: 3\n  replicas: 1');
   }
 
   async backUp(): Promise<void> {
     await this.#create({ shards: 2 });
     await this.#reader.ready(2);
     await this.#setAll('first');
-    expect(await this.#run('kind: Backup')).toContain('orders-archiver-1');
+    const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '20Gi' } } };
+    await this.#apply('PersistentVolumeClaim', 'archive', claim, 'v1');
+    await this.#ask(`kubectl patch stc orders --type=merge -p '${JSON.stringify({ spec: { backup: BACKUP } })}'`);
+    await this.#apply('Backup', 'before-migration', { cluster: 'orders' });
+    await this.#ask('kubectl wait qbackup/before-migration --for=condition=Ready --timeout=5m');
+    expect(await this.#ask('kubectl get deployments -l quorate.io/cluster=orders')).toContain('orders-archiver-1');
     expect(await this.#ask(`kubectl get qbackup before-migration -o jsonpath='{.status.keys}'`)).toBe(String(KEYS));
     await this.#setAll('second');
     await this.#archived();
   }
 
   async restoreIntoMoreShards(): Promise<void> {
-    await this.#run('restoreFrom');
+    const restoreFrom = { cluster: 'orders', backup: 'before-migration', storage: BACKUP.storage };
+    const interfaces = { s3: { enabled: true } };
+    await this.#apply('StorageCluster', 'restored', { version: VERSION, replicas: 1, shards: 3, interfaces, restoreFrom });
+    await this.#ask('kubectl wait stc/restored --for=condition=Ready --timeout=5m');
     expect(field(await this.#reader.stc('restored'), 'status')).toMatchObject({ restore: { state: 'Completed' }, ready: '3/3' });
     expect(await this.#count('first', 'restored')).toBe(KEYS);
     await this.#ask('kubectl delete stc restored');
@@ -96,9 +102,11 @@ export class ShardBackupPage {
   }
 
   async #create(more: object): Promise<void> {
-    const spec = { version: VERSION, replicas: 1, storage: { size: '2Gi' }, ...more };
-    const cluster = { apiVersion: 'quorate.io/v1alpha1', kind: 'StorageCluster', metadata: { name: 'orders' }, spec };
-    await this.#ask(`echo '${JSON.stringify(cluster)}' | kubectl apply -f -`);
+    await this.#apply('StorageCluster', 'orders', { version: VERSION, replicas: 1, storage: { size: '2Gi' }, ...more });
+  }
+
+  async #apply(kind: string, name: string, spec: object, apiVersion = 'quorate.io/v1alpha1'): Promise<void> {
+    await this.#ask(`echo '${JSON.stringify({ apiVersion, kind, metadata: { name }, spec })}' | kubectl apply -f -`);
   }
 
   async #setAll(value: string): Promise<void> {

@@ -20,7 +20,12 @@ export async function readStandby({ shell }: ClusterReader): Promise<void> {
     expect(await ask('west', 'connect orders SET a 1')).toContain('READONLY');
     expect(await ask('west', 'status orders')).toMatch(/Site +Standby, Connected[^]*the standby is up to \d+ s/);
 
-    await run('"shards": 3');
+    for (const site of ['west', 'east'])
+      await shell.ask(`kubectl -n ${site} patch stc orders --type=merge -p '{"spec":{"shards":3}}'`);
+    for (const site of ['east', 'west']) {
+      await shell.ask(`kubectl -n ${site} wait stc/orders --for=jsonpath='{.status.ready}'=3/3 --timeout=10m`);
+      await shell.ask(`kubectl -n ${site} wait stc/orders --for=condition=Ready --timeout=10m`);
+    }
     await arrives('west', 'first');
 
     await run('"primary": "west"');

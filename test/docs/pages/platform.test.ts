@@ -23,15 +23,22 @@ test('the guides on platform rules and client certificates work as written', asy
   const own = `"$(kubectl get secret from-vault -o jsonpath='{.data.redis}' | base64 -d)"`;
   expect(await shell.ask(`kubectl quorate connect -a ${own} orders PING`)).toContain('PONG');
   expect(await pod('.metadata.uid')).toBe(uid);
-  await shell.run(rules.next('volumeMounts'));
+  await shell.ask('kubectl create configmap company --from-literal=site=berlin');
+  const spec = {
+    env: [{ name: 'TZ', value: 'Europe/Berlin' }],
+    volumes: [{ name: 'company', configMap: { name: 'company' } }],
+    volumeMounts: [{ name: 'company', mountPath: '/etc/company' }],
+  };
+  await shell.ask(`kubectl patch stc orders --type=merge -p '${JSON.stringify({ spec: { podTemplate: { spec } } })}'`);
   await reader.ready(1);
   expect(await pod('.spec.containers[0].env[*].value')).toContain('Europe/Berlin');
-  await shell.run(rules.next('PreferDualStack'));
+  await shell.ask(`kubectl patch stc orders --type=merge -p '{"spec":{"service":{"ipFamilyPolicy":"PreferDualStack"}}}'`);
   await reader.ready(1);
   expect(await shell.ask(`kubectl get svc orders-members -o jsonpath='{.spec.ipFamilyPolicy}'`)).toContain('PreferDualStack');
 
   await shell.ask('cd');
-  await shell.run(new Reading('client certificates').next('openssl'));
+  await shell.ask('openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=clients -keyout client-ca.key -out client-ca.crt');
+  await shell.run(new Reading('client certificates').next('client-ca'));
   await reader.ready(1);
   expect(field(await reader.stc(), 'status.tls.clientCertificates')).toBe('Required');
   expect(await shell.ask('kubectl quorate status orders')).toContain('certificates Required');

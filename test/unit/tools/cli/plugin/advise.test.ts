@@ -177,10 +177,10 @@ describe('the charts', () => {
 });
 
 test('with the size of the data, the manifest has the memory and the volume that the guide names', async () => {
-  const words = '--data-size 20Gi --hot-share 1% --disk-iops 3000 --reads 9000 --writes 500'.split(' ');
+  const words = '--data-size 20Gi --hot-share 5% --disk-iops 3000 --reads 9000 --writes 500'.split(' ');
   const { out } = await runQuorate(['advise', ...words]);
   const lines = /^Give each member.*?\n(?=\n)/ms.exec(out)?.[0] ?? out;
-  expect(readFileSync('docs/guides/choose.md', 'utf8')).toContain(lines);
+  expect(readFileSync('docs/guides/production.md', 'utf8')).toContain(lines);
   const [, memory, size] = /(\w+) of memory and a volume of (\w+)/.exec(lines) ?? [];
   const specOf = async (...more: string[]) => parseSpec(((await advice(...words, ...more)).manifest as { spec: unknown }).spec);
   expect(await specOf()).toMatchObject({
