@@ -183,7 +183,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, pod: orders-0 }
             exp_annotations:
-              summary: orders-0 will soon reject writes, because its memory or disk is almost full
+              summary: orders-0 will soon reject writes, because its data is near the limit or its disk is almost full
               runbook_url: http://localhost:8642/runbooks#quoratealmostfull
       - eval_time: 20m
         alertname: QuorateSlowDisk
@@ -222,7 +222,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, pod: orders-0 }
             exp_annotations:
-              summary: orders-0 rejects writes that add data, because its memory or disk is full
+              summary: orders-0 rejects writes that add data, because its data is at the limit or its disk is full
               runbook_url: http://localhost:8642/runbooks#quoratefull
       - eval_time: 60m
         alertname: QuorateWritesStopped
@@ -331,14 +331,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, pod: files-0 }
             exp_annotations:
-              summary: files-0 rejects writes that add data, because its memory or disk is full
+              summary: files-0 rejects writes that add data, because its data is at the limit or its disk is full
               runbook_url: http://localhost:8642/runbooks#quoratefull
       - eval_time: 30m
         alertname: QuorateAlmostFull
         exp_alerts:
           - exp_labels: { severity: warning, pod: files-0 }
             exp_annotations:
-              summary: files-0 will soon reject writes, because its memory or disk is almost full
+              summary: files-0 will soon reject writes, because its data is near the limit or its disk is almost full
               runbook_url: http://localhost:8642/runbooks#quoratealmostfull
   - name: members fill up and miss pages, unlike a steady one, a cache, and one that warms up
     interval: 1m

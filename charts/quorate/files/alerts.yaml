@@ -28,7 +28,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: '{{ $labels.pod }} rejects writes that add data, because its memory or disk is full'
+          summary: '{{ $labels.pod }} rejects writes that add data, because its data is at the limit or its disk is full'
           runbook_url: http://localhost:8642/runbooks#quoratefull
       - alert: QuorateWritesStopped
         expr: quorate_writes_stopped == 1
@@ -51,7 +51,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.pod }} will soon reject writes, because its memory or disk is almost full'
+          summary: '{{ $labels.pod }} will soon reject writes, because its data is near the limit or its disk is almost full'
           runbook_url: http://localhost:8642/runbooks#quoratealmostfull
       - alert: QuorateFillingUp
         expr: >-
