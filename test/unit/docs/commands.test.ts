@@ -25,7 +25,8 @@ interface Shown {
 
 /** Lines of shell blocks and of blocks without a language. In console blocks, only the lines that start with `$ `. */
 function commandsIn({ path, text }: { readonly path: string; readonly text: string }): readonly Shown[] {
-  const blocks = [...text.matchAll(/^```(console|sh|bash)?\n(.*?)^```$/gms)];
+  const all = [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)];
+  const blocks = all.filter(([, language = '']) => ['', 'console', 'sh', 'bash'].includes(language));
   return blocks.flatMap(([, language, block = '']) =>
     block
       .split('\n')
