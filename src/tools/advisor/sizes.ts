@@ -1,6 +1,7 @@
 /** Recommends the memory and the volume of a member. */
 import { cacheBytesOf, DATA_MEMORY_FRACTION, volumeBytesMin, volumeFilledBy } from '../../api/sizing.ts';
 import { PAGE_BYTES } from '../../storage/pages/layout.ts';
+import { EXTENT_BYTES } from '../../storage/pages/page-copy.ts';
 import type { Workload } from './forecast.ts';
 import { hotPages, KEY_BYTES, layoutOf, missesPerRequest } from './pages.ts';
 import { LAYERED_VALUE_BYTES_MAX, layeredFootprint } from './layers.ts';
@@ -14,11 +15,8 @@ const MISS_SHARE_OF_DISK = 0.25;
 const COPY_SHARE_OF_DISK = 0.5;
 /** Of the limit for data; below the thresholds of autoscaling and of the alerts. */
 const FILL_WANTED = 0.75;
-/** A new member, if the CPU is the limit (docs/how-it-works/performance.md#copies-of-large-data). */
-const COPIED_BYTES_PER_MS = 62_000;
-const COPIED_KEYS_PER_MS = 115;
-/** A copy reads layers in pieces of about this size. */
-const LAYER_READ_BYTES = 64 * 1024;
+/** Of pages. It is what a disk with 125 MiB a second leaves a copy beside the clients. */
+const COPIED_BYTES_PER_SECOND = 100e6;
 /** As in storage/layers/policy.ts: once the pages take the first share of the volume, hot keys only get the second one. */
 const CROWDED_SHARE = 1 / 3;
 const TOP_SHARE = 1 / 12;
@@ -74,10 +72,7 @@ export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workl
       ? Math.min((pages * PAGE_BYTES) / CROWDED_SHARE, Math.min(footprint.hotPageBytes, cacheBytesOf(memoryBytes)) / TOP_SHARE)
       : 0,
   );
-  // Leaves are scattered over the file, and the pages of a value follow each other.
-  const coldShare = Math.max(0, 1 - cacheBytesOf(memoryBytes) / PAGE_BYTES / pages);
-  const copyReads = coldShare * (isLayered ? footprint.pageBytes / LAYER_READ_BYTES : layout.leaves + 2 * layout.keys);
-  const copyCpuMs = bytes / COPIED_BYTES_PER_MS + layout.keys / COPIED_KEYS_PER_MS;
+  const copiedBytesPerSecond = Math.min(COPIED_BYTES_PER_SECOND, COPY_SHARE_OF_DISK * diskIops * EXTENT_BYTES);
   return {
     memoryBytes,
     volumeBytes: Math.ceil(volumeBytes / GIB) * GIB,
@@ -87,6 +82,6 @@ export function sizesFor({ bytes, hotShare, diskIops }: DataSet, workload: Workl
     missesPerRequest: footprint.missesPerRequest,
     iops: Math.ceil(iopsWith(memoryBytes)),
     isDiskTooSlow: !isEnough(memoryBytes),
-    copyMs: Math.ceil(Math.max(copyCpuMs, (1000 * copyReads) / (COPY_SHARE_OF_DISK * diskIops))),
+    copyMs: Math.ceil((1000 * footprint.pageBytes) / copiedBytesPerSecond),
   };
 }

@@ -74,3 +74,13 @@ test('a faster disk or fewer hot keys need less memory', () => {
   expect(durable.volumeBytes).toBeLessThan(usual.volumeBytes / 2);
   expect([usual.isDiskTooSlow, sizesOf(1, 3000, 500 * GIB).isDiskTooSlow]).toEqual([false, true]);
 });
+
+test('a copy takes as long as the disk needs for the pages, however many keys they hold', () => {
+  const pageBytesPerSecond = (valueBytes: number, diskIops: number) => {
+    const workload = { readsPerSecond: 100, writesPerSecond: 100, valueBytes };
+    const { pageBytes, copyMs } = sizesFor({ bytes: 20 * GIB, hotShare: 0.01, diskIops }, workload, 3);
+    return Math.round(pageBytes / copyMs / 1000) * 1e6;
+  };
+  expect([16, 256, 10_000].map((valueBytes) => pageBytesPerSecond(valueBytes, 3000))).toEqual([100e6, 100e6, 100e6]);
+  expect(pageBytesPerSecond(256, 100)).toBe(13e6);
+});
