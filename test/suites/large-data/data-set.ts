@@ -41,6 +41,7 @@ export class DataSet {
   readonly #doubtful = new Set<number>();
   readonly #writing = new Set<number>();
   readonly #versions: Uint32Array;
+  readonly #waitsMs: number[] = [];
   #acknowledgedAtMs = 0;
   #gapMs = 0;
 
@@ -63,6 +64,11 @@ export class DataSet {
     const gapMs = this.#gapMs;
     this.#gapMs = 0;
     return gapMs;
+  }
+
+  /** How long each write of the load has waited since the last call. */
+  takeWaitsMs(): readonly number[] {
+    return this.#waitsMs.splice(0);
   }
 
   async fill(access: Access): Promise<void> {
@@ -103,7 +109,7 @@ export class DataSet {
 
   async #overwrite(client: Redis, key: number): Promise<void> {
     if (this.#doubtful.has(key) || this.#writing.has(key)) return;
-    const version = (this.#versions[key] ?? 0) + 1;
+    const [version, startMs] = [(this.#versions[key] ?? 0) + 1, performance.now()];
     this.#writing.add(key);
     const reply = await client.set(this.#records.nameOf(key), this.#records.valueOf(key, version)).catch(() => null);
     this.#writing.delete(key);
@@ -111,6 +117,7 @@ export class DataSet {
     else {
       this.#versions[key] = version;
       this.acknowledgedWrites += 1;
+      this.#waitsMs.push(performance.now() - startMs);
       this.#endGap();
     }
   }

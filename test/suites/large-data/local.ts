@@ -1,6 +1,7 @@
 /** Copies much data between local processes on simulated network disks, and checks each copy. */
 import { readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { environmentOfMemory, MALLOC_TUNABLES } from '../../../src/api/sizing.ts';
 import { assert, present } from '../../../src/base/assert.ts';
@@ -21,6 +22,8 @@ const MEMORY_MIB = 512;
 const CACHE_MIB = countOf('CACHE_MIB', 32);
 /** The image of a volume is sparse. */
 const VOLUME_BYTES = Math.max(12 * DATA_BYTES, 8192 * MIB);
+/** The load runs alone for this long, so that its waits during the other steps can be compared. */
+const BASELINE_MS = 10_000;
 const OPTIONS = {
   program: PROGRAM,
   memoryLimit: `${MEMORY_MIB}Mi`,
@@ -133,24 +136,33 @@ async function outage(source: Source): Promise<void> {
   await source.data.verifySample(accessOf(member));
 }
 
-async function members(source: Source): Promise<void> {
-  const { cluster } = source.east;
-  const member = present((await followersOf(cluster))[0], 'a follower');
-  const change = async (wanted: object): Promise<boolean> => {
-    const current = await cluster.leader();
-    const expectedIndex = (await cluster.status(current))?.replication?.committedConfiguration.index;
-    return (await cluster.admin(current, ADMIN_PATHS.changeConfiguration, { change: wanted, expectedIndex })).status === 200;
-  };
-  const { memberId, clusterId, generation } = present(await cluster.status(member), 'it answers');
-  await cluster.kill(member);
-  await giveNewVolume(source.disks, member);
-  await until('it is removed', () => change({ type: 'remove', id: memberId }));
-  await cluster.start(member);
+async function reconfigure(cluster: LocalCluster, leader: LocalMember, change: object): Promise<void> {
+  await until(`the leader accepts ${JSON.stringify(change)}`, async () => {
+    const expectedIndex = (await cluster.status(leader))?.replication?.committedConfiguration.index;
+    return (await cluster.admin(leader, ADMIN_PATHS.changeConfiguration, { change, expectedIndex })).status === 200;
+  });
+}
+
+/** The member is running, and empty. */
+async function addVoter(cluster: LocalCluster, leader: LocalMember, member: LocalMember): Promise<void> {
+  const { clusterId, generation } = present(await cluster.status(leader), 'the leader answers');
   await cluster.admin(member, ADMIN_PATHS.join, { clusterId, generation });
   const id = (await cluster.status(member))?.memberId;
+  await reconfigure(cluster, leader, { type: 'add-learner', id, name: member.name });
+  await reconfigure(cluster, leader, { type: 'promote', id });
+  await until('it is ready', async () => (await cluster.status(member))?.ready === true);
+}
+
+async function members(source: Source): Promise<void> {
+  const { cluster } = source.east;
+  const [leader, member] = [await cluster.leader(), present((await followersOf(cluster))[0], 'a follower')];
+  const { memberId } = present(await cluster.status(member), 'it answers');
+  await cluster.kill(member);
+  await giveNewVolume(source.disks, member);
+  await reconfigure(cluster, leader, { type: 'remove', id: memberId });
+  await cluster.start(member);
   await underLoad(source, 'a new member', async () => {
-    await until('it is a learner', () => change({ type: 'add-learner', id, name: member.name }));
-    await until('it is a voter', () => change({ type: 'promote', id }));
+    await addVoter(cluster, leader, member);
     await untilSettled(cluster);
   });
   await source.data.verifySample(accessOf(member));
@@ -188,8 +200,8 @@ async function backup(source: Source): Promise<void> {
     );
   });
   await east.kill('archive');
-  const target = await emptyMembers(run, disks, 'restored', 1);
-  const member = present(target.members[0], 'its only member');
+  const target = await emptyMembers(run, disks, 'restored', 2);
+  const [member, second] = [present(target.members[0], 'a member'), present(target.members[1], 'another member')];
   const { memberId } = present(await target.status(member), 'it answers');
   const flags = [
     `--address=127.0.0.1:${member.httpPort}`,
@@ -197,7 +209,9 @@ async function backup(source: Source): Promise<void> {
     `--token-file=${join(target.folder, 'admin-token')}`,
   ];
   await measure(source, 'a restore', () => succeed('archive', 'seed', ...east.archive, '--new-cluster-id=restored', ...flags));
-  await data.verifySample(accessOf(member), mark);
+  // A restored cluster of three takes writes once two members have the data.
+  await measure(source, 'a second member after the restore', () => addVoter(target, member, second));
+  for (const each of target.members) await data.verifySample(accessOf(each), mark);
   await target.stop();
   rmSync(join(east.cluster.folder, 'archive'), { recursive: true });
 }
@@ -224,8 +238,10 @@ export async function main(run: Run): Promise<void> {
     await untilSettled(east.cluster);
   });
   run.report(`Each member has a cache of ${CACHE_MIB} MiB, and a simulated disk with ${DISK_TEXT}.`);
+  const source = { run, disks, east, data, steps };
   try {
-    for (const part of parts) await part({ run, disks, east, data, steps });
+    await underLoad(source, 'only the load', () => sleep(BASELINE_MS));
+    for (const part of parts) await part(source);
   } finally {
     run.report(steps.report);
   }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { cpuMsOf, memoryMibOf } from '../../support/process-usage.ts';
-import { table } from '../../support/report.ts';
+import { percentile, table } from '../../support/report.ts';
 import { MIB } from './data-set.ts';
 import type { DataSet } from './data-set.ts';
 
@@ -52,6 +52,7 @@ export class Steps {
       'MiB written meanwhile',
       'writes meanwhile',
       'longest gap in writes, ms',
+      'p99 of writes, ms',
       'peak memory, MiB',
       'CPU seconds of the busiest',
     ];
@@ -62,8 +63,8 @@ export class Steps {
     const before = new Map((await this.#sample()).map(({ id, cpuMs }) => [id, cpuMs]));
     const [memory, cpu] = [new Map<string, number>(), new Map<string, number>()];
     const [startMs, startBytes, ending] = [performance.now(), this.#data.acknowledgedBytes, new AbortController()];
-    const startWrites = this.#data.acknowledgedWrites;
     this.#data.takeGapMs();
+    this.#data.takeWaitsMs();
     const watch = async (): Promise<void> => {
       while (!ending.signal.aborted) {
         await sleep(SAMPLE_MS);
@@ -76,7 +77,7 @@ export class Steps {
     const watching = watch();
     await act().finally(() => ending.abort());
     const seconds = (performance.now() - startMs) / 1000;
-    const [writes, gapMs] = [this.#data.acknowledgedWrites - startWrites, this.#data.takeGapMs()];
+    const [waitsMs, gapMs] = [this.#data.takeWaitsMs(), this.#data.takeGapMs()];
     await watching;
     this.peakMib = Math.max(this.peakMib, ...memory.values());
     const text = (figures: Map<string, number>, digits: number): string =>
@@ -85,8 +86,8 @@ export class Steps {
       name,
       seconds.toFixed(1),
       Math.round((this.#data.acknowledgedBytes - startBytes) / MIB),
-      writes,
-      writes === 0 ? '' : Math.round(gapMs),
+      waitsMs.length,
+      ...[gapMs, percentile(waitsMs, 0.99)].map((ms) => (waitsMs.length === 0 ? '' : Math.round(ms))),
       text(memory, 0),
       text(cpu, 1),
     ];
