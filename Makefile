@@ -76,7 +76,7 @@ generate: install node ## update the CRDs, the manifests, the reference pages an
 	node scripts/chart-manifests.mjs
 	node scripts/record-transcripts.ts
 
-evidence: install node ## rerun the simulations, planted bugs, suites and benchmarks; resumes if interrupted: PART=list
+evidence: install node ## rerun what the docs publish; resumes if interrupted. PART=list also shows the nightly parts
 	@exec node test/evidence/main.ts
 
 evidence-docs: install node ## put the results of `make evidence` into the docs
@@ -91,19 +91,10 @@ mutants: install node ## plant known bugs and check that the tests find them: NA
 
 # What each benchmark and each suite needs. Their data needs a real disk, which /tmp often isn't.
 bench.speed = build go
-bench.redis = $(bench.speed) redis
-bench.protocols = $(bench.speed)
-bench.disk = $(bench.speed)
 bench.slow-disk = $(bench.speed) slow-disks
 bench.zones = $(bench.slow-disk)
-bench.restore = build
-bench.standby = build
 bench.memory = build redis
-bench.large-values = build
-bench.hit-ratio = build newer-servers
-bench.lua = newer-servers
 bench.shards = build
-bench.scale = build
 bench.failover = build $(if $(findstring losses,$(ONLY)),go)
 suite.large-copies = build slow-disks
 suite.full-volumes = build file-systems
@@ -113,7 +104,6 @@ suite.release = release-tools
 suite.bullmq = build redis
 suite.apps = build python sidekiq maven
 suite.clients = build go redis maven
-suite.shard-clients = $(suite.clients)
 suite.juicefs = build redis
 suite.etcd = build go
 suite.clouds = go redis

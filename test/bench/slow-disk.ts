@@ -30,14 +30,14 @@ interface Installation {
   readonly volumes: readonly SlowVolume[];
 }
 
-function casesOf(keys: number, hotKeys: number, seconds: number): readonly Case[] {
-  const common = { connections: 50, hasSessions: true, warmUpSeconds: seconds / 15 } as const;
+function casesOf(keys: number, hotKeys: number): readonly Case[] {
+  const common = { connections: 50, hasSessions: true, warmUpSeconds: 1 } as const;
   return [
     { ...common, name: 'GET of any key', operation: 'get', keys },
     { ...common, name: 'SET of any key', operation: 'set', keys, stretch: WRITE_STRETCH },
     { ...common, name: 'SET of new keys with a TTL', operation: 'new', keys, stretch: WRITE_STRETCH },
     // The other cases have pushed these keys out of the caches.
-    { ...common, name: '80% GET and 20% SET of hot keys', operation: 'mixed', keys: hotKeys, warmUpSeconds: seconds / 3 },
+    { ...common, name: '80% GET and 20% SET of hot keys', operation: 'mixed', keys: hotKeys, warmUpSeconds: 5 },
   ];
 }
 
@@ -75,8 +75,8 @@ function spaceTable(installations: readonly Installation[]): string {
 }
 
 export async function main(run: Run): Promise<void> {
-  const [keys, cacheMib] = [countOf('KEYS', 1_000_000, 1000), countOf('CACHE_MIB', 48, 6)];
-  const [rounds, seconds] = [countOf('ROUNDS', 2), countOf('ROUND_SECONDS', 15)];
+  const [keys, cacheMib] = [countOf('KEYS', 500_000, 1000), countOf('CACHE_MIB', 24, 6)];
+  const [rounds, seconds] = [countOf('ROUNDS', 2), countOf('ROUND_SECONDS', 6)];
   const hotKeys = Math.round(keys * HOT_SHARE);
   const volumeBytes = Math.max(VOLUME_BYTES_MIN, keys * VOLUME_BYTES_PER_KEY);
   const disks = new SlowDisks(run, volumeBytes);
@@ -89,7 +89,7 @@ export async function main(run: Run): Promise<void> {
   const kvrocks = await install(run, disks, (folders) => new Kvrocks(programs, program, settingsOfKvrocks(cacheMib), folders));
   const installations = [quorate, valkey, kvrocks];
   const systems = [quorate.system, new WaitingValkey(programs, valkey.system), valkey.system, kvrocks.system];
-  const plan = { load: programs.load, systems, cases: casesOf(keys, hotKeys, seconds), rounds, seconds, signal: run.signal };
+  const plan = { load: programs.load, systems, cases: casesOf(keys, hotKeys), rounds, seconds, signal: run.signal };
   const loadedBytes: number[] = [];
   for (const { system } of installations) loadedBytes.push(await fillSessions(plan, system, keys));
   const facts = {

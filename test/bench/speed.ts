@@ -1,10 +1,7 @@
 /** Compares Quorate and its protocols with Valkey and etcd under the same load. */
 import { PROTOCOL_NAMES } from '../../src/base/protocol-name.ts';
-import { table } from '../support/report.ts';
-import type { Row } from '../support/report.ts';
-import { countOf, PROGRAM, UsageError } from '../support/runner.ts';
+import { countOf, UsageError } from '../support/runner.ts';
 import type { Run } from '../support/runner.ts';
-import { measureGaps, spreadOf } from './failover/gaps.ts';
 import { choose, SAMPLES } from './load/cases.ts';
 import { describeMachine } from './load/machine.ts';
 import { preparePrograms } from './load/programs.ts';
@@ -12,28 +9,16 @@ import { describeMethod, flawsOf, latencyTable, throughputTable } from './load/r
 import { measureAll } from './load/rounds.ts';
 import { Etcd, Quorate, Valkey } from './load/systems.ts';
 
-/** The pause after a leader is killed, with each protocol. */
-async function reportKills(run: Run, kills: number): Promise<void> {
-  const rows: Row[] = [];
-  for (const protocol of PROTOCOL_NAMES) {
-    const { anyClientMs } = await measureGaps(PROGRAM, 'kill', kills, protocol);
-    rows.push([protocol, kills, spreadOf(anyClientMs)]);
-  }
-  run.report(table(['protocol', 'kills', 'until the next write, ms: p50 / p99 / max'], rows));
-}
-
 export async function main(run: Run): Promise<void> {
-  const wanted = process.env['QUICK'] ? 'quick' : process.env['SAMPLE'] || 'all';
+  const wanted = process.env['SAMPLE'] || 'all';
   const sample = Object.entries(SAMPLES).find(([name]) => name === wanted)?.[1];
   if (!sample) throw new UsageError(`SAMPLE must be one of ${Object.keys(SAMPLES).join(', ')} (got ${wanted})`);
   const [rounds, seconds] = wanted === 'quick' ? [1, 1] : [countOf('ROUNDS', 3), 3];
-  const kills = countOf('KILLS', 0, 0);
   const programs = await preparePrograms(run);
   const { cases, systems } = choose(process.env['ONLY'] ?? '', sample, [
     new Quorate(programs),
     new Valkey(programs),
-    // Redis has WAITAOF only since 7.2.
-    ...(process.env['WAITAOF'] === 'no' ? [] : [new Valkey(programs, { waitsForReplica: true })]),
+    new Valkey(programs, { waitsForReplica: true }),
     new Etcd(programs),
     new Quorate(programs, 'Quorate without TLS', { hasTls: false }),
     new Quorate(programs, 'Quorate with a lease', { readsUnderLease: true }),
@@ -49,5 +34,4 @@ export async function main(run: Run): Promise<void> {
   run.report(throughputTable(results));
   run.report(latencyTable(results));
   for (const flaw of flawsOf(results, rounds)) run.fail(flaw);
-  if (kills > 0) await reportKills(run, kills);
 }

@@ -50,14 +50,13 @@ export class ClusterReader {
   }
 }
 
-export async function readFiveMinutes(reader: ClusterReader): Promise<void> {
-  const { shell } = reader;
-  const reading = new Reading('five minutes');
-  // The README's reader gets the operator and `orders` from `make run`.
+export async function readDemo({ shell }: ClusterReader): Promise<void> {
+  const reading = new Reading('the demo');
+  // Other tests rebuild `dist` meanwhile.
+  shell.call('node dist/quorate.cjs', 'quorate');
+  // The README's reader gets the operator from `make run`.
   await shell.run(new Reading('the tour').next('kubectl apply -f examples/orders.yaml'));
-  await shell.run(reading.next('kubectl scale'));
-  await reader.ready(5);
-  await shell.run(reading.next('connect orders'));
+  await shell.run(reading.next('connect carts'));
   expect(reading.unread).toEqual([]);
 }
 

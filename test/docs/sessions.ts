@@ -19,13 +19,7 @@ const CLUSTER_PAGES = 'test/docs/cluster-pages.ts';
 const SHARD_BACKUPS = 'test/docs/shard-backup-page.ts';
 
 export const SESSIONS: readonly Session[] = [
-  {
-    name: 'a killed member',
-    page: 'README.md',
-    headings: ['Try it in five minutes'],
-    test: 'test/integration/docs/serve.long.test.ts',
-  },
-  { name: 'five minutes', page: 'README.md', headings: ['With the operator'], test: CLUSTER_PAGES },
+  { name: 'the demo', page: 'README.md', headings: ['A write survives its leader'], test: CLUSTER_PAGES },
   {
     name: 'the tour',
     page: 'docs/guides/get-started.md',
@@ -208,6 +202,11 @@ export const NOT_RUN: readonly { readonly page: string; readonly heading: string
     page: 'README.md',
     heading: 'Quorate',
     why: '`make test` is what runs these tests; other tests install the program, run `quorate serve`, and start the cluster of `make run`',
+  },
+  {
+    page: 'README.md',
+    heading: 'Install on a real cluster',
+    why: "it needs Docker and the reader's registry; the tests on kind build the same Dockerfile, and install the same chart",
   },
   {
     page: 'docs/guides/get-started.md',

@@ -1,12 +1,11 @@
-/** `make evidence`. PART=NAME,… runs only these parts, even if they have passed, and PART=list shows all with their results. */
+/** `make evidence` runs the published parts. PART=NAME,… runs these parts, even if they have passed, and PART=list shows all with their results. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { commit, machine } from '../support/runner.ts';
 import { environmentOfParts } from './environment.ts';
-import { PARTS } from './parts.ts';
+import { PARTS, PUBLISHED_PARTS } from './parts.ts';
 import type { Part } from './parts.ts';
-import { digestOfProduct, digestOfTests } from './digests.ts';
 import { LATEST, Results } from './results.ts';
 import { runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
@@ -49,19 +48,15 @@ async function main(wanted: readonly string[] | null): Promise<number> {
     console.log(results.overview(PARTS));
     return unknown === 'list' ? 0 : 2;
   }
-  const parts = PARTS.filter(({ name }) => wanted?.includes(name) ?? true);
+  const parts = wanted ? PARTS.filter(({ name }) => wanted.includes(name)) : PUBLISHED_PARTS;
   const around: Surroundings = {
     // Each part builds the source again, and that may have changed since the run began.
     get commit() {
       return commit();
     },
-    get product() {
-      return digestOfProduct();
-    },
     machine: machine(),
     env: process.env,
     isRoot: process.getuid?.() === 0,
-    digestOfTests,
     make,
     say: console.log,
   };

@@ -13,22 +13,15 @@ export interface Part {
   readonly runnerLacks?: 'disk space' | 'Debian';
 }
 
-export const PARTS: readonly Part[] = [
-  { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=5' },
-  { name: 'disk', kind: 'benchmark', command: 'bench NAME=disk ROUNDS=5', needsRoot: true, runnerLacks: 'disk space' },
-  { name: 'slow-disk', kind: 'benchmark', command: 'bench NAME=slow-disk', needsRoot: true, runnerLacks: 'disk space' },
-  { name: 'zones', kind: 'benchmark', command: 'bench NAME=zones', needsRoot: true },
+/** The docs show these results, so all of them must fit into three hours on two cores. */
+export const PUBLISHED_PARTS: readonly Part[] = [
   {
     name: 'failover',
     kind: 'benchmark',
     command: 'bench NAME=failover ONLY=kill,stop,transfer,freeze,losses ROUNDS=20 FREEZES=5 LOSS_ROUNDS=5',
   },
-  { name: 'protocols', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=protocols ROUNDS=3' },
-  { name: 'hit-ratio', kind: 'benchmark', command: 'bench NAME=hit-ratio ONLY=allkeys-lru,allkeys-lfu ROUNDS=3' },
-  { name: 'scale', kind: 'benchmark', command: 'bench NAME=scale' },
-  { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory KEYS=1000000 LOAD_SECONDS=5' },
-  { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
-  { name: 'restore', kind: 'benchmark', command: 'bench NAME=restore MIB=50 VALUE_BYTES=1000' },
+  { name: 'zones', kind: 'benchmark', command: 'bench NAME=zones', needsRoot: true },
+  { name: 'slow-disk', kind: 'benchmark', command: 'bench NAME=slow-disk', needsRoot: true, runnerLacks: 'disk space' },
   { name: 'small-copies', kind: 'benchmark', command: 'suite NAME=large-copies DATA_MIB=100', needsRoot: true },
   {
     name: 'large-copies',
@@ -37,31 +30,40 @@ export const PARTS: readonly Part[] = [
     needsRoot: true,
     runnerLacks: 'disk space',
   },
-  { name: 'standby', kind: 'benchmark', command: 'bench NAME=standby ROUNDS=3' },
+  { name: 'speed', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=competitors ROUNDS=3' },
+  { name: 'protocols', kind: 'benchmark', command: 'bench NAME=speed SAMPLE=protocols ROUNDS=2' },
+  { name: 'memory', kind: 'benchmark', command: 'bench NAME=memory ONLY=writes,per-key' },
+  { name: 'shard-speed', kind: 'benchmark', command: 'bench NAME=shards ROUNDS=3' },
   { name: 'operator', kind: 'benchmark', command: 'bench NAME=operator SIZES=1,30,100x1' },
-  { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed,memory', needsRoot: true },
-  {
-    name: 'etcd-capacity',
-    kind: 'benchmark',
-    command: 'suite NAME=etcd ONLY=capacity',
-    needsRoot: true,
-    runnerLacks: 'disk space',
-  },
-  { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=memory,throughput GIB=3', runnerLacks: 'disk space' },
+  { name: 'etcd-speed', kind: 'benchmark', command: 'suite NAME=etcd ONLY=speed', needsRoot: true },
+  { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=throughput' },
+  { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
+  { name: 'faults', kind: 'simulation', command: 'sim NAME=store SEEDS=100' },
+  { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
+  { name: 'clients', kind: 'suite', command: 'suite NAME=clients TIMES=2' },
+  { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },
+  { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3 STRESS=no', folders: ['REDIS_SOURCE'] },
+  { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
+  { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
+];
+
+/** These only pass or fail. */
+const UNPUBLISHED_PARTS: readonly Part[] = [
   // Many of its tests have time limits or races that only an idle machine meets.
   { name: 'bullmq-tests', kind: 'benchmark', command: 'suite NAME=bullmq', folders: ['BULLMQ_SOURCE'] },
-  { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
-  { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
-  { name: 'faults', kind: 'simulation', command: 'sim NAME=store SEEDS=100' },
   { name: 'operator-crashes', kind: 'simulation', command: 'sim NAME=operator SAMPLE=4 FAULTS=2' },
   { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
   { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1 TYPES=3' },
-  { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3 STRESS=no', folders: ['REDIS_SOURCE'] },
-  { name: 'clients', kind: 'suite', command: 'suite NAME=clients TIMES=2' },
-  { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },
-  { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
-  { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
+  { name: 'member-memory', kind: 'suite', command: 'bench NAME=memory ONLY=large-values LOAD_SECONDS=5' },
+  {
+    name: 'etcd-capacity',
+    kind: 'suite',
+    command: 'suite NAME=etcd ONLY=memory,capacity',
+    needsRoot: true,
+    runnerLacks: 'disk space',
+  },
+  { name: 's3-memory', kind: 'suite', command: 'suite NAME=s3 ONLY=memory GIB=2' },
   { name: 'clouds', kind: 'suite', command: 'suite NAME=clouds' },
   { name: 'files', kind: 'suite', command: 'suite NAME=juicefs', folders: ['PJDFSTEST_SOURCE'], needsRoot: true },
   { name: 'full-volumes', kind: 'suite', command: 'suite NAME=full-volumes CYCLES=20', needsRoot: true },
@@ -73,3 +75,5 @@ export const PARTS: readonly Part[] = [
   { name: 'sites', kind: 'suite', command: 'suite NAME=sites' },
   { name: 'soak', kind: 'suite', command: 'suite NAME=soak SOAK_MINUTES=10' },
 ];
+
+export const PARTS: readonly Part[] = [...PUBLISHED_PARTS, ...UNPUBLISHED_PARTS];

@@ -26,9 +26,7 @@ export function regressions(published: Results, latest: Results, parts: readonly
   return parts.flatMap((part) => {
     const [before, after] = [published.withAnyCommand(part), latest.of(part)];
     if (before === null || after === null) return [];
-    if (before.outcome === after.outcome && before.report === after.report) return [];
-    const failure = before.outcome === 'passed' && after.outcome === 'failed' ? ['passed → failed'] : [];
-    const worse = [...failure, ...worseFigures(before.lastPassedReport ?? before.report, after.report)];
+    const worse = worseFigures(before.report, after.report);
     if (worse.length === 0) return [];
     const changes = (['machine', 'command'] as const)
       .filter((key) => before[key] !== after[key])

@@ -10,10 +10,6 @@ export const PUBLISHED = 'test/evidence/results';
 /** What a result is valid for. */
 export interface Circumstances {
   readonly commit: string;
-  /** A digest of the files that the image and the chart are built from. */
-  readonly product: string;
-  /** A digest of the part's own code. */
-  readonly tests: string;
   readonly machine: string;
 }
 
@@ -24,12 +20,13 @@ export interface Result extends Circumstances {
   readonly seconds: number;
   /** In Markdown. For a part that didn't run, the reason. */
   readonly report: string;
-  /** In a published failure: the report of the last run that passed. */
-  readonly lastPassedReport?: string;
-  /** How many earlier runs of the part failed with the same product code. */
+  /** How many earlier runs of the part failed at the same commit. */
   readonly earlierFailures?: number;
-  /** The product code of each later run that repeated only the failed files. */
-  readonly productsOfRepeats?: readonly string[];
+}
+
+/** Otherwise the name doesn't say which code has run. */
+function isClean(commit: string): boolean {
+  return /^[\da-f]+$/.test(commit);
 }
 
 export class Results {
@@ -51,9 +48,9 @@ export class Results {
     return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Result) : null;
   }
 
-  hasPassed(part: Part, { product, tests, machine }: Circumstances): boolean {
+  hasPassed(part: Part, { commit, machine }: Circumstances): boolean {
     const result = this.of(part);
-    return result?.outcome === 'passed' && result.product === product && result.tests === tests && result.machine === machine;
+    return result?.outcome === 'passed' && isClean(commit) && result.commit === commit && result.machine === machine;
   }
 
   /** An interruption leaves the previous result. */
@@ -63,15 +60,10 @@ export class Results {
     renameSync(`${path}.part`, path);
   }
 
-  /** A part that hasn't run here keeps its result in `target`. */
-  copyTo(target: Results, parts: readonly Part[]): void {
-    for (const part of parts) {
-      const result = this.of(part);
-      if (result === null || (result.outcome === 'not run' && target.of(part) !== null)) continue;
-      const replaced = target.withAnyCommand(part);
-      const lastPassedReport = replaced?.outcome === 'passed' ? replaced.report : replaced?.lastPassedReport;
-      target.store(part, result.outcome === 'passed' || !lastPassedReport ? result : { ...result, lastPassedReport });
-    }
+  /** The parts that keep these results from being those of one run: all must have passed at one commit, on one machine. */
+  missingOf(parts: readonly Part[]): readonly Part[] {
+    const first = parts.map((part) => this.of(part)).find((result) => result !== null);
+    return parts.filter((part) => !first || !this.hasPassed(part, first));
   }
 
   overview(parts: readonly Part[]): string {

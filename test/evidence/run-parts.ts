@@ -2,8 +2,7 @@
 import type { Part } from './parts.ts';
 import type { Circumstances, Result, Results } from './results.ts';
 
-export interface Surroundings extends Omit<Circumstances, 'tests'> {
-  digestOfTests(part: Part): string;
+export interface Surroundings extends Circumstances {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly isRoot: boolean;
   /** Null if it was interrupted. */
@@ -17,14 +16,9 @@ function obstacleOf({ folders = [], needsRoot }: Part, { env, isRoot }: Surround
   return needsRoot && !isRoot ? 'needs root' : null;
 }
 
-function circumstancesOf(part: Part, around: Surroundings): Circumstances {
-  const { commit, product, machine } = around;
-  return { commit, product, tests: around.digestOfTests(part), machine };
-}
-
-/** A part that passes on a later try, without a change to the product, must not look as if it had never failed. */
+/** A part that passes on a later try, at the same commit, must not look as if it had never failed. */
 function withEarlierFailures(result: Result, earlier: Result | null): Result {
-  if (earlier?.product !== result.product) return result;
+  if (earlier?.commit !== result.commit) return result;
   const earlierFailures = (earlier.earlierFailures ?? 0) + (earlier.outcome === 'failed' ? 1 : 0);
   return earlierFailures === 0 ? result : { ...result, earlierFailures };
 }
@@ -34,14 +28,13 @@ function afterEarlier(result: Result, earlier: Result | null): Result {
   const remark = /^Repeated after a failure: .*/m;
   if (earlier === null || !remark.test(result.report)) return withEarlierFailures(result, earlier);
   const report = result.report.replace(remark, `$&, at commit ${result.commit}. The others ran at ${earlier.commit}.`);
-  const productsOfRepeats = [...(earlier.productsOfRepeats ?? []), result.product];
   const seconds = earlier.seconds + result.seconds;
-  return withEarlierFailures({ ...earlier, seconds, outcome: result.outcome, report, productsOfRepeats }, earlier);
+  return withEarlierFailures({ ...earlier, seconds, outcome: result.outcome, report }, earlier);
 }
 
 /** Returns false if it was interrupted. */
 async function runPart(part: Part, heading: string, results: Results, around: Surroundings): Promise<boolean> {
-  const circumstances = circumstancesOf(part, around);
+  const { commit, machine } = around;
   const obstacle = obstacleOf(part, around);
   const startMs = Date.now();
   around.say(`${heading}: ${obstacle ?? `make ${part.command}`}`);
@@ -49,7 +42,7 @@ async function runPart(part: Part, heading: string, results: Results, around: Su
   if (ended === null) return false;
   const date = new Date().toISOString().slice(0, 10);
   const seconds = Math.round((Date.now() - startMs) / 1000);
-  results.store(part, afterEarlier({ command: part.command, ...circumstances, date, seconds, ...ended }, results.of(part)));
+  results.store(part, afterEarlier({ command: part.command, commit, machine, date, seconds, ...ended }, results.of(part)));
   if (obstacle === null) around.say(`${heading}: ${ended.outcome} after ${seconds} s`);
   return true;
 }
@@ -70,7 +63,7 @@ export async function runParts(
     for (const part of parts.filter((each) => each.kind === kind)) {
       started += 1;
       const heading = `[${started}/${parts.length}] ${part.name}`;
-      if (!repeats && results.hasPassed(part, circumstancesOf(part, around))) around.say(`${heading}: has passed with this code`);
+      if (!repeats && results.hasPassed(part, around)) around.say(`${heading}: has passed at this commit`);
       else if (around.env['ONLY_FAILED'] === 'yes' && results.of(part)?.outcome !== 'failed')
         around.say(`${heading}: hasn't failed`);
       else if (!(await runPart(part, heading, results, around))) return false;

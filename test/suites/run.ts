@@ -1,6 +1,6 @@
 /** `make suite`: other projects' tests and clients, and the long runs on kind. */
 import { runNamed } from '../support/runner.ts';
-import type { Job, OldNames } from '../support/runner.ts';
+import type { Job } from '../support/runner.ts';
 import { runOnKind } from './kind.ts';
 
 function onKind(project: string): Job['load'] {
@@ -87,8 +87,4 @@ const JOBS: Readonly<Record<string, Job>> = {
   },
 };
 
-const OLD_NAMES: OldNames = {
-  'shard-clients': { job: 'clients', variables: { SECTION: 'slots' } },
-};
-
-await runNamed('suite', JOBS, OLD_NAMES);
+await runNamed('suite', JOBS);

@@ -16,9 +16,6 @@ export interface Job {
   readonly load: () => Promise<{ readonly main: (run: Run) => Promise<void> | void }>;
 }
 
-/** The name of a job that has become part of another one, and the variables that select this part unless they are set. */
-export type OldNames = Readonly<Record<string, { readonly job: string; readonly variables?: Readonly<Record<string, string>> }>>;
-
 /** A variable has a wrong value. The message says all, so no stack is printed. */
 export class UsageError extends Error {}
 
@@ -128,11 +125,9 @@ export class Run {
 }
 
 /** Runs the job that the first argument names, and exits. Without an argument, lists the jobs. */
-export async function runNamed(target: string, jobs: Readonly<Record<string, Job>>, oldNames: OldNames = {}): Promise<never> {
+export async function runNamed(target: string, jobs: Readonly<Record<string, Job>>): Promise<never> {
   const [name = 'list'] = process.argv.slice(2);
-  const old = Object.entries(oldNames).find(([each]) => each === name)?.[1];
-  for (const [variable, value] of Object.entries(old?.variables ?? {})) process.env[variable] ||= value;
-  const job = Object.entries(jobs).find(([each]) => each === (old?.job ?? name))?.[1];
+  const job = Object.entries(jobs).find(([each]) => each === name)?.[1];
   if (job === undefined) {
     if (name !== 'list') console.error(`NAME must be one of these (got ${name}):`);
     for (const [each, { about }] of Object.entries(jobs)) console.log(`  make ${target} NAME=${each.padEnd(14)} ${about}`);

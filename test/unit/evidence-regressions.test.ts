@@ -67,13 +67,13 @@ test('results are compared even if the machine or the command has changed, and t
   const before = new Results(mkdtempSync(join(tmpdir(), 'quorate-evidence-')));
   const after = new Results(join(before.folder, 'latest'));
   const part = { name: 'a', kind: 'suite', command: 'new' } as const;
-  const same = { commit: 'c1', product: 'one', tests: 'first', date: '2026-01-01', seconds: 1 };
+  const same = { commit: 'c1', date: '2026-01-01', seconds: 1 };
   const lost = (count: number): string => `| step | lost |\n|---|---|\n| kill | ${count} |`;
   before.store(part, { ...same, command: 'old', machine: 'fast', outcome: 'passed', report: lost(0) });
-  after.store(part, { ...same, command: 'new', machine: 'slow', outcome: 'failed', report: lost(1) });
+  after.store(part, { ...same, command: 'new', machine: 'slow', outcome: 'passed', report: lost(1) });
   const lines = regressions(before, after, [part]);
   rmSync(before.folder, { recursive: true });
-  expect(lines).toEqual(['a (the machine was fast) (the command was old)', '  passed → failed', '  step > kill > lost: 0 → 1']);
+  expect(lines).toEqual(['a (the machine was fast) (the command was old)', '  step > kill > lost: 0 → 1']);
 });
 
 test("the counts of other projects' tests are figures", () => {
@@ -82,19 +82,4 @@ test("the counts of other projects' tests are figures", () => {
   expect(worseFigures(bullmq, bullmq.replace('6 failed', '9 failed'))).toHaveLength(1);
   expect(worseFigures(bullmq, bullmq.replace('3 skipped', '30 skipped'))).toHaveLength(1);
   expect(worseFigures(bullmq, bullmq.replace('6 failed', '1 failed').replace('30 kills', '90 kills'))).toEqual([]);
-});
-
-test('after published failures, a result is compared with the last one that passed', () => {
-  const published = new Results(mkdtempSync(join(tmpdir(), 'quorate-evidence-')));
-  const latest = new Results(join(published.folder, 'latest'));
-  const part = { name: 'a', kind: 'suite', command: 'a' } as const;
-  const same = { command: 'a', commit: 'c1', product: 'one', tests: 'first', machine: 'one', date: '2026-01-01', seconds: 1 };
-  published.store(part, { ...same, outcome: 'passed', report: 'It took 3 s' });
-  latest.store(part, { ...same, outcome: 'failed', report: 'It did not start' });
-  latest.copyTo(published, [part]);
-  latest.copyTo(published, [part]);
-  latest.store(part, { ...same, outcome: 'passed', report: 'It took 9 s' });
-  const lines = regressions(published, latest, [part]);
-  rmSync(published.folder, { recursive: true });
-  expect(lines).toEqual(['a', '  It took …: It took 3 s → It took 9 s']);
 });

@@ -1,7 +1,7 @@
 /** How the report of `make bench NAME=slow-disk` becomes figures in the docs. */
 import { expect, test } from '@jest/globals';
 import { Report } from '../../scripts/generate/results/report.ts';
-import { slowDiskSummary, slowDiskTables } from '../../scripts/generate/results/slow-disk.ts';
+import { slowDiskTables } from '../../scripts/generate/results/slow-disk.ts';
 import { probeTable } from '../bench/load/disk-probe.ts';
 import { latencyTable, throughputTable } from '../bench/load/report.ts';
 import type { CaseResult } from '../bench/load/report.ts';
@@ -13,7 +13,7 @@ const SYSTEMS = ['Quorate', 'Valkey with WAITAOF', 'Valkey', 'Kvrocks'];
 
 function resultOf(name: string, rates: readonly number[]): CaseResult {
   const guarantee = { keepsWritesInFailover: true, hasLinearizableReads: true };
-  const round = { rejected: 0, rejection: '', seconds: 1, pauseSeconds: 0, cpuSeconds: 1, syncs: [], latencies: [1] };
+  const round = { rejected: 0, rejection: '', seconds: 1, pauseSeconds: 0, cpuSeconds: [0.25, 0.5], syncs: [], latencies: [1] };
   const outcomes = SYSTEMS.map((system, at) => ({ system, guarantee, rounds: [{ ...round, operations: rates[at]! }] }));
   return { case: { name }, outcomes };
 }
@@ -32,16 +32,10 @@ const report = new Report(
   ].join('\n\n'),
 );
 
-test('the summary says that the disk is simulated, and counts and marks the cases that Quorate loses', () => {
-  const summary = slowDiskSummary(report);
-  expect(summary).toContain('**simulated** one, with 3,000 operations');
-  expect(summary).toContain('than Valkey with WAITAOF in 1, than Valkey in 2, and than Kvrocks in 0');
-  expect(summary).toContain('| SET | 3 | **0.5** | 2 |');
-});
-
-test('the tables show a ratio to each competitor, the space, and what the disk delivered', () => {
+test('the tables show each ratio, the CPU time of the busiest server, the space, and what the disk delivered', () => {
   const tables = slowDiskTables(report);
-  for (const text of ['| GET | 100 | 0.25 | 0.2 | 2 |', '| 30 MiB |', '| 3,000 | 2,990 |']) expect(tables).toContain(text);
+  for (const text of ['| GET | 100 | 0.25 | 0.2 | 2 |', '| 5,000 µs, 1,000 µs, 10,000 µs |', '| 30 MiB |', 'delivered 2,990'])
+    expect(tables).toContain(text);
 });
 
 test("the disk's own speed is no figure that can get worse", () => {

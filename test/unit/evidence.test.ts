@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { digestOfTests } from '../evidence/digests.ts';
 import { environmentOfParts } from '../evidence/environment.ts';
 import { PARTS } from '../evidence/parts.ts';
 import type { Part } from '../evidence/parts.ts';
@@ -28,11 +27,9 @@ async function run(outcomes: Record<string, 'failed' | 'interrupted'>, more: Par
   };
   const around = {
     commit: 'c1',
-    product: 'one',
     machine: 'here',
     env: {},
     isRoot: false,
-    digestOfTests: () => 'first',
     make,
     say: () => undefined,
     ...more,
@@ -48,43 +45,36 @@ test('a run continues where it was interrupted, and repeats what has failed', as
   expect(await run({})).toBe('');
 });
 
-test('a result counts only for its product, its tests, its machine and its command', async () => {
+test('a result counts only for its commit, its machine and its command', async () => {
   await run({});
-  expect(await run({}, { commit: 'only the docs have changed' })).toBe('');
   expect(await run({}, {}, [{ name: 'a', kind: 'simulation', command: 'sim NAME=a SEEDS=2' }])).toBe('a');
-  expect(await run({}, { product: 'two' })).toBe('abc');
-  expect(await run({}, { product: 'two', machine: 'there' })).toBe('abc');
-  const changed = ({ name }: Part) => (name === 'b' ? 'second' : 'first');
-  expect(await run({}, { product: 'two', machine: 'there', digestOfTests: changed })).toBe('b');
+  expect(await run({}, { commit: 'c2' })).toBe('abc');
+  expect(await run({}, { commit: 'c2', machine: 'there' })).toBe('abc');
+  await run({}, { commit: 'c2 with uncommitted changes' });
+  expect(await run({}, { commit: 'c2 with uncommitted changes' })).toBe('abc');
 });
 
 test('repeating the failed files of a part does not count as a run with the new code', async () => {
   await run({ b: 'failed' });
   const make: Surroundings['make'] = async () => ({ outcome: 'passed', report: 'Repeated after a failure: x.ts\n' });
-  const fixed = { commit: 'c2', product: 'two' };
+  const fixed = { commit: 'c2' };
   await run({}, { ...fixed, env: { ONLY_FAILED: 'yes' }, make });
   expect(parts.map((part) => results.of(part))).toMatchObject([
     { report: 'report of a' },
     { outcome: 'passed', commit: 'c1', report: 'Repeated after a failure: x.ts, at commit c2. The others ran at c1.\n' },
     { report: 'report of c' },
   ]);
-  expect(parts.map((part) => results.of(part)?.productsOfRepeats)).toEqual([undefined, ['two'], undefined]);
   expect(await run({}, fixed)).toBe('abc');
 });
 
-test('a result counts the earlier failures of its part until the product changes', async () => {
+test('a result counts the earlier failures of its part until the commit changes', async () => {
   const failures = () => parts.map((part) => results.of(part)?.earlierFailures ?? 0);
   await run({ b: 'failed', c: 'failed' });
   await run({ b: 'failed' });
-  await run({}, { digestOfTests: () => 'more lenient' });
+  await run({});
   expect(failures()).toEqual([0, 2, 1]);
-  await run({}, { product: 'two' });
+  await run({}, { commit: 'c2' });
   expect(failures()).toEqual([0, 0, 0]);
-});
-
-test('jobs with different code have different digests', () => {
-  const digests = ['bench', 'suite', 'sim', 'mutants'].map((command) => digestOfTests({ name: 'a', kind: 'suite', command }));
-  expect(new Set(digests).size).toBe(4);
 });
 
 test('benchmarks run first and alone, and simulations beside the suites', async () => {
@@ -107,14 +97,23 @@ test("a part gets no variable that changes its sample or names the caller's clus
   expect(environmentOfParts({ ...kept, ...others })).toEqual(kept);
 });
 
-test('publishing some parts keeps the results of the others', async () => {
+test('results can only be published if all parts have passed at one commit, on one machine', async () => {
+  const missing = () =>
+    results
+      .missingOf(parts)
+      .map(({ name }) => name)
+      .join('');
+  expect(missing()).toBe('abc');
+  await run({ b: 'failed' });
+  expect(missing()).toBe('b');
+  for (const other of [{ commit: 'c2' }, { machine: 'there' }]) {
+    await run({}, other, parts.slice(1, 2));
+    expect(missing()).toBe('b');
+  }
   await run({});
-  const latest = new Results(join(results.folder, 'latest'));
-  const [first, second] = parts as [Part, Part];
-  latest.store(first, { ...results.of(first)!, commit: 'c2' });
-  latest.store(second, { ...results.of(second)!, commit: 'c2', outcome: 'not run' });
-  latest.copyTo(results, parts);
-  expect(parts.map((part) => results.of(part)?.commit)).toEqual(['c2', 'c1', 'c1']);
+  expect(missing()).toBe('');
+  await run({}, { commit: 'c1 with uncommitted changes' });
+  expect(missing()).toBe('abc');
 });
 
 test('the page says which parts did not run, and why', async () => {

@@ -1,11 +1,10 @@
 /** The figures of docs/how-it-works/performance.md. */
 import { table } from '../markdown.ts';
-import { copiesFigures, etcdCapacity } from './large-data.ts';
+import { copiesFigures } from './copies.ts';
 import type { Published } from './published.ts';
-import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
 import { slowDiskTables } from './slow-disk.ts';
-import { diskTable, protocolTable, speedTables } from './speed.ts';
+import { protocolTable, speedTables } from './speed.ts';
 
 const EVENTS = {
   kill: 'is killed (`SIGKILL`)',
@@ -27,7 +26,7 @@ function gaps(report: Report): string {
   return table(['The leader', 'Rounds', 'Median pause', 'Longest'], rows);
 }
 
-export function losses(report: Report): string {
+function losses(report: Report): string {
   const all = report.rows('system', 'the leader');
   const rows = [...new Set(all.map((cells) => cells('system')))].map((system) => [
     system,
@@ -37,26 +36,6 @@ export function losses(report: Report): string {
     [`Acknowledged writes lost in ${report.row('system')('failovers')} failovers`, 'Killed', 'Cut off, then killed'],
     rows,
   );
-}
-
-function hitRatio(report: Report): string {
-  const rows = report.rows('Hit ratio').map((cells) => [`\`${cells('Hit ratio')}\``, cells('Quorate'), cells('Valkey')]);
-  return table(['Hits', 'Quorate', 'Valkey'], rows);
-}
-
-function largeData(report: Report): string {
-  const inMs = (cell: string): string => cell && `${cell} ms`;
-  const rows = ['loading 8', 'loading the other', 'writes only', 'backup', 'a second member', 'both members'].map((name) => {
-    const cells = report.row('phase', name);
-    return [
-      capitalized(cells('phase')),
-      `${cells('seconds')} s`,
-      inMs(cells('longest pause, ms')),
-      inMs(cells('longest wait, ms')),
-    ];
-  });
-  const [mib] = report.match(/memory of the process: (\d+) MiB/);
-  return `${table(['Phase', 'Takes', 'Longest pause', 'Longest wait'], rows)}\nWith all keys, the member needed ${mib} MiB.`;
 }
 
 function memory(report: Report): string {
@@ -77,89 +56,37 @@ Moving ${mib} MiB between two shards of three members took ${seconds} s, and no 
 ${before?.('median wait')} to ${during?.('median wait')}, and the longest was ${during?.('longest wait')}.`;
 }
 
-function restores(report: Report): string {
-  const rows = report
-    .rows('Values')
-    .map((cells) => [
-      `${cells('MB')} MB`,
-      `${cells('Seconds')} s`,
-      cells('MB/s'),
-      `${cells('Peak MiB: seed')} MiB, ${cells('Peak MiB: member')} MiB`,
-    ]);
-  const [disk] = report.match(/writes and syncs (\d+ MB\/s)/);
-  return `${table(['Keys and values', 'Takes', 'MB/s', 'Peak memory: archiver, member'], rows)}\nThe disk wrote and synced ${disk}.`;
-}
-
-function standby(report: Report): string {
-  const rows = report
-    .rows('the primary')
-    .map((cells) => [
-      cells('the primary'),
-      `${cells('wait of a write, ms')} ms`,
-      `${cells('CPU time of its leader per write, µs')} µs`,
-    ]);
-  const [reads, median, longest] = report.match(/of (\d+) reads\): (\d+) \/ \d+ \/ (\d+)/);
-  return `${table(['The primary', 'Wait of a write', 'CPU time of its leader per write'], rows)}
-In ${reads} reads from the standby, the newest write was ${median} ms old in the median, and ${longest} ms at most.`;
-}
-
 function etcdApi(report: Report): string {
   const rows = ['Put, 100', 'Linearizable read, 100', 'Lease renewal, 100'].map((name) => {
     const cells = report.row('speed', name);
     return [cells('speed'), ...(cells('result').match(/[\d,]+(?=\/s)/g) ?? [])];
   });
-  const sizes = report.rows('memory').flatMap((cells) => {
-    const [, valueBytes] = /^Bytes for each of .* values of (\S+)$/.exec(cells('memory')) ?? [];
-    return valueBytes ? [`${cells('result').split(' ')[0]} bytes with a value of ${valueBytes}`] : [];
-  });
-  return `${table(['Requests per second', 'Quorate', 'etcd'], rows)}\nA key of 40 bytes takes ${sizes.join(', and ')}.`;
-}
-
-export function etcdSummary(report: Report): string {
-  const [ours = '', theirs = ''] =
-    report
-      .row(
-        'speed',
-        'Put, 100',
-      )('result')
-      .match(/[\d,]+(?=\/s)/g) ?? [];
-  const ratio = (numberIn(ours) / numberIn(theirs)).toFixed(2);
-  return `These are Redis commands. Through its own etcd API, Quorate reaches ${ratio} of etcd's puts.\n`;
+  return table(['Requests per second', 'Quorate', 'etcd'], rows);
 }
 
 function s3Api(report: Report): string {
   const columns = ['Quorate, three members', 'SeaweedFS, one copy'];
   const rows = report.rows('', columns[0] ?? '').map((cells) => [cells(''), ...columns.map(cells)]);
-  const last = report.row('Peak memory so far, in MiB', 'After 3.0 GiB out');
-  const peakMib = Math.max(...['Member that receives', 'Member that returns', 'Third member'].map((each) => Number(last(each))));
-  return `${table(['Objects', ...columns], rows)}\nWhile objects of 3 GiB in total were uploaded and downloaded, no member needed more than ${peakMib} MiB.`;
+  return table(['Objects', ...columns], rows);
 }
 
-function files(report: Report): string {
-  return `JuiceFS reached these ratios: ${report.row('check', 'Relative to Redis, connected to the leader')('result')}.`;
+function zones(report: Report): string {
+  const fact = (name: string): string => report.row('Setup', name)('');
+  return `${report.table('Median wait, ms')}\nThe other clients send ${fact('Other clients')}. The rounds are ${fact('Rounds')}.`;
 }
 
 export function performanceFigures(published: Published): Readonly<Record<string, string>> {
   return {
     speed: published.section('speed', speedTables),
-    disk: published.section('disk', diskTable),
     'slow disk': published.section('slow-disk', slowDiskTables),
-    zones: published.section('zones', (report) =>
-      ['Median wait, ms', 'Wait by zone, ms', 'Setup'].map((name) => report.table(name)).join('\n'),
-    ),
+    zones: published.section('zones', zones),
     failovers: published.section('failover', (report) => `${gaps(report)}\n${losses(report)}`),
-    'hit ratio': published.section('hit-ratio', hitRatio),
+    copies: published.text(() => copiesFigures(published)),
     protocols: published.section('protocols', protocolTable),
-    'large data': published.section('scale', largeData),
-    copies: copiesFigures(published),
-    'etcd capacity': published.section('etcd-capacity', etcdCapacity),
     memory: published.section('memory', memory),
     shards: published.section('shard-speed', shards),
-    restores: published.section('restore', restores),
-    standby: published.section('standby', standby),
     etcd: published.section('etcd-speed', etcdApi),
     s3: published.section('s3-speed', s3Api),
-    files: published.section('files', files),
     operator: published.section('operator', (report) => report.table('Clusters × shards')),
   };
 }

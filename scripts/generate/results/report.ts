@@ -63,22 +63,6 @@ export class Report {
     return table(head, rows);
   }
 
-  /** The text before and after a heading, which a report may lack. */
-  splitAt(heading: string): readonly [before: Report, after: Report | null] {
-    const [before = '', after] = this.#text.split(`\n## ${heading}\n`);
-    return [new Report(before), after === undefined ? null : new Report(after)];
-  }
-
-  /** The line that begins with this text, which a report may lack. */
-  remark(start: string): string | null {
-    return this.#text.split('\n').find((line) => line.startsWith(start)) ?? null;
-  }
-
-  /** The first group of every match. */
-  all(pattern: RegExp): readonly string[] {
-    return [...this.#text.matchAll(pattern)].map(([, group = '']) => withSeparators(group));
-  }
-
   /** The groups of the first match. */
   match(pattern: RegExp): readonly string[] {
     const found = pattern.exec(this.#text);

@@ -1,10 +1,8 @@
-/** The comparison with Valkey and Kvrocks on simulated network disks: its tables, and the README's summary. */
+/** The comparison with Valkey and Kvrocks on simulated network disks. */
 import { table } from '../markdown.ts';
-import { numberIn } from './report.ts';
 import type { Report } from './report.ts';
-import { casesOf } from './speed.ts';
+import { casesOf, costsOf, RATES } from './speed.ts';
 
-const RATES = 'Operations per second';
 const OTHERS = ['Valkey with WAITAOF', 'Valkey', 'Kvrocks'] as const;
 
 function fact(report: Report, name: string): string {
@@ -22,37 +20,22 @@ function dataOf(report: Report): string {
 }
 
 export function slowDiskTables(report: Report): string {
-  const costs = report.rows('Case', 'System');
   const rows = casesOf(report).map((name) => {
-    // Only the first row of a case names it, and Quorate's comes first.
-    const at = costs.findIndex((cells) => cells('Case') === name);
-    const p99 = costs.slice(at, at + 1 + OTHERS.length).map((cells) => cells('p99'));
-    return [name, report.row(RATES, name)('Quorate'), ...ratiosOf(report, name), p99.join(', ')];
+    const costs = (heading: string): string =>
+      ['Quorate', 'Valkey', 'Kvrocks'].map((system) => costsOf(report, name, system)(heading)).join(', ');
+    return [name, report.row(RATES, name)('Quorate'), ...ratiosOf(report, name), costs('p99'), costs('CPU of the busiest')];
   });
-  const head = ['Case', 'Per second', ...OTHERS.map((other) => `÷ ${other}`), 'p99 of Quorate and of these three'];
+  const head = [
+    'Case',
+    'Per second',
+    ...OTHERS.map((other) => `÷ ${other}`),
+    'p99 of Quorate, Valkey, Kvrocks',
+    'Their CPU time',
+  ];
   return `${table(head, rows)}
 ${dataOf(report)} There were ${fact(report, 'Keys')} keys, of which ${fact(report, 'Hot keys')} were hot.
 The figures are medians of ${fact(report, 'Rounds')}, with Valkey ${report.row('Machine', 'Valkey')('')} and Kvrocks ${fact(report, 'Kvrocks')}.
+The disk delivered ${report.row('Simulated disk', 'Operations')('Measured')} operations a second.
 
-${report.table('Bytes on disk')}
-${report.table('Simulated disk')}`;
-}
-
-export function slowDiskSummary(report: Report): string {
-  const cases = casesOf(report);
-  const operations = report.row('Simulated disk', 'Operations')('Set to');
-  const losses = OTHERS.map((other) => {
-    const lost = cases.filter((name) => {
-      const cells = report.row(RATES, name);
-      return numberIn(cells('Quorate')) < numberIn(cells(other));
-    });
-    return `than ${other} in ${lost.length}`;
-  });
-  // Losses are in bold.
-  const rows = cases.map((name) => [name, ...ratiosOf(report, name).map((cell) => (numberIn(cell) < 1 ? `**${cell}**` : cell))]);
-  return `Network disks are slower. Here each server had a **simulated** one, with ${operations} operations a second. All systems synced every write.
-${dataOf(report)}
-Of the ${cases.length} cases, Quorate was slower ${new Intl.ListFormat('en').format(losses)}.
-
-${table(["Quorate's speed, divided by that of", ...OTHERS], rows)}`;
+${report.table('Bytes on disk')}`;
 }

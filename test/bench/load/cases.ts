@@ -146,7 +146,6 @@ export const SAMPLES = {
     cases: [
       ...loads(', 1 connection', ', 50 connections', ', 50 × 16 pipelined'),
       'SET 64 KiB, 50 connections',
-      'HSET, 50 connections',
       'EVAL with 20 GETs and an INCR, 50 connections',
     ],
     systems: COMPETITORS,
@@ -167,9 +166,7 @@ export function choose<System extends { readonly name: string }>(
     .toLowerCase()
     .split(';')
     .map((word) => word.trim())
-    .filter((word) => word !== '')
-    // Valkey had this name in release 0.3.0.
-    .map((word) => (word === 'redis' ? 'valkey' : word));
+    .filter((word) => word !== '');
   const named = systems.filter(({ name }) => words.includes(name.toLowerCase()));
   const parts = words.filter((word) => !systems.some(({ name }) => name.toLowerCase() === word));
   const cases =

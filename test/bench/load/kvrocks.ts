@@ -17,7 +17,7 @@ export class Kvrocks extends Valkey {
   readonly #program: string;
   readonly #settings: Readonly<Record<string, string>>;
 
-  constructor(programs: Programs, program: string, settings: Readonly<Record<string, string>>, folders: readonly string[] = []) {
+  constructor(programs: Programs, program: string, settings: Readonly<Record<string, string>>, folders: readonly string[]) {
     super(programs, { folders });
     this.#settings = settings;
     this.#program = program;

@@ -10,7 +10,8 @@ export interface Measurement {
   readonly rejection: string;
   readonly seconds: number;
   readonly pauseSeconds: number;
-  readonly cpuSeconds: number;
+  /** Of each server. */
+  readonly cpuSeconds: readonly number[];
   /** Disk syncs of each member's log, the leader first; empty if the system doesn't count them. */
   readonly syncs: readonly number[];
   /** On the heaps of all members, for each command; undefined if the system doesn't count them. */
@@ -127,7 +128,18 @@ export function flawsOf(results: readonly CaseResult[], roundsWanted: number): r
 
 export function latencyTable(results: readonly CaseResult[]): string {
   return table(
-    ['Case', 'System', 'p50', 'p99', 'p99.9', 'Longest pause', 'CPU per operation', 'Allocated per operation', 'Disk syncs'],
+    [
+      'Case',
+      'System',
+      'p50',
+      'p99',
+      'p99.9',
+      'Longest pause',
+      'CPU per operation',
+      'CPU of the busiest',
+      'Allocated per operation',
+      'Disk syncs',
+    ],
     results.flatMap(({ case: { name }, outcomes }) =>
       outcomes
         .filter(({ rounds }) => rounds.length > 0)
@@ -137,12 +149,19 @@ export function latencyTable(results: readonly CaseResult[]): string {
           label,
           ...[0.5, 0.99, 0.999].map((fraction) => `${digits(percentile(rounds, fraction))} ms`),
           `${digits(Math.max(...rounds.map(({ pauseSeconds }) => pauseSeconds)) * 1_000)} ms`,
-          `${digits((sum(rounds.map(({ cpuSeconds }) => cpuSeconds)) / sum(rounds.map(({ operations }) => operations))) * 1e6)} µs`,
+          cpuCell(rounds, sum),
+          cpuCell(rounds, (seconds) => Math.max(...seconds)),
           allocatedCell(rounds),
           (rounds[0]?.syncs ?? []).map((_, member) => digits(sum(rounds.map(({ syncs }) => syncs[member] ?? 0)))).join(' / '),
         ]),
     ),
   );
+}
+
+/** For each operation. @param combine makes one figure of the servers' times in a round */
+function cpuCell(rounds: readonly Measurement[], combine: (seconds: readonly number[]) => number): string {
+  const seconds = sum(rounds.map(({ cpuSeconds }) => combine(cpuSeconds)));
+  return `${digits((seconds / sum(rounds.map(({ operations }) => operations))) * 1e6)} µs`;
 }
 
 function allocatedCell(rounds: readonly Measurement[]): string {
@@ -162,7 +181,7 @@ export function describeMethod(rounds: number, seconds: number): string {
 
 - ${rounds === 1 ? 'One round' : `The median of ${rounds} rounds`} of ${seconds} s; ± is the largest deviation from it. The systems take turns. Values have 256 random bytes unless the case
   says otherwise. The range after a ratio is that of the single rounds.
-- The longest pause is the longest time without any reply. CPU time is that of all members together. Disk syncs are those of each of
+- The longest pause is the longest time without any reply. CPU time is that of all members together, and of the busiest one. Disk syncs are those of each of
   Quorate's members during all rounds and their warm-up, the leader first. Allocated bytes are those on the JavaScript heaps of all its
   members, in the median round.
 - At a fixed rate, the latency includes the time that a command waits because earlier replies are late. In the other cases, each

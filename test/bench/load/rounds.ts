@@ -30,8 +30,6 @@ export interface Plan {
   readonly rounds: number;
   readonly seconds: number;
   readonly signal: AbortSignal;
-  /** Gets each server that has started, before it has data. */
-  readonly adopt?: (processId: number) => void;
 }
 
 /** The order of the systems in a round. It rotates and changes direction, so that none always follows the same one. */
@@ -102,7 +100,6 @@ async function prepare(plan: Plan, linkMs: number): Promise<void> {
   for (const system of plan.systems) {
     plan.signal.throwIfAborted();
     await system.start(linkMs);
-    for (const { processId } of await system.members()) plan.adopt?.(processId);
     for (const valueBytes of sizes) {
       const read = plan.cases.filter((each) => each.valueBytes === valueBytes);
       const keys = Math.max(keysOf(valueBytes), ...read.flatMap((each) => each.keys ?? []));

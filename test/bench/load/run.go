@@ -33,7 +33,8 @@ type Result struct {
 	Seconds   float64 `json:"seconds"`
 	// The longest time without any reply.
 	PauseSeconds float64 `json:"pauseSeconds"`
-	CPUSeconds   float64 `json:"cpuSeconds"`
+	// One for each server.
+	CPUSeconds []float64 `json:"cpuSeconds"`
 	// Of all operations that were in flight during the measurement, so that a long pause at its end counts too. Bucket i counts those that took
 	// between 1.02^i and 1.02^(i+1) µs.
 	Latencies []int `json:"latencies"`
@@ -89,10 +90,13 @@ func run(options Options) (*Result, error) {
 		}()
 	}
 	time.Sleep(time.Until(begin))
-	cpu := cpuSeconds(options.Processes)
+	before := cpuSeconds(options.Processes)
 	time.Sleep(time.Until(begin.Add(options.Duration)))
 	pauses.reply(options.Duration)
-	result := &Result{Seconds: options.Duration.Seconds(), CPUSeconds: cpuSeconds(options.Processes) - cpu, Latencies: make([]int, buckets)}
+	result := &Result{Seconds: options.Duration.Seconds(), CPUSeconds: cpuSeconds(options.Processes), Latencies: make([]int, buckets)}
+	for at, seconds := range before {
+		result.CPUSeconds[at] -= seconds
+	}
 	result.PauseSeconds = time.Duration(pauses.longest.Load()).Seconds()
 	waiting.Wait()
 	for range workers {
@@ -267,18 +271,18 @@ func fill(options Options, workers []*worker, sessionBytes *int64) error {
 }
 
 // cpuSeconds counts user and system time, including ended child processes such as those that write Redis' snapshots.
-func cpuSeconds(processes []string) float64 {
-	ticks := 0
-	for _, process := range processes {
+func cpuSeconds(processes []string) []float64 {
+	seconds := make([]float64, len(processes))
+	for at, process := range processes {
 		text, err := os.ReadFile("/proc/" + process + "/stat")
 		if err != nil {
 			continue
 		}
 		fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
 		for _, field := range fields[11:15] {
-			number, _ := strconv.Atoi(field)
-			ticks += number
+			ticks, _ := strconv.Atoi(field)
+			seconds[at] += float64(ticks) / 100
 		}
 	}
-	return float64(ticks) / 100
+	return seconds
 }

@@ -1,6 +1,6 @@
 /** Tests the pages that begin with Helm. Helm takes over an operator that was installed without it. */
 import { test } from '@jest/globals';
-import { readChart, readFiveMinutes, readTour } from '../cluster-pages.ts';
+import { readChart, readDemo, readTour } from '../cluster-pages.ts';
 import { readerIn } from './world.ts';
 
 test("the chart's README", async () => {
@@ -8,7 +8,7 @@ test("the chart's README", async () => {
 });
 
 test('README.md', async () => {
-  await readFiveMinutes(await readerIn('docs-readme'));
+  await readDemo(await readerIn('docs-readme'));
 });
 
 test('docs/guides/get-started.md', async () => {

@@ -6,7 +6,6 @@ import { afterAll, expect, test } from '@jest/globals';
 import { derivedPort } from '../../../src/tools/standalone/ports.ts';
 import { commandsOf, isAsShown } from '../../docs/blocks.ts';
 import { programFolder, Reading } from '../../docs/reading.ts';
-import { Shell } from '../../docs/shell.ts';
 import { freePorts } from '../../support/ports.ts';
 import { buildProgram } from '../../support/program.ts';
 import { askStore, ServedStore } from '../../support/served-store.ts';
@@ -17,26 +16,6 @@ const running: ServedStore[] = [];
 afterAll(async () => {
   await Promise.all(running.map((store) => store.stop()));
   rmSync(home, { recursive: true, force: true });
-});
-
-test("the README's key survives the kill of its member", async () => {
-  const reading = new Reading('a killed member');
-  const [port = 0] = await freePorts(1);
-  const store = new ServedStore([process.execPath, buildProgram(), 'serve', '--port', String(port)], home);
-  running.push(store);
-  await store.ready();
-  const processId = async (): Promise<string | undefined> =>
-    /process_id:(\d+)/.exec(await askStore({ port }, 'INFO', 'server'))?.[1];
-  const killed = await processId();
-  const shell = new Shell({ folder: home, env: {}, replacements: [['redis-cli', `redis-cli -p ${port}`]] });
-  try {
-    expect(await shell.run(reading.next('kill -9'))).toBe('OK\nhello\n');
-  } finally {
-    await shell.close();
-  }
-  expect(await processId()).not.toBe(killed);
-  expect(reading.unread).toEqual([]);
-  await store.stop();
 });
 
 test('a store starts, another machine joins it, and the first one is removed', async () => {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, jest, test } from '@jest/globals';
 import { present } from '../../../src/base/assert.ts';
-import { readChart, readCopies, readFiveMinutes, readRecovery, readTour, readInspectPage } from '../../docs/cluster-pages.ts';
+import { readChart, readCopies, readDemo, readRecovery, readTour, readInspectPage } from '../../docs/cluster-pages.ts';
 import type { ClusterReader } from '../../docs/cluster-pages.ts';
 import { readerHome } from '../../docs/reader-home.ts';
 import { buildProgram } from '../../support/program.ts';
@@ -48,7 +48,7 @@ async function readerWithOrders(namespace: string): Promise<ClusterReader> {
 }
 
 test('README.md', async () => {
-  await readFiveMinutes(await readerIn('docs-readme'));
+  await readDemo(await readerIn('docs-readme'));
 });
 
 test('docs/guides/get-started.md', async () => {

@@ -12,7 +12,7 @@ const measured = (operations: number, latencies: Readonly<Record<number, number>
   rejection: '',
   seconds: 2,
   pauseSeconds: operations / 10_000,
-  cpuSeconds: 0.1,
+  cpuSeconds: [0.02, 0.08],
   allocatedBytes: operations <= 2000 ? 420 : undefined,
   syncs: [operations / 10, operations / 20],
   latencies: Array.from({ length: 1_000 }, (_, bucket) => latencies[bucket] ?? 0),
@@ -70,8 +70,8 @@ test('tables compare the first system with the others, and state what each one g
     '| SET | 1,000 | 4,000, 5 rejected | failed | 0.25 | – |',
   ]);
   expect(latencyTable(results).split('\n').slice(2)).toEqual([
-    '| SET | Quorate | 1.02 ms | 1.02 ms | 1.02 ms | 200 ms | 50 µs | 420 B | 200 / 100 |',
-    '|  | Redis (can lose writes) | 1.02 ms | 1.02 ms | 1.02 ms | 800 ms | 12.5 µs | – | 800 / 400 |',
+    '| SET | Quorate | 1.02 ms | 1.02 ms | 1.02 ms | 200 ms | 50 µs | 40 µs | 420 B | 200 / 100 |',
+    '|  | Redis (can lose writes) | 1.02 ms | 1.02 ms | 1.02 ms | 800 ms | 12.5 µs | 10 µs | – | 800 / 400 |',
   ]);
 });
 
@@ -115,7 +115,7 @@ describe('ONLY', () => {
   const systems = [{ name: 'Quorate' }, { name: 'Valkey' }, { name: 'etcd' }];
 
   test('selects systems by name and cases by a part of their name', () => {
-    const chosen = choose('redis; 64 kib', SAMPLES.all, systems);
+    const chosen = choose('valkey; 64 kib', SAMPLES.all, systems);
     expect(chosen.systems).toEqual([{ name: 'Valkey' }]);
     expect(chosen.cases.map(({ name }) => name)).toEqual(['SET 64 KiB, 50 connections', 'GET 64 KiB, 50 connections']);
   });
