@@ -84,8 +84,8 @@ Start the first member on the folder afterwards. The other members start with em
 as learners.
 
 Reuse the ID of the saved cluster only if none of its members will return: old members halt
-permanently when they connect to the new ones. docs/guides/recover.md describes every step, by hand
-and on Kubernetes.`,
+permanently when they connect to the new ones. docs/guides/without-kubernetes.md describes the steps
+by hand, and docs/guides/recover.md those on Kubernetes.`,
     )
     .action(async (file, { data, name, clusterId = null, withoutObjects, json }) => {
       const snapshot = await readSnapshotFile(resolve(file));

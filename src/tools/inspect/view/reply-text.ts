@@ -144,7 +144,7 @@ export function errorHint(message: string): string | null {
     case 'UNKNOWNOUTCOME':
       return 'the command may or may not have been executed; check before you retry';
     case 'OOM':
-      return 'memory or disk is full; delete keys, or raise the memory limit or the volume size';
+      return 'the data is at its limit, or the disks are full; delete keys, or raise the volume size or limits.dataBytesMax';
     case 'NOAUTH':
       return 'pass the password with -a, or run AUTH PASSWORD';
     default:
