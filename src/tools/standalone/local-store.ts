@@ -301,7 +301,7 @@ export class LocalStore {
     this.#restart(({ isRestartDue }) => isRestartDue);
     await this.#exchangeAddresses();
     const seen = await this.#seeOwn();
-    for (const { status } of seen) this.#processes.get(status.name)?.markStarted();
+    for (const { status } of seen) if (status.ready) this.#processes.get(status.name)?.markStarted();
     const configuration = seen.find(({ status }) => status.ready)?.status.replication?.configuration;
     if (configuration) this.#discovery.keepOnly(configuration.members.map(({ name }) => name));
     this.#warnOf(this.#failedAmong(seen));

@@ -6,7 +6,7 @@ import { systemClock } from '../../system/clock.ts';
 import type { CommandContext } from '../../system/command.ts';
 import { MEMBER_FLAGS, supportedFlags } from '../../system/v8-flags.ts';
 
-/** The kernel may kill a member at every start, for lack of memory. So only this many starts in a row follow each other at once. */
+/** The kernel may kill a member at every start, for lack of memory. After this many in a row, the message says so, and a store that isn't ready gives up. */
 const STARTS_MAX = 5;
 /** A member that has run this long has started successfully. One that can't start is tried only this often. */
 const LONG_RUN_MS = 60_000;

@@ -83,6 +83,22 @@ test('a member that is killed again while it restarts does not have to wait', as
   await eventually('it serves', async () => (await askStore({ port }, 'SET', 'key', 'value').catch(String)) === 'OK');
 });
 
+test('a ready store says to check the memory if its member is killed each time before it has loaded', async () => {
+  serve(
+    1,
+    'member-1',
+    `if (!first('one')) {
+      const { subscribe } = require('node:diagnostics_channel');
+      // It answers before it loads, and the load never ends.
+      subscribe('tracing:net.server.listen:asyncEnd', () => (fs.promises.open = () => new Promise(() => {})));
+      subscribe('http.server.response.finish', () => setTimeout(kill, 100));
+    }`,
+  );
+  await store.ready();
+  process.kill(await pid(), 'SIGKILL');
+  await eventually('it names the cause', () => /5 starts in a row.*memory/.test(store.output));
+});
+
 test('a member that is killed at every start ends the store', async () => {
   serve(1, 'member-1', 'kill()');
   expect([await store.closed, restarts()]).toEqual([1, 4]);
