@@ -6,8 +6,8 @@ import { commit, machine } from '../support/runner.ts';
 import { environmentOfParts } from './environment.ts';
 import { PARTS, PUBLISHED_PARTS } from './parts.ts';
 import type { Part } from './parts.ts';
-import { LATEST, Results } from './results.ts';
-import { runParts } from './run-parts.ts';
+import { isClean, LATEST, Results } from './results.ts';
+import { obstacleOf, runParts } from './run-parts.ts';
 import type { Surroundings } from './run-parts.ts';
 
 const LOG_LINES_SHOWN = 20;
@@ -60,6 +60,12 @@ async function main(wanted: readonly string[] | null): Promise<number> {
     make,
     say: console.log,
   };
+  const obstacles = new Set(parts.flatMap((part) => obstacleOf(part, around) ?? []));
+  if (!isClean(around.commit)) obstacles.add('needs all changes to be committed');
+  if (wanted === null && obstacles.size > 0) {
+    console.error(`a run that can be published ${[...obstacles].join(', and ')}; PART=NAME runs single parts`);
+    return 2;
+  }
   console.log(`the output of each part goes to ${results.folder}/NAME.log`);
   const isComplete = await runParts(parts, results, around, wanted !== null);
   results.writePage(PARTS);

@@ -55,7 +55,7 @@ const UNPUBLISHED_PARTS: readonly Part[] = [
   { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
   { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1 TYPES=3' },
-  { name: 'member-memory', kind: 'suite', command: 'bench NAME=memory ONLY=large-values LOAD_SECONDS=5' },
+  { name: 'member-memory', kind: 'suite', command: 'bench NAME=memory ONLY=keyspace,large-values LOAD_SECONDS=5' },
   {
     name: 'etcd-capacity',
     kind: 'suite',

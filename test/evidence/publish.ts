@@ -6,10 +6,9 @@ import { regressions } from './regressions.ts';
 import { LATEST, PUBLISHED, Results } from './results.ts';
 
 const latest = new Results(LATEST);
-const missing = latest.missingOf(PUBLISHED_PARTS);
-if (missing.length > 0) {
+if (latest.missingOf(PUBLISHED_PARTS).length > 0) {
   console.error(
-    `all parts must pass at one commit, without uncommitted changes; run \`make evidence\`\n\n${latest.overview(missing)}`,
+    `all parts must pass at one commit, without uncommitted changes; run \`make evidence\`\n\n${latest.overview(PUBLISHED_PARTS)}`,
   );
   process.exit(1);
 }

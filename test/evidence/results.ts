@@ -25,7 +25,7 @@ export interface Result extends Circumstances {
 }
 
 /** Otherwise the name doesn't say which code has run. */
-function isClean(commit: string): boolean {
+export function isClean(commit: string): boolean {
   return /^[\da-f]+$/.test(commit);
 }
 
@@ -71,7 +71,14 @@ export class Results {
       const result = this.of(part);
       const outcome = result?.outcome === 'not run' ? `not run: ${result.report}` : (result?.outcome ?? 'not run');
       const ran = result?.outcome === 'not run' ? null : result;
-      return [part.name, `\`make ${part.command}\``, outcome, ran ? (ran.seconds / 60).toFixed(1) : '', ran?.commit ?? ''];
+      const failures = result?.earlierFailures ? ` (earlier failures: ${result.earlierFailures})` : '';
+      return [
+        part.name,
+        `\`make ${part.command}\``,
+        outcome + failures,
+        ran ? (ran.seconds / 60).toFixed(1) : '',
+        ran?.commit ?? '',
+      ];
     });
     return table(['part', 'command', 'outcome', 'minutes', 'commit'], rows);
   }

@@ -10,7 +10,7 @@ export interface Surroundings extends Circumstances {
   say(line: string): void;
 }
 
-function obstacleOf({ folders = [], needsRoot }: Part, { env, isRoot }: Surroundings): string | null {
+export function obstacleOf({ folders = [], needsRoot }: Part, { env, isRoot }: Surroundings): string | null {
   const missing = folders.find((variable) => !env[variable]);
   if (missing !== undefined) return `needs ${missing}=FOLDER`;
   return needsRoot && !isRoot ? 'needs root' : null;

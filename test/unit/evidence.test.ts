@@ -73,6 +73,7 @@ test('a result counts the earlier failures of its part until the commit changes'
   await run({ b: 'failed' });
   await run({});
   expect(failures()).toEqual([0, 2, 1]);
+  expect(results.overview(parts)).toContain('passed (earlier failures: 2)');
   await run({}, { commit: 'c2' });
   expect(failures()).toEqual([0, 0, 0]);
 });

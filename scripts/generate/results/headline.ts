@@ -37,7 +37,10 @@ export function headline(published: Published): string {
   ]);
   const space = disk.row('Bytes on disk');
   const rows = [
-    ['Acknowledged writes lost when the leader is cut off', ...SYSTEMS.map((system) => lostWrites(failover, system))],
+    [
+      'Acknowledged writes lost when the leader is cut off, then killed',
+      ...SYSTEMS.map((system) => lostWrites(failover, system)),
+    ],
     ["One client's `GET` across zones", ...waits('GET')],
     ["One client's `SET` across zones", ...waits('SET')],
     ...rates,

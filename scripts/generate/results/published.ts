@@ -6,12 +6,12 @@ import { Report } from './report.ts';
 
 export class Published {
   /** False until all parts have passed at one commit. The pages then have no figures at all. */
-  readonly isComplete: boolean;
+  readonly #isComplete: boolean;
   readonly #results: Results;
 
   constructor(folder = PUBLISHED) {
     this.#results = new Results(folder);
-    this.isComplete = this.#results.missingOf(PUBLISHED_PARTS).length === 0;
+    this.#isComplete = this.#results.missingOf(PUBLISHED_PARTS).length === 0;
   }
 
   reportOf(name: string): Report {
@@ -23,7 +23,7 @@ export class Published {
   }
 
   text(describe: () => string): string {
-    return `${this.isComplete ? describe().trimEnd() : '**`make evidence` has not run.**'}\n`;
+    return `${this.#isComplete ? describe().trimEnd() : '**`make evidence` has not run.**'}\n`;
   }
 
   /** What `describe` makes of the part's report, and the command that reruns it. */
