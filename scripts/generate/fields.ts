@@ -103,7 +103,9 @@ export function validationErrors(definition: JsonObject): string {
     }
   }
   const lines = [...pathsByMessage].map(([message, paths]) => {
-    const places = paths.filter((path) => !message.includes(path.replace(/.*\./, ''))).map((path) => `\`${path}\``);
+    const places = paths
+      .filter((path) => paths.length > 1 || !message.includes(path.replace(/.*\./, '')))
+      .map((path) => `\`${path}\``);
     return `- ${places.length === 0 ? '' : `${places.join(', ')}: `}${escaped(message)}\n`;
   });
   return lines.join('');

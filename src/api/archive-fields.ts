@@ -89,7 +89,7 @@ export const backupSettingsSchema = z.object({
   ),
   logIntervalSeconds: field(
     z.int().min(1).max(300).default(10),
-    'Seconds between uploads of the log. If all members are lost, so are the writes since the last upload.',
+    'Seconds between uploads of the log. If all members are lost, so are the writes after status.backup.latestRecoverableTime.',
     { format: 'int32' },
   ),
   resources: field(companionResources.optional(), 'Resources of each archiver, also while it restores.'),

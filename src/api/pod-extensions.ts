@@ -167,7 +167,7 @@ export const podExtensionRules: readonly ValidationRule[] = [
   },
   {
     rule: `!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, m.name == 'data' && has(m.readOnly) && m.readOnly || ${isDeclared}))`,
-    message: 'each mount must name a volume in podTemplate.spec.volumes, or data with readOnly',
+    message: 'each mount of a sidecar must name a volume in podTemplate.spec.volumes, or data with readOnly',
     fieldPath: '.sidecars',
   },
   {

@@ -104,7 +104,7 @@ export const REFUSAL_EXPLANATIONS: Readonly<Record<string, string>> = {
   'cannot-give-up':
     'only ranges of Redis keys can be given up: without a slot move, on a primary that serves, and with up to 2 MiB of ' +
     'names that have deadlines and 32 MiB of keys that other members have. ' +
-    'If the status names one key, delete that. Otherwise restore a backup, or save the rest with `quorate check`',
+    'If the log names one key, delete that. Otherwise restore a backup, or save the rest with `quorate check`',
   'time-not-settable': 'setting the time back needs the primary site, and a shard whose slots are not moving (S13)',
   'shard-step-rejected': 'the request does not fit the state of the shard; read its status again',
   'site-changed': 'the request does not fit the role or the data of this site (S28); read its state again',

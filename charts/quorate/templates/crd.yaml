@@ -1394,7 +1394,9 @@ spec:
                       maxLength: 5
                       pattern: ^[1-9][0-9]{0,3}[hd]$
                     logIntervalSeconds:
-                      description: Seconds between uploads of the log. If all members are lost, so are the writes since the last upload.
+                      description: >-
+                        Seconds between uploads of the log. If all members are lost, so are the writes after
+                        status.backup.latestRecoverableTime.
                       type: integer
                       default: 10
                       minimum: 1
@@ -3438,7 +3440,7 @@ spec:
                             !has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || c.volumeMounts.all(m, m.name ==
                             'data' && has(m.readOnly) && m.readOnly || has(self.volumes) && self.volumes.exists(v, v.name ==
                             m.name)))
-                          message: each mount must name a volume in podTemplate.spec.volumes, or data with readOnly
+                          message: each mount of a sidecar must name a volume in podTemplate.spec.volumes, or data with readOnly
                           fieldPath: .sidecars
                         - rule: >-
                             !has(self.sidecars) || !has(self.initContainers) || self.sidecars.all(c, self.initContainers.all(i,
