@@ -17,6 +17,7 @@ import { observeSharedChildren } from '../../operator/observe/shared.ts';
 import { queryNodes } from '../../operator/observe/nodes.ts';
 import type { NodeAnswers, StatusClient } from '../../operator/observe/nodes.ts';
 import type { ShardObjects } from '../../operator/observe/objects.ts';
+import { answerOf } from '../../operator/plan/observation.ts';
 import type { Observation } from '../../operator/plan/observation.ts';
 import { plan } from '../../operator/plan/plan.ts';
 import type { Plan } from '../../operator/plan/plan.ts';
@@ -136,9 +137,15 @@ export async function observeFirstShard(access: Access, cluster: StorageCluster,
   const users = tls === null ? undefined : await reads.orElse(readUsers(), undefined);
   const secrets = reads.seenOf(shared.secrets.map((secret) => ({ ...secret, kind: SECRETS.kind })));
   const seen = { ...shared, children: reads.seenOf(shared.children), secrets, tls: tls?.observation, users };
-  const whole = { ...observation, generationFiles: tls?.generationFiles };
+  const whole = { ...observation, generationFiles: tls?.generationFiles, zones: reportedZones(observation) };
   const planAt = (nowMs: number): Plan => withShared(plan(whole, nowMs), planShared(cluster, seen, [whole], nowMs).plan);
   return { observation: whole, planAt, missing: reads.missing };
+}
+
+/** By node. Few users may read nodes, so these are the zones that the operator has told the members. */
+function reportedZones({ members }: Observation): ReadonlyMap<string, string | null> {
+  const told = new Map(members.flatMap((member) => answerOf(member)?.zones ?? []).map(({ name, zone }) => [name, zone]));
+  return new Map(members.flatMap(({ name, pod }) => (pod?.nodeName ? [[pod.nodeName, told.get(name) ?? null] as const] : [])));
 }
 
 /** The image repository is a setting of the operator, so it is read from the StatefulSet that the operator applied. */

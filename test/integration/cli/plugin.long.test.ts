@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import type { V1PolicyRule } from '@kubernetes/client-node';
 import { load } from 'js-yaml';
+import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { API_VERSION, KIND, parseStorageCluster } from '../../../src/api/storage-cluster.ts';
 import { downloadSnapshot } from '../../../src/backup/snapshot-file.ts';
 import { MemberAdmin } from '../../../src/tools/inspect/member-admin.ts';
@@ -258,6 +259,16 @@ describe('explain', () => {
   /** Kinds of the objects that the plan creates or changes. */
   const plannedKinds = async (): Promise<readonly string[]> =>
     (await explained()).steps.flatMap(({ does }) => /Service|NetworkPolicy|Secret|StatefulSet/.exec(does) ?? []);
+
+  test('plans to tell their zones only to the members that lack them, without reading nodes', async () => {
+    const zones = cluster.members.map(({ name }, at) => ({ name, zone: `zone-${at}` }));
+    const told = async () => (await explained()).steps.flatMap(({ does }) => /^tell (\S+) the zones/.exec(does)?.[1] ?? []);
+    const [last, ...others] = cluster.members.toReversed();
+    for (const member of others) await cluster.admin(member, ADMIN_PATHS.zones, { zones });
+    expect(await told()).toEqual([last!.name]);
+    await cluster.admin(last!, ADMIN_PATHS.zones, { zones });
+    expect(await told()).toEqual([]);
+  });
 
   test('plans from the status of the members, and creates the missing objects', async () => {
     expect(await explained()).toMatchObject({ source: 'planned', unseen: [] });
