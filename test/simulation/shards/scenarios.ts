@@ -33,7 +33,8 @@ export const STEPS = {
   'catch-up-chunk': {},
   throttle: { isFlooded: true },
   seal: {},
-  'last-chunk': {},
+  /** It only exists if a key changes during the round before the seal. */
+  'last-chunk': { isSlow: true },
   'take-over': {},
   learn: {},
   sweep: {},
@@ -46,6 +47,7 @@ export type StepName = keyof typeof STEPS;
 
 export interface MoveOptions {
   readonly isFlooded?: boolean;
+  readonly isSlow?: boolean;
   /** The move is cancelled once this step is proposed. */
   readonly cancelAt?: StepName;
   readonly fault?: { readonly step: StepName; readonly moment: Moment; readonly inject: Fault };
@@ -91,7 +93,10 @@ function slowRounds(cluster: ShardedCluster): void {
 }
 
 /** Moves half of all slots from shard 0 to shard 1, under load. */
-export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, fault, isErrorFree }: MoveOptions): Promise<void> {
+export async function moveHalf(
+  cluster: ShardedCluster,
+  { isFlooded, isSlow, cancelAt, fault, isErrorFree }: MoveOptions,
+): Promise<void> {
   const { ownership, scheduler } = cluster;
   const goal = { shards: 2, movesMax: 0 };
   const load = new Load(cluster);
@@ -105,9 +110,9 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
     handedOverAtMs: Infinity,
   };
   cluster.stepListeners.push((step, moment) => {
-    if (moment !== 'committed') return;
+    // If the target's leader fails, its successor can commit the proposal without a listener.
     if (step.type === 'take-over') progress.handedOverAtMs = step.timeMs - EPOCH_MS;
-    else if (step.type === 'phase' && step.phase === 'cancelling')
+    else if (moment === 'committed' && step.type === 'phase' && step.phase === 'cancelling')
       progress.cancelledAtMs = Math.min(progress.cancelledAtMs, cluster.nowMs);
   });
   onSteps(cluster, (name, moment) => {
@@ -124,10 +129,8 @@ export async function moveHalf(cluster: ShardedCluster, { isFlooded, cancelAt, f
   });
   // The slow links of a flood would also delay the probes for workers, and with them the flood itself (rule S35).
   load.start({ hasWorkers: isFlooded !== true });
-  if (isFlooded === true) {
-    load.flood();
-    slowRounds(cluster);
-  }
+  if (isFlooded === true) load.flood();
+  if (isFlooded === true || isSlow === true) slowRounds(cluster);
   // A calm move is so short that the clients would not get to every command.
   await scheduler.sleep(fault || isFlooded === true || cancelAt ? 20 : 120);
   const hasStarted = (): boolean => ownership.isMoving || ownership.stateOf(0)?.map.claimOf(SLOTS - 1).epoch !== 0;
