@@ -39,12 +39,9 @@ export const PUBLISHED_PARTS: readonly Part[] = [
   { name: 's3-speed', kind: 'benchmark', command: 'suite NAME=s3 ONLY=throughput' },
   { name: 'corpus', kind: 'simulation', command: 'sim NAME=corpus' },
   { name: 'faults', kind: 'simulation', command: 'sim NAME=store SEEDS=100' },
-  { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
   { name: 'clients', kind: 'suite', command: 'suite NAME=clients TIMES=2' },
   { name: 'applications', kind: 'suite', command: 'suite NAME=apps' },
   { name: 'redis-tests', kind: 'suite', command: 'suite NAME=redis JOBS=3 STRESS=no', folders: ['REDIS_SOURCE'] },
-  { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
-  { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
 ];
 
 /** These only pass or fail. */
@@ -55,6 +52,9 @@ const UNPUBLISHED_PARTS: readonly Part[] = [
   { name: 'store-bugs', kind: 'simulation', command: 'mutants NAME=store SEEDS=4' },
   { name: 'operator-bugs', kind: 'simulation', command: 'mutants NAME=operator POINTS=1' },
   { name: 'fault-pairs', kind: 'simulation', command: 'sim NAME=pairs SEEDS=1 TYPES=3' },
+  { name: 'slot-moves', kind: 'simulation', command: 'sim NAME=shards EVERY=10' },
+  { name: 'etcd', kind: 'suite', command: 'suite NAME=etcd ONLY=requests,etcdctl,patroni,apiserver,large', needsRoot: true },
+  { name: 's3', kind: 'suite', command: 'suite NAME=s3 ONLY=clients,suites' },
   { name: 'member-memory', kind: 'suite', command: 'bench NAME=memory ONLY=keyspace,large-values LOAD_SECONDS=5' },
   {
     name: 'etcd-capacity',

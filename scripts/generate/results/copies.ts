@@ -17,6 +17,7 @@ export function copiesFigures(published: Published): string {
   const reports = [published.reportOf('small-copies'), published.reportOf('large-copies')] as const;
   const rows = reports[0]
     .rows('step')
+    .filter((cells) => !cells('step').startsWith('loading'))
     .map((cells) => [
       cells('step').replace(/^./, (first) => first.toUpperCase()),
       ...reports.flatMap((report) => figuresOfStep(report, cells('step'))),

@@ -11,23 +11,7 @@ function filled(pattern: RegExp, template: string): Summary[2] {
   return (report) => template.replaceAll(/\$(\d)/g, (_, group: string) => report.match(pattern)[Number(group) - 1] ?? '');
 }
 
-function resultOf(report: Report, heading: string, name: string): string {
-  return report.row(heading, name)('result');
-}
-
-function s3Clients(report: Report): string {
-  const rows = report.rows('Client', 'Kills');
-  const total = (heading: string): number => rows.reduce((sum, cells) => sum + Number(cells(heading)), 0);
-  return `${total('Rounds')} rounds during ${total('Kills')} kills: ${total('Failed rounds')} failed, ${total('Rounds with wrong content')} with wrong content`;
-}
-
-function versitygw(report: Report): string {
-  const cells = report.row('Suite');
-  const wording = report.rows('Suite', 'Failed').find((each) => each('Reason').includes('wording'));
-  return `${cells('Passed')} of ${cells('Tests')} passed, and ${cells('Repeated')} were repeated; ${wording?.('Failed') ?? 0} stop at the wording of an error message`;
-}
-
-const SIMULATIONS: readonly Summary[] = [
+const TESTS: readonly Summary[] = [
   [
     'faults',
     'Random faults',
@@ -37,10 +21,6 @@ const SIMULATIONS: readonly Summary[] = [
     ),
   ],
   ['corpus', 'Plans that once failed', filled(/(\d+ of \d+) pass with the fix/, '$1 pass with their fix, and fail without it')],
-  ['slot-moves', 'Faults at the steps of a slot move', filled(/(\d+) passed, (\d+) failed/, '$1 passed, $2 failed')],
-];
-
-const SOFTWARE: readonly Summary[] = [
   [
     'redis-tests',
     "Redis' own tests",
@@ -49,17 +29,6 @@ const SOFTWARE: readonly Summary[] = [
       'Version $1: $2 passed, $3 failed; $4 are [skipped](../reference/compatibility.md#redis-own-tests) by name and $5 by tag',
     ),
   ],
-  [
-    'etcd',
-    'Responses to random requests that differ from those of etcd',
-    (report) => resultOf(report, 'requests', 'Responses').split(', of which')[0] ?? '',
-  ],
-  ['etcd', '`etcdctl` commands with the same output as with etcd', (report) => resultOf(report, 'etcdctl', 'Commands')],
-  ['etcd', 'Patroni: inserts while leaders are killed', (report) => resultOf(report, 'patroni', 'Inserts')],
-  ['etcd', "Kubernetes' API server: a watch while members are killed", (report) => resultOf(report, 'apiserver', 'One watch')],
-  ['etcd', 'Its objects after all members were killed', (report) => resultOf(report, 'apiserver', 'Objects after')],
-  ['s3', 'boto3, rclone, restic and s3cmd upload, download and compare files', s3Clients],
-  ['s3', "versitygw's tests of the supported S3 operations", versitygw],
 ];
 
 function clients(report: Report): string {
@@ -75,17 +44,10 @@ function applications(report: Report): string {
 }
 
 export function evidenceFigures(published: Published): Readonly<Record<string, string>> {
-  const summaries = (all: readonly Summary[]): string =>
-    published.text(() =>
-      table(
-        ['What', 'Result', 'Part'],
-        all.map(([part, what, describe]) => [what, describe(published.reportOf(part)), `\`${part}\``]),
-      ),
-    );
+  const rows = (): string[][] => TESTS.map(([part, what, describe]) => [what, describe(published.reportOf(part)), `\`${part}\``]);
   return {
-    simulations: summaries(SIMULATIONS),
+    tests: published.text(() => table(['What', 'Result', 'Part'], rows())),
     clients: published.section('clients', clients),
     applications: published.section('applications', applications),
-    software: summaries(SOFTWARE),
   };
 }
