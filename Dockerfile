@@ -1,7 +1,7 @@
 # Operator and storage node in one image: `operator` or `node` is the argument, and `serve` the default. Built with `docker build .`. NODE_IMAGE can be any image with
-# Node.js >= 20.19, npm (used by the build stage only) and a user with id 1000. The release named here is also the one that `make test` and
+# Node.js >= 26, npm (used by the build stage only) and a user with id 1000. The release named here is also the one that `make test` and
 # `make check` run on, and the one in the images of the e2e tests.
-ARG NODE_IMAGE=node:24.24.0-slim
+ARG NODE_IMAGE=node:26.15.1-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /build

@@ -1,5 +1,5 @@
 // Anything that keeps the event loop alive also keeps the run alive, so leaks are noticed. Once nothing does, exit here.
-// Otherwise, the teardown of Node.js 20 can loop forever over leftover child processes, such as an esbuild service that a test
+// Otherwise, the teardown of Node.js can loop forever over leftover child processes, such as an esbuild service that a test
 // didn't stop. All reports are written by then.
 process.once('beforeExit', () => process.exit());
 

@@ -4,7 +4,7 @@
 #   examples/local-three.sh [FOLDER]     FOLDER is for data, logs and secrets (default: a new temporary folder). Ctrl-C stops all members.
 #
 # QUORATE_LOCAL_CACHE_BYTES limits the cache of each member.
-# With QUORATE_LOCAL_PASSWORD=no, clients need no password. Run `make build` first. Needs Node.js 20.19 or later.
+# With QUORATE_LOCAL_PASSWORD=no, clients need no password. Run `make build` first. Needs Node.js 26 or later.
 set -euo pipefail
 here=$(cd "$(dirname "$0")/.." && pwd)
 program=${QUORATE_PROGRAM:-$here/dist/quorate.cjs}

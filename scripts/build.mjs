@@ -68,7 +68,7 @@ const options = {
   write: false,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   // CommonJS, because some dependencies call require() at run time, which does not work in an ESM bundle.
   format: 'cjs',
   // Code that the launcher compiles has no `import()`.

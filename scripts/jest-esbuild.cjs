@@ -4,7 +4,7 @@ const { readFileSync } = require('node:fs');
 const { join } = require('node:path');
 const { transformSync, version } = require('esbuild');
 
-const plain = { loader: 'ts', format: 'esm', target: 'node20.19', sourcemap: 'inline' };
+const plain = { loader: 'ts', format: 'esm', target: 'node26', sourcemap: 'inline' };
 // In Jest's sandbox, every access to a global calls into C++. So each module looks up the common ones only once.
 const GLOBALS = 'Array BigInt Buffer Error Infinity JSON Map Math NaN Number Object Promise Set String Symbol Uint8Array'.split(
   ' ',

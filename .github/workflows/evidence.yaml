@@ -14,7 +14,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
       - id: list
         run: node test/evidence/nightly.ts >>"$GITHUB_OUTPUT"
   # Together, the parts take longer than a job may run. So each gets its own runner, and with it an empty disk.
@@ -30,7 +30,13 @@ jobs:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
+      - uses: actions/setup-go@v6
+        with: { go-version: '1.27' }
+      - uses: actions/setup-python@v6
+        with: { python-version-file: .python-version }
+      - uses: actions/setup-java@v5
+        with: { distribution: temurin, java-version: 25 }
       - uses: mamba-org/setup-micromamba@v3
       # Some suites need root.
       - run: sudo env "PATH=$PATH" make evidence PART=${{ matrix.part }} DISK=/mnt

@@ -35,6 +35,10 @@ jobs:
           # Tests build the earlier releases from the history.
           fetch-depth: 0
       - uses: actions/setup-node@v7
-        with: { node-version: 24, cache: npm }
+        with: { node-version: 26, cache: npm }
+      - uses: actions/setup-go@v6
+        with: { go-version: '1.27' }
+      - uses: actions/setup-python@v6
+        with: { python-version-file: .python-version }
       - uses: mamba-org/setup-micromamba@v3
       - run: make ${{ matrix.target }} SUDO=sudo CHROMIUM=google-chrome EXCEPT=cluster/soak.long

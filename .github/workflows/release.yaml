@@ -16,7 +16,9 @@ jobs:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
-        with: { node-version: 24 }
+        with: { node-version: 26 }
+      - uses: actions/setup-go@v6
+        with: { go-version: '1.27' }
       - uses: docker/login-action@v4
         with:
           registry: ghcr.io

@@ -16,6 +16,9 @@ debian = @type $(1) >/dev/null 2>&1 || { \
   echo 'installing $(2)'; \
   $(SUDO) apt-get update -qq && $(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $(2) >/dev/null; }
 
+# $(call own,PROGRAMS,NAMES) asks for programs of which Debian's release is too old.
+own = @type $(1) >/dev/null 2>&1 || { echo 'install $(2) first' >&2; exit 1; }
+
 redis:
 	$(call debian,redis-server redis-cli redis-benchmark,redis-server redis-tools)
 
@@ -23,14 +26,14 @@ newer-servers:
 	@for name in valkey redis etcd; do test/support/conda-programs.sh $$name >/dev/null; done
 
 go:
-	$(call debian,go,golang-go)
+	$(call own,go,Go 1.27)
 
 # CHROMIUM may name another Chrome.
 chromium:
 	$(call debian,$(or $(CHROMIUM),chromium),chromium fonts-inter fonts-dejavu-core)
 
 maven:
-	$(call debian,mvn javac,maven default-jdk-headless)
+	$(call own,mvn javac,Java 25 and Maven 3.10)
 
 tcl:
 	$(call debian,tclsh,tcl)

@@ -6,7 +6,5 @@ export const OWN_MEMORY_BYTES_MIN = 72 * 1024;
  * buffers exceed the memory limit of the process. Nothing may use the buffer, or a part of it, afterwards.
  */
 export function freeMemory(bytes: Uint8Array): void {
-  // Node.js 20 lacks this method, so there the garbage collector frees the memory.
-  const { transfer } = bytes.buffer as { transfer?: (length: number) => ArrayBuffer };
-  if (bytes.buffer.byteLength >= OWN_MEMORY_BYTES_MIN) transfer?.call(bytes.buffer, 0);
+  if (bytes.buffer.byteLength >= OWN_MEMORY_BYTES_MIN) (bytes.buffer as ArrayBuffer).transfer(0);
 }

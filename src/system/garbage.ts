@@ -6,8 +6,6 @@ import { runInNewContext } from 'node:vm';
 const COLLECT_MS_PER_HEAP_BYTE = 2 / (1024 * 1024);
 /** To shrink the heap, V8 usually runs this many of them. */
 const SHRINK_COLLECTIONS = 2;
-/** Node.js 20 would only collect the young objects. */
-const CAN_SHRINK = Number.parseInt(process.versions.node, 10) >= 22;
 
 /** V8 keeps the pages that a collection frees, where no buffer can use them. Only its slowest kind of collection returns them. */
 const POOLED_BYTES_MAX = 32 * 1024 * 1024;
@@ -52,7 +50,7 @@ export function processHeap(expectWork: (ms: number) => void = () => undefined):
     },
     spareBytes: () => {
       const { used_heap_size: objectBytes, total_heap_size: heapBytes } = getHeapStatistics();
-      return CAN_SHRINK ? Math.max(peakBytes, heapBytes) - objectBytes : 0;
+      return Math.max(peakBytes, heapBytes) - objectBytes;
     },
     shrink,
   };

@@ -58,7 +58,7 @@ function oneAtATime(handle: RequestListener): RequestListener {
 function parseInPieces(socket: Socket): void {
   const parsers = socket.listeners('data');
   socket.removeAllListeners('data');
-  socket.on('data', (bytes: Buffer) => {
+  socket.on('data', (bytes: Buffer<ArrayBuffer>) => {
     // The parser copies the body.
     if (trustedConnections.has(socket)) countStreamed(2 * bytes.length);
     for (let at = 0; at < bytes.length && !socket.destroyed;) {

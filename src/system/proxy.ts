@@ -37,13 +37,22 @@ function isInNetwork(address: string, network: string): boolean {
   return list.check(address, family);
 }
 
-/** @param connect for the connection to the target, also if it goes through the proxy */
+/**
+ * Speaks HTTP/1.1. With HTTP/2, all calls would share a connection, and keep failing for as long as that one is silent.
+ * @param connect for the connection to the target, also if it goes through the proxy
+ */
 export function agentThrough(
   proxy: string | undefined,
   connect: buildConnector.BuildOptions,
   options: Agent.Options,
 ): Dispatcher {
-  if (proxy === undefined) return new Agent({ ...options, connect });
+  if (proxy === undefined) return new Agent({ ...options, allowH2: false, connect });
   // Many proxies allow tunnels only to the port of HTTPS.
-  return new ProxyAgent({ ...options, uri: proxy, requestTls: connect, proxyTunnel: false });
+  return new ProxyAgent({
+    ...options,
+    allowH2: false,
+    uri: proxy,
+    requestTls: { ...connect, allowH2: false },
+    proxyTunnel: false,
+  });
 }

@@ -15,7 +15,7 @@ const HEAP_FLAGS = [
 
 /**
  * A command runs through about a thousand functions, most of them once, so they would stay slow for thousands of commands. These flags
- * start the fast compiler early, and the expensive one late. Node.js has the fast one from release 24 on.
+ * start the fast compiler early, and the expensive one late.
  */
 const COMPILER_FLAGS = [
   '--invocation-count-for-maglev=60',
@@ -23,11 +23,7 @@ const COMPILER_FLAGS = [
   '--invocation-count-for-turbofan=10000',
 ];
 
-export const MEMBER_FLAGS: readonly string[] = [
-  ...GUARD_FLAGS,
-  ...HEAP_FLAGS,
-  ...(Number.parseInt(process.versions.node, 10) >= 24 ? COMPILER_FLAGS : []),
-];
+export const MEMBER_FLAGS: readonly string[] = [...GUARD_FLAGS, ...HEAP_FLAGS, ...COMPILER_FLAGS];
 
 /** Those of the flags that this Node.js has. An unknown one would keep it from starting. */
 export function supportedFlags(flags: readonly string[]): readonly string[] {
@@ -42,13 +38,12 @@ function nameOf(flag: string): string {
 
 /**
  * Replaces this process with one that has the flags, and the same process ID. Returns if it already has a value for each. Also on Windows,
- * before Node.js 22.15, and if it would lose the channel to its parent.
+ * and if it would lose the channel to its parent.
  */
 export function restartWithMemberFlags(env: Readonly<Record<string, string | undefined>>): void {
-  const { execve } = process as { execve?: (file: string, words: readonly string[], variables: typeof env) => never };
-  if (!execve || process.platform === 'win32' || process.send) return;
+  if (!process.execve || process.platform === 'win32' || process.send) return;
   const given = new Set(process.execArgv.map(nameOf));
   const missing = supportedFlags(MEMBER_FLAGS.filter((flag) => !given.has(nameOf(flag))));
   if (missing.length > 0)
-    execve(process.execPath, [process.argv0, ...missing, ...process.execArgv, ...process.argv.slice(1)], env);
+    process.execve(process.execPath, [process.argv0, ...missing, ...process.execArgv, ...process.argv.slice(1)], env);
 }

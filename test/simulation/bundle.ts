@@ -37,7 +37,7 @@ export async function bundle(
     outfile,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     logLevel: 'warning',
     keepNames: true,

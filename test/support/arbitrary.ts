@@ -1,5 +1,5 @@
 /** Generators for the messages and data that the components exchange, for fast-check. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeConfiguration } from '../../src/replication/consensus/configuration.ts';
 import type { Entry, EntryKind } from '../../src/replication/consensus/core.ts';
 import type { PaxosMessage } from '../../src/replication/consensus/multi-paxos/messages.ts';

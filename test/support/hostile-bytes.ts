@@ -4,7 +4,7 @@
  * `QUORATE_FUZZ_SEED` and `QUORATE_FUZZ_RUNS` to change it. A failure prints the values that reproduce it.
  */
 import vm from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const SEED_DEFAULT = 20_240_817;
 const RUNS_DEFAULT = 1000;
@@ -136,34 +136,34 @@ function countAllocations<Result>(run: () => Result): { readonly result: Result;
 }
 
 /** Checks a property for invalid input, with a time limit. If a decoder loops, it is stopped and its input is printed. */
-export function assertForHostile(valid: fc.Arbitrary<Uint8Array>, check: (bytes: Buffer) => void): void {
-  let last = Buffer.alloc(0);
-  const property = fc.property(hostile(valid), (bytes) => {
-    last = Buffer.from(bytes);
-    check(bytes);
+export function assertForHostile(valid: fc.Arbitrary<Uint8Array>, check: (bytes: Buffer) => void): Promise<void> {
+  return assertForHostileAsync(valid, (bytes) => {
+    const given = Buffer.from(bytes);
+    within(
+      () => check(bytes),
+      () => describeBytes(given),
+    );
   });
-  within(
-    () => fc.assert(property, { seed: FUZZ_SEED, numRuns: FUZZ_RUNS }),
-    () => describeBytes(last),
-  );
 }
 
-/** The same for asynchronous decoders, which read their input piece by piece. */
+/** The same without a time limit, for asynchronous decoders, which read their input piece by piece. */
 export async function assertForHostileAsync(
   valid: fc.Arbitrary<Uint8Array>,
-  check: (bytes: Buffer) => Promise<void>,
+  check: (bytes: Buffer) => Promise<void> | void,
   numRuns = FUZZ_RUNS,
 ): Promise<void> {
   try {
-    await fc.assert(fc.asyncProperty(hostile(valid), check), { seed: FUZZ_SEED, numRuns });
+    await fc.assert(fc.property(hostile(valid), check), { seed: FUZZ_SEED, numRuns });
   } catch (error) {
     throw again(error, String(error));
   }
 }
 
+const [RUN, CONTEXT] = [new vm.Script('run()'), vm.createContext()];
+
 function within(run: () => void, reading: () => string): void {
   try {
-    new vm.Script('run()').runInContext(vm.createContext({ run }), { timeout: MILLISECONDS_MAX });
+    RUN.runInContext(Object.assign(CONTEXT, { run }), { timeout: MILLISECONDS_MAX });
   } catch (error) {
     const isTimeout =
       typeof error === 'object' && error !== null && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';

@@ -54,7 +54,7 @@ export class RespClient {
   private constructor(socket: Socket, commandTimeoutMs: number) {
     this.#socket = socket;
     this.#commandTimeoutMs = commandTimeoutMs;
-    socket.on('data', (chunk) => this.#read(chunk));
+    socket.on('data', (chunk: Buffer) => this.#read(chunk));
     socket.on('error', (error) => this.#close(error.message));
     socket.on('close', () => this.#close('connection closed'));
   }

@@ -101,7 +101,7 @@ export class TlsGate {
   /** Puts the gate in front of the `connection` listeners that `server` has now. */
   guard(server: Server): void {
     const listeners = server.listeners('connection');
-    this.#pass = (socket) => listeners.forEach((listener) => void listener.call(server, socket));
+    this.#pass = (socket) => listeners.forEach((listener) => listener.call(server, socket));
     server.removeAllListeners('connection');
     server.on('connection', (socket) => this.#accept(socket));
   }

@@ -41,7 +41,7 @@ export function slotStepsOf(
   const steps: SlotStep[] = [];
   let open: Map<number, TargetCommand[]> | null = null;
   const add = (slot: number, command: TargetCommand): void => {
-    if (open === null) steps.push({ type: 'slots', commands: (open = new Map()) });
+    if (open === null) steps.push({ type: 'slots', commands: (open = new Map<number, TargetCommand[]>()) });
     if (open.get(slot)?.push(command) === undefined) open.set(slot, [command]);
   };
   for (const command of commands) {

@@ -150,7 +150,7 @@ function reportedZones({ members }: Observation): ReadonlyMap<string, string | n
 
 /** The image repository is a setting of the operator, so it is read from the StatefulSet that the operator applied. */
 function imageRepositoryOf(statefulSet: ShardObjects['statefulSet'], { spec }: StorageCluster): string {
-  const containers = statefulSet?.spec.template?.spec?.containers ?? [];
+  const containers = statefulSet?.spec.template.spec?.containers ?? [];
   const image = containers.find(({ name }) => name === CONTAINER)?.image ?? '';
   const tag = `:${spec.version ?? ''}`;
   return image.endsWith(tag) ? image.slice(0, -tag.length) : image.replace(/:[^:/]*$/, '');

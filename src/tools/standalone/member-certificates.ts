@@ -27,7 +27,7 @@ export function authorityOf(secret: string): KeyPair {
   const point = curve.getPublicKey();
   const [x, y] = [point.subarray(1, 33).toString('base64url'), point.subarray(33).toString('base64url')];
   const key = createPrivateKey({ format: 'jwk', key: { kty: 'EC', crv: 'P-256', d: d.toString('base64url'), x, y } });
-  return issueAuthority(ISSUED_AT_MS, key.export({ type: 'pkcs8', format: 'pem' }).toString(), LIFETIME_MS);
+  return issueAuthority(ISSUED_AT_MS, key.export({ type: 'pkcs8', format: 'pem' }), LIFETIME_MS);
 }
 
 /** Keeps the files in the folder if they still fit. */

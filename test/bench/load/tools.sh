@@ -4,11 +4,6 @@
 set -euo pipefail
 cd "$(dirname "$0")"
 folder=$(realpath ../../..)/.cache/bench
-go=$(go env GOVERSION)
-if ! printf '%s\n' go1.21 "$go" | sort --version-sort --check=quiet; then
-  echo "the load generator needs Go 1.21 or later to compile (got $go)" >&2
-  exit 1
-fi
 # As in the releases of etcd.
 export CGO_ENABLED=0
 mkdir -p "$folder"

@@ -59,7 +59,7 @@ bootstrap() { # TAG PACKAGES
 component() { rm -rf "${work:?}/$1" && mkdir -p "$work/$1"; } # DIRECTORY: an empty build context
 image() { logged docker build -t "$1" "$2"; }                 # TAG DIRECTORY
 
-slim_packages=ca-certificates,iptables,nftables,conntrack,kmod,iproute2
+slim_packages=ca-certificates,libatomic1,iptables,nftables,conntrack,kmod,iproute2
 node_packages=systemd,systemd-sysv,dbus,containerd,runc,containernetworking-plugins,iptables,nftables,conntrack,ipset,ethtool,socat,iproute2,kmod,jq,procps,ca-certificates,e2fsprogs,curl
 
 programs() {

@@ -261,7 +261,7 @@ async function postForm(key: string, content: Buffer, keys = S3_KEYS): Promise<s
   const signature = createHmac('sha1', keys.secretAccessKey).update(policy).digest('base64');
   const body = new FormData();
   for (const [name, value] of Object.entries({ key, policy, signature, AWSAccessKeyId: keys.accessKeyId })) body.set(name, value);
-  body.set('file', new Blob([content]));
+  body.set('file', new Blob([Buffer.from(content)]));
   // Makes the file much shorter than the rest of the body.
   body.set('ignored', 'x'.repeat(300_000));
   return (await responseOf(await fetch(`${writer.endpoint}/files`, { method: 'POST', body }))).outcome;

@@ -28,7 +28,7 @@ export async function buildPorcupine(): Promise<string> {
     await run('go', ['build', '-o', PROGRAM, '.'], { cwd: SOURCE, env: { ...process.env, GOFLAGS: '-buildvcs=false' } });
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT')
-      throw new Error('go is not installed: the second linearizability checker is a Go program; install Go 1.19 or later', {
+      throw new Error('go is not installed: the second linearizability checker is a Go program; install Go 1.27', {
         cause: error,
       });
     throw error;

@@ -107,7 +107,7 @@ export class SlowDisks {
     [this.#run, this.#volumeBytes, this.#folder] = [run, volumeBytes, mkdtempSync(join(tmpdir(), 'quorate-disks-'))];
     run.defer(() => rmSync(this.#folder, { recursive: true }));
     for (const name of ['slow-file', 'evict-files'])
-      call('gcc', '-O2', '-o', join(this.#folder, name), join(import.meta.dirname, `${name}.c`), '-lfuse3', '-lm');
+      call('gcc', '-std=gnu23', '-O2', '-o', join(this.#folder, name), join(import.meta.dirname, `${name}.c`), '-lfuse3', '-lm');
   }
 
   async add(): Promise<SlowVolume> {

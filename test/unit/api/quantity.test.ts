@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compareQuantities, parseQuantity, quantityToInteger } from '../../../src/api/quantity.ts';
 
 describe('quantities are parsed as in the API server', () => {
@@ -65,9 +65,9 @@ describe('quantities are parsed as in the API server', () => {
     expect(compareQuantities('x', '1')).toBeNull();
   });
 
-  test('quantities in different units sort by value', () => {
+  test('quantities in different units sort by value', async () => {
     const amount = fc.tuple(fc.nat(100_000), fc.constantFrom(['Ki', 1024n], ['Mi', 1024n ** 2n], ['k', 1000n], ['', 1n]));
-    fc.assert(
+    await fc.assert(
       fc.property(amount, amount, ([left, [leftUnit, leftFactor]], [right, [rightUnit, rightFactor]]) => {
         const difference = BigInt(left) * leftFactor - BigInt(right) * rightFactor;
         const expected = difference === 0n ? 0 : difference < 0n ? -1 : 1;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { matchesGlob } from '../../../src/base/glob.ts';
 import { PATTERN_BYTES_MAX } from '../../../src/storage/keyspace/limits.ts';
 
@@ -60,8 +60,8 @@ function modelMatches(pattern: string, text: string): boolean {
 const patterns = fc.string({ unit: fc.constantFrom('a', 'b', 'c', '*', '?', '[', ']', '^', '-', '\\'), maxLength: 12 });
 const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'c', ']', '-', '\\'), minLength: 1, maxLength: 8 });
 
-test('patterns match like their regular expressions', () => {
-  fc.assert(
+test('patterns match like their regular expressions', async () => {
+  await fc.assert(
     fc.property(patterns, texts, (pattern, text) => {
       expect(matchesGlob(pattern, text)).toBe(modelMatches(pattern, text));
     }),
@@ -69,9 +69,9 @@ test('patterns match like their regular expressions', () => {
   );
 });
 
-test('patterns with more than 32 parts match like their regular expressions', () => {
+test('patterns with more than 32 parts match like their regular expressions', async () => {
   const ends = fc.constantFrom('a', 'b', 'ab', '');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(70), fc.nat(70), ends, patterns, (patternLength, textLength, end, middle) => {
       const pattern = `*${'a'.repeat(patternLength)}${middle}${end}`;
       const text = `${'a'.repeat(textLength + 1)}${end}`;

@@ -1,6 +1,6 @@
 /** Fuzzes every decoder of external input (see test/support/hostile-bytes.ts). */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeConfiguration, encodeConfiguration } from '../../../src/replication/consensus/configuration.ts';
 import { paxosCodec } from '../../../src/replication/consensus/multi-paxos/codec.ts';
 import { zabCodec } from '../../../src/replication/consensus/three-phase-commit/codec.ts';
@@ -278,9 +278,9 @@ const CODECS: readonly Codec[] = [
 ];
 
 describe('random bytes decode to a value that can be encoded again, or throw MalformedBytesError', () => {
-  test.each(CODECS)('$name', ({ valid, check }) => {
+  test.each(CODECS)('$name', async ({ valid, check }) => {
     const seen = { read: 0, refused: 0 };
-    assertForHostile(valid, (each) => {
+    await assertForHostile(valid, (each) => {
       if (check(each)) seen.read += 1;
       else seen.refused += 1;
     });
@@ -296,12 +296,12 @@ test('endless nesting of a reply is rejected before the stack overflows', () => 
 });
 
 describe('a stream of frames', () => {
-  test('random bytes are split into frames within the limit, or cause MalformedBytesError', () => {
+  test('random bytes are split into frames within the limit, or cause MalformedBytesError', async () => {
     const stream = fc
       .array(frames, { maxLength: 4 })
       .map((list) => Buffer.concat(list.map((frame) => encodeFrame(frame, 1, 1_700_000_000_000))));
     let ended = 0;
-    assertForHostile(stream, (each) => {
+    await assertForHostile(stream, (each) => {
       const rest = readHostile(cutAll, each, [MalformedBytesError]);
       expect(rest?.value ?? null).toBe(unitsIn(each));
       if (rest === null) ended += 1;
@@ -369,8 +369,8 @@ describe('random bytes of a client', () => {
     return { commands, refusal: null };
   }
 
-  test.each([true, false])('become commands or an error, however they are split (authenticated: %s)', (authenticated) => {
-    assertForHostile(stream, (each) => {
+  test.each([true, false])('become commands or an error, however they are split (authenticated: %s)', async (authenticated) => {
+    await assertForHostile(stream, (each) => {
       const whole = readHostile((read) => parse([read], authenticated), each, []);
       for (const size of [1, 2, 5, 64]) {
         const pieces = Array.from({ length: Math.ceil(each.length / size) }, (_, at) =>
@@ -381,8 +381,8 @@ describe('random bytes of a client', () => {
     });
   });
 
-  test('as an inline command, become arguments that are no longer than the line, or an error', () => {
-    assertForHostile(inline, (each) => {
+  test('as an inline command, become arguments that are no longer than the line, or an error', async () => {
+    await assertForHostile(inline, (each) => {
       const words = readHostile(splitInline, each, [])?.value ?? [];
       expect(words.reduce((total, word) => total + word.length, 0)).toBeLessThanOrEqual(each.length);
     });
@@ -403,9 +403,9 @@ describe('the state in a snapshot', () => {
       return snapshotOf(driver.state);
     });
 
-  test('random bytes become a state that can be encoded again, or throw MalformedBytesError', () => {
+  test('random bytes become a state that can be encoded again, or throw MalformedBytesError', async () => {
     let read = 0;
-    assertForHostile(states, (each) => {
+    await assertForHostile(states, (each) => {
       const state = readHostile((whole) => restore(whole, 1 + (whole.length % 50)), each, [MalformedBytesError])?.value;
       if (!state) return;
       read += 1;

@@ -4,7 +4,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BATCH_ALIGNMENT, BATCH_HEADER_BYTES, findBatchHeaders, readBatch } from '../../../src/replication/log/batch.ts';
 import { decodeIdentity, encodeIdentity } from '../../../src/replication/log/identity-file.ts';
 import { readSegmentHeader, SEGMENT_HEADER_BYTES } from '../../../src/replication/log/segment.ts';
@@ -50,9 +50,9 @@ describe('the identity file', () => {
   test.each([
     { what: 'with the original checksums', repair: (bytes: Buffer) => bytes },
     { what: 'with a corrected checksum', repair: repaired },
-  ])('random bytes $what are read as an identity or reported as damaged', ({ repair }) => {
+  ])('random bytes $what are read as an identity or reported as damaged', async ({ repair }) => {
     const seen = { read: 0, damaged: 0 };
-    assertForHostile(identities, (bytes) => {
+    await assertForHostile(identities, (bytes) => {
       const outcome = readHostile((each) => decodeIdentity(each, 'identity'), repair(bytes), []);
       if (!outcome?.value.ok) seen.damaged += 1;
       else {
@@ -100,7 +100,7 @@ describe('the log', () => {
     const disk = await livedDisk();
     const files = await segmentFiles(disk);
     const seen = { header: 0, batch: 0 };
-    assertForHostile(fc.constantFrom(...files.map((file) => disk.contents(file))), (bytes) => {
+    await assertForHostile(fc.constantFrom(...files.map((file) => disk.contents(file))), (bytes) => {
       const segment = repair(bytes);
       const reading = readHostile((each) => readSegmentHeader(each, { min: 1, max: 1 }), segment, [])?.value;
       if (reading?.type !== 'header') return;

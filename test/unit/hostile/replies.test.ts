@@ -1,6 +1,6 @@
 /** Fuzzes our client with invalid server replies (see test/support/hostile-bytes.ts). */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RespReplyParser } from '../../../src/interfaces/redis/client/reply-parser.ts';
 import { assertForHostile, readHostile } from '../../support/hostile-bytes.ts';
 
@@ -36,9 +36,9 @@ function parse(pieces: readonly Buffer[]): unknown {
   return { replies, refusal: null };
 }
 
-test('random bytes of a server become replies or an error, however they are split', () => {
+test('random bytes of a server become replies or an error, however they are split', async () => {
   const stream = fc.array(fc.constantFrom(...SAMPLES), { minLength: 1, maxLength: 6 }).map((list) => Buffer.from(list.join('')));
-  assertForHostile(stream, (bytes) => {
+  await assertForHostile(stream, (bytes) => {
     const whole = readHostile((read) => parse([read]), bytes, []);
     for (const size of [1, 7]) {
       const pieces = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>

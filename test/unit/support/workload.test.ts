@@ -45,7 +45,7 @@ class FlawedServer {
     let unread: Buffer = Buffer.alloc(0);
     this.#sockets.add(socket);
     socket.on('error', () => this.#sockets.delete(socket));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       unread = Buffer.concat([unread, chunk]);
       // Commands are arrays of bulk strings, so the reply decoder can parse them.
       for (let decoded = decodeReply(unread, 0); decoded !== null; decoded = decodeReply(unread, 0)) {

@@ -1,5 +1,11 @@
+import { once } from 'node:events';
+import { createSecureServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { proxyFor } from '../../../src/system/proxy.ts';
+import { request } from 'undici';
+import { agentThrough, proxyFor } from '../../../src/system/proxy.ts';
+import { startProxy } from '../../support/proxy.ts';
+import { newTlsFiles } from '../../support/tls.ts';
 
 test.each([
   ['https://api.example.com', '', true],
@@ -25,4 +31,22 @@ test('each scheme has its own variable, in upper or lower case', () => {
   const env = { HTTPS_PROXY: '', https_proxy: 'socks5://one', HTTP_PROXY: 'http://two' };
   expect(['https://a', 'http://a'].map((url) => proxyFor(new URL(url), env))).toEqual(['socks5://one', 'http://two']);
   expect(proxyFor(new URL('http://a'), { HTTPS_PROXY: 'http://one' })).toBeUndefined();
+});
+
+test.each(['directly', 'through a proxy'])('a server that prefers HTTP/2 is called with HTTP/1.1, %s', async (way) => {
+  const files = newTlsFiles({}, ['localhost']);
+  const options = { cert: files['tls.crt'], key: files['tls.key'], allowHTTP1: true };
+  const server = createSecureServer(options, (call, response) => response.end(call.httpVersion));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  const proxy = await startProxy(port);
+  const dispatcher = agentThrough(way === 'directly' ? undefined : proxy.url, { ca: files['ca.crt'] }, {});
+  try {
+    const { body } = await request(`https://localhost:${port}`, { dispatcher });
+    expect(await body.text()).toBe('1.1');
+  } finally {
+    await dispatcher.destroy();
+    proxy.close();
+    server.close();
+  }
 });

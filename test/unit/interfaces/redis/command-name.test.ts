@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { commandNameOf } from '../../../../src/interfaces/redis/command-name.ts';
 
-test('the name of a command never depends on the names that came before it', () => {
+test('the name of a command never depends on the names that came before it', async () => {
   const word = fc
     .oneof(fc.stringMatching(/^[a-dA-D@[`{]{0,4}$/), fc.stringMatching(/^[!-~]{0,32}$/), fc.uint8Array({ maxLength: 32 }))
     .map((each) => Buffer.from(each));
@@ -10,5 +10,5 @@ test('the name of a command never depends on the names that came before it', () 
     const isPrintable = bytes.every((byte) => byte > 0x20 && byte < 0x7f);
     expect(commandNameOf(bytes)).toBe(isPrintable ? bytes.toString('latin1').toLowerCase() : '');
   });
-  fc.assert(isLowerCase, { seed: 1, numRuns: 3000 });
+  await fc.assert(isLowerCase, { seed: 1, numRuns: 3000 });
 });

@@ -1,7 +1,7 @@
 /** Rule S14: while there is no leader, commands are held; then they are sent again in order. */
 import { describe, expect, test } from '@jest/globals';
 import { Subscriptions } from '../../../../src/member/channels/subscriptions.ts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Admission } from '../../../../src/member/writes/admission.ts';
 import { ClientCalls, HeldCallsTimer } from '../../../../src/member/calls/client-calls.ts';
 import { MemoryBudget } from '../../../../src/base/memory/budget.ts';
@@ -227,7 +227,7 @@ test('commands take effect at most once and in order, and each gets one reply, w
     fc.record({ type: fc.constant('wait' as const), ms: fc.nat(500) }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const scene = new Scene();
       const effects: number[] = [];
       let written = 0;

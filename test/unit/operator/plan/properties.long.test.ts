@@ -3,7 +3,7 @@
  * nothing.
  */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ClaimObservation, MemberObservation, Observation } from '../../../../src/operator/plan/observation.ts';
 import { isDisruptive, isExclusive } from '../../../../src/operator/plan/step.ts';
 import {
@@ -136,8 +136,8 @@ const aLoss: fc.Arbitrary<Observation> = fc
     return { ...observation, shard: firstShard({ ...observation.shard.cluster, metadata: { ...metadata, annotations } }) };
   });
 
-test('S8: a plan has at most one disruptive step, and never together with a membership change', () => {
-  fc.assert(
+test('S8: a plan has at most one disruptive step, and never together with a membership change', async () => {
+  await fc.assert(
     fc.property(anObservation, (observation) => {
       const { steps } = planOf(observation);
       expect(steps.filter(isDisruptive).length).toBeLessThanOrEqual(1);
@@ -147,9 +147,9 @@ test('S8: a plan has at most one disruptive step, and never together with a memb
   );
 });
 
-test('S8: a pod is evicted only if the other running and caught-up voters form a quorum', () => {
+test('S8: a pod is evicted only if the other running and caught-up voters form a quorum', async () => {
   let evictions = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(aRoll, (observation) => {
       const eviction = planOf(observation).steps.find((step) => step.type === 'evict-pod');
       if (eviction === undefined) return;
@@ -171,8 +171,8 @@ test('S8: a pod is evicted only if the other running and caught-up voters form a
   expect(evictions).toBeGreaterThan(50);
 });
 
-test('S1: without a confirmed leader, no membership, volume or pod is removed', () => {
-  fc.assert(
+test('S1: without a confirmed leader, no membership, volume or pod is removed', async () => {
+  await fc.assert(
     fc.property(anObservation, (observation) => {
       fc.pre(!observation.shard.cluster.spec.hibernate);
       const forbidden = planOf({ ...observation, leader: null }).steps.filter(
@@ -188,8 +188,8 @@ test('S1: without a confirmed leader, no membership, volume or pod is removed', 
   );
 });
 
-test('S7: there are never more pods than desired, listed or existing (TiDB once grew from 3 to 45)', () => {
-  fc.assert(
+test('S7: there are never more pods than desired, listed or existing (TiDB once grew from 3 to 45)', async () => {
+  await fc.assert(
     fc.property(anObservation, (observation) => {
       const { statefulSet, leader } = observation;
       const { cluster } = observation.shard;
@@ -207,8 +207,8 @@ test('S7: there are never more pods than desired, listed or existing (TiDB once 
   );
 });
 
-test('S4: a claim is deleted only if the committed configuration contains neither its member nor its name', () => {
-  fc.assert(
+test('S4: a claim is deleted only if the committed configuration contains neither its member nor its name', async () => {
+  await fc.assert(
     fc.property(anObservation, (observation) => {
       const listed = observation.leader?.replication.committedConfiguration.members ?? [];
       for (const step of planOf(observation).steps) {
@@ -224,9 +224,9 @@ test('S4: a claim is deleted only if the committed configuration contains neithe
   );
 });
 
-test('S9: a voter is removed only if the other caught-up voters form a quorum of the new configuration', () => {
+test('S9: a voter is removed only if the other caught-up voters form a quorum of the new configuration', async () => {
   let removals = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(aLoss, (observation) => {
       const removal = planOf(observation).steps.find((step) => step.type === 'remove-member');
       if (removal === undefined) return;
@@ -250,7 +250,7 @@ test('S9: a voter is removed only if the other caught-up voters form a quorum of
   expect(removals).toBeGreaterThan(50);
 });
 
-test('a member in maintenance is not removed, evicted, deleted or promoted, and gets no leadership', () => {
+test('a member in maintenance is not removed, evicted, deleted or promoted, and gets no leadership', async () => {
   const touching = new Set(['remove-member', 'evict-pod', 'delete-broken-pod', 'promote', 'transfer-leadership']);
   const judge = (observation: Observation) => {
     for (const step of planOf(observation).steps) {
@@ -260,12 +260,12 @@ test('a member in maintenance is not removed, evicted, deleted or promoted, and 
       if (step.type === 'transfer-leadership') expect(mode).toBeNull();
     }
   };
-  fc.assert(fc.property(anObservation, judge), { numRuns: 1000 });
-  fc.assert(fc.property(aRoll, judge), { numRuns: 1000 });
+  await fc.assert(fc.property(anObservation, judge), { numRuns: 1000 });
+  await fc.assert(fc.property(aRoll, judge), { numRuns: 1000 });
 });
 
-test('spec.paused: only labels change', () => {
-  fc.assert(
+test('spec.paused: only labels change', async () => {
+  await fc.assert(
     fc.property(anObservation, (observation) => {
       fc.pre(observation.shard.cluster.spec.paused);
       expect(planOf(observation).steps.filter(({ type }) => type !== 'label-pod')).toEqual([]);

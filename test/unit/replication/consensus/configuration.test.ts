@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { changeConfiguration } from '../../../../src/replication/consensus/configuration.ts';
 import { MEMBERS_MAX, REMOVALS_MAX } from '../../../../src/replication/consensus/core.ts';
 import type { ConfigurationChange } from '../../../../src/replication/consensus/core.ts';
@@ -16,8 +16,8 @@ describe('quorums', () => {
     [7, 4],
   ])('of %i voters, %i are a majority (trap 22: even sizes too)', (voters, size) => expect(quorumSize(voters)).toBe(size));
 
-  test('the quorum value is the highest one that a majority has reached', () => {
-    fc.assert(
+  test('the quorum value is the highest one that a majority has reached', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(20), { minLength: 1, maxLength: 9 }), (values) => {
         const reached = (value: number) => values.filter((each) => each >= value).length >= quorumSize(values.length);
         expect(reached(quorumValue(values))).toBe(true);
@@ -26,8 +26,8 @@ describe('quorums', () => {
     );
   });
 
-  test('majorities of two configurations that differ by one voter always overlap (thesis §4.1)', () => {
-    fc.assert(
+  test('majorities of two configurations that differ by one voter always overlap (thesis §4.1)', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.nat(255), fc.nat(255), (size, left, right) => {
         const older = configurationOf(Array.from({ length: size }, (_, each) => each));
         const newer = configurationOf(Array.from({ length: size + 1 }, (_, each) => each));

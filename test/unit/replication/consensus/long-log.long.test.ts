@@ -1,6 +1,6 @@
 /** Logs with many short entries. They arise if a client writes one command at a time, and a snapshot is slow or fails. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BLOCK_ENTRIES, EntryList, SHORT_PAYLOAD_BYTES_MAX } from '../../../../src/replication/consensus/common/entry-list.ts';
 import type { Configuration, Entry, Event } from '../../../../src/replication/consensus/core.ts';
 import { CORE_OPTIONS_DEFAULT } from '../../../../src/replication/consensus/options.ts';
@@ -43,13 +43,13 @@ function describeEntry({ index, term, kind, payload }: Entry): string {
   return `${index} ${term} ${kind} ${Buffer.from(payload).toString()}`;
 }
 
-test('packed entries behave like an array of entries', () => {
+test('packed entries behave like an array of entries', async () => {
   const counts = fc.oneof(
     fc.nat(4 * BLOCK_ENTRIES),
     fc.constantFrom(1, BLOCK_ENTRIES - 1, BLOCK_ENTRIES, BLOCK_ENTRIES + 1, 2 * BLOCK_ENTRIES),
   );
   const steps = fc.array(fc.tuple(fc.constantFrom('push', 'push', 'truncate', 'drop'), counts), { minLength: 8, maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (chosen) => {
       let firstIndex = 7;
       const list = new EntryList(firstIndex);

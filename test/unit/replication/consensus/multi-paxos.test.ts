@@ -1,6 +1,6 @@
 /** Behavior specific to Multi-Paxos: out-of-order slots, values adopted by a later ballot, gaps, and unsupported features. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Answer, Entry, Event, LogBase } from '../../../../src/replication/consensus/core.ts';
 import { adopt, newerOf } from '../../../../src/replication/consensus/multi-paxos/adoption.ts';
 import { paxosCodec } from '../../../../src/replication/consensus/multi-paxos/codec.ts';
@@ -40,9 +40,9 @@ describe('what a new ballot proposes for undecided slots', () => {
   });
 });
 
-test('a set of slots contains what was added, in any order', () => {
+test('a set of slots contains what was added, in any order', async () => {
   const range = fc.tuple(fc.integer({ min: 1, max: 30 }), fc.nat(5)).map(([from, more]) => ({ from, through: from + more }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(5), fc.array(range, { maxLength: 12 }), (start, ranges) => {
       const set = new SlotSet(start);
       const model = new Set(Array.from({ length: start }, (_, position) => position + 1));

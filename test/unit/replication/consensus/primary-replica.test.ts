@@ -1,6 +1,6 @@
 /** Behavior specific to primary-replica replication: early acknowledgements, leases, stale reads, and histories that part. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type {
   Answer,
   CoreStatus,
@@ -371,8 +371,8 @@ describe('the epochs of two logs', () => {
     .array(fc.integer({ min: 1, max: 6 }), { maxLength: 20 })
     .map((each) => each.sort((left, right) => left - right));
 
-  test('tell where their histories part', () => {
-    fc.assert(
+  test('tell where their histories part', async () => {
+    await fc.assert(
       fc.property(terms, terms, terms, (shared, own, others) => {
         // Each epoch has one primary. So after the logs part, they have no epoch in common.
         const last = shared.at(-1) ?? 0;
@@ -385,8 +385,8 @@ describe('the epochs of two logs', () => {
     );
   });
 
-  test('are the same after a part of the log was cut off as before it was appended', () => {
-    fc.assert(
+  test('are the same after a part of the log was cut off as before it was appended', async () => {
+    await fc.assert(
       fc.property(terms, fc.nat(20), (log, length) => {
         const positions = [{ term: 0, index: 0 }, ...log.map((term, at) => ({ term, index: at + 1 }))];
         const kept = positions.slice(0, length + 1);

@@ -1,6 +1,6 @@
 /** Behavior specific to three-phase commit: converging votes, epochs, synchronized histories, and proposals that arrive in order. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeConfiguration } from '../../../../src/replication/consensus/configuration.ts';
 import { GaplessLog } from '../../../../src/replication/consensus/common/gapless-log.ts';
 import type {
@@ -153,10 +153,10 @@ describe('messages', () => {
   });
 });
 
-test('one message is enough to find the last entry that two logs have in common', () => {
+test('one message is enough to find the last entry that two logs have in common', async () => {
   const epoch = fc.record({ from: fc.nat(4), keeps: fc.nat(12), adds: fc.integer({ min: 1, max: 4 }) });
   const choice = fc.record({ epoch: fc.nat(8), length: fc.nat(20) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(epoch, { minLength: 1, maxLength: 8 }), choice, choice, fc.nat(10), (epochs, one, other, committed) => {
       // Each epoch continues from a part of an earlier one. A log is a part of an epoch's history.
       const histories: number[][] = [[]];

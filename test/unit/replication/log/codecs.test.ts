@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Entry, EntryKind } from '../../../../src/replication/consensus/core.ts';
 import { encodeBatch, findBatchHeaders, readBatch } from '../../../../src/replication/log/batch.ts';
 import type { LogRecord } from '../../../../src/replication/log/batch.ts';
@@ -48,8 +48,8 @@ const header = fc.record({
 });
 
 describe('a batch', () => {
-  test('can be read as it was written, at any offset', () => {
-    fc.assert(
+  test('can be read as it was written, at any offset', async () => {
+    await fc.assert(
       fc.property(header, fc.array(record, { maxLength: 5 }), fc.nat(4), (head, records, units) => {
         const { chunks, bytes } = encodeBatch(salt, head, records);
         const before = Buffer.alloc(units * 8, 0x51);
@@ -68,8 +68,8 @@ describe('a batch', () => {
     );
   });
 
-  test('S11: is incomplete if any bit was flipped, except in the padding', () => {
-    fc.assert(
+  test('S11: is incomplete if any bit was flipped, except in the padding', async () => {
+    await fc.assert(
       fc.property(header, fc.array(record, { maxLength: 3 }), fc.nat(), fc.nat(7), (head, records, position, bit) => {
         const segment = Buffer.concat(encodeBatch(salt, head, records).chunks);
         const at = position % segment.length;
@@ -82,8 +82,8 @@ describe('a batch', () => {
     );
   });
 
-  test('S11: is incomplete if it was truncated anywhere', () => {
-    fc.assert(
+  test('S11: is incomplete if it was truncated anywhere', async () => {
+    await fc.assert(
       fc.property(header, fc.array(record, { minLength: 1, maxLength: 3 }), fc.nat(), (head, records, position) => {
         const segment = Buffer.concat(encodeBatch(salt, head, records).chunks);
         expect(readBatch(segment.subarray(0, position % (segment.length - 7)), 0, salt).type).not.toBe('batch');
@@ -92,8 +92,8 @@ describe('a batch', () => {
     );
   });
 
-  test('is not recognized in random bytes, which cause no exception', () => {
-    fc.assert(
+  test('is not recognized in random bytes, which cause no exception', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 400 }), fc.boolean(), (bytes, isMarked) => {
         const segment = Buffer.from(bytes);
         if (isMarked && segment.length >= 4) segment.write('QRTB', 0, 'latin1');

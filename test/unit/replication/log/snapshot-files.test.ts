@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FEATURE_LEVEL_MAX } from '../../../../src/base/build.ts';
 import { SeededRandom } from '../../../../src/base/random.ts';
 import { openSnapshotFiles } from '../../../../src/replication/log/snapshot-files.ts';
@@ -140,7 +140,7 @@ describe('damage', () => {
 
   test('random bytes instead of a snapshot are skipped without an exception', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), fc.boolean(), async (bytes, isMarked) => {
+      fc.property(fc.uint8Array({ maxLength: 200 }), fc.boolean(), async (bytes, isMarked) => {
         const { disk } = await fresh();
         const file = await disk.open('snapshots/0000000000000001-0000000000000001.snapshot', { create: true });
         await file.write(0, isMarked ? [Buffer.from('QRT-SNAP\x01\x00'), bytes] : [bytes]);

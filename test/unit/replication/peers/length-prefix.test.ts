@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FrameSplitter, keepReceived, lengthPrefixed } from '../../../../src/replication/peers/length-prefix.ts';
 
 /** Passes the stream through one buffer that is overwritten after each chunk, as a socket does. */
@@ -21,9 +21,9 @@ function streamOf(units: readonly string[]): Buffer {
   return Buffer.concat(units.map((unit) => lengthPrefixed(Buffer.from(unit, 'latin1'))));
 }
 
-test('units arrive unchanged, wherever the stream is split', () => {
+test('units arrive unchanged, wherever the stream is split', async () => {
   const chunkLengths = fc.array(fc.integer({ min: 1, max: 150 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.string({ maxLength: 100, size: 'max' })), chunkLengths, (units, lengths) => {
       expect(split(streamOf(units), lengths)).toEqual(units);
     }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { encodeBatch } from '../../../../src/storage/keyspace/commands/batch-codec.ts';
 import { commandTable } from '../../../../src/interfaces/redis/command-table.ts';
 import { entryBytes } from '../../../../src/storage/keyspace/keys/entry.ts';
@@ -447,9 +447,9 @@ function applyAll(state: StateMachine, log: readonly Batch[], firstIndex: number
 }
 
 describe('S15: applying never fails and has the same result on every member', () => {
-  test('S15: every command with any arguments gets exactly one reply', () => {
+  test('S15: every command with any arguments gets exactly one reply', async () => {
     const anyOperation = fc.oneof(operation, commands);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyOperation, { maxLength: 12 }), (operations) => {
         const state = StateMachine.empty(CATALOG, memoryPages());
         expect(state.apply(1, encodeBatch({ timeMs: 5, operations }))).toHaveLength(operations.length);
@@ -457,8 +457,8 @@ describe('S15: applying never fails and has the same result on every member', ()
     );
   });
 
-  test('S15: equal batches give equal replies, hashes and snapshots, even after a restore in between', () => {
-    fc.assert(
+  test('S15: equal batches give equal replies, hashes and snapshots, even after a restore in between', async () => {
+    await fc.assert(
       fc.property(batches, fc.nat(25), (log, cutAt) => {
         const whole = StateMachine.empty(CATALOG, memoryPages());
         const replies = applyAll(whole, log, 1);
@@ -485,7 +485,7 @@ describe('S15: applying never fails and has the same result on every member', ()
     );
   });
 
-  test('S15: a member that restored a snapshot rejects the same writes because they copy too much', () => {
+  test('S15: a member that restored a snapshot rejects the same writes because they copy too much', async () => {
     // The fillers use up most of the entry's limit, so that the bytes copied by the last commands decide which of them are rejected.
     const fillerBytes = 128 * 1024;
     // With a small cache, each copy would also be written and read again.
@@ -507,11 +507,11 @@ describe('S15: applying never fails and has the same result on every member', ()
       for (const { state } of [driver, twin]) state.end();
     };
     compare(['COPY a b REPLACE'], ['GETRANGE a 0 0', 'APPEND b x'], 1000);
-    fc.assert(fc.property(script, script, fc.nat(9000), compare));
+    await fc.assert(fc.property(script, script, fc.nat(9000), compare));
   });
 
-  test("S15: clones don't affect each other, even if large values change in place", () => {
-    fc.assert(
+  test("S15: clones don't affect each other, even if large values change in place", async () => {
+    await fc.assert(
       fc.property(batches, batches, batches, (shared, left, right) => {
         const original = StateMachine.empty(CATALOG, memoryPages());
         applyAll(original, shared, 1);

@@ -1,6 +1,6 @@
 /** Whatever a script contains or does, it gets a reply, and neither reaches nor harms the process. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ScriptEngine } from '../../../../src/storage/lua/engine.ts';
 import type { ScriptHost } from '../../../../src/storage/lua/engine.ts';
 import { bulkReply } from '../../../../src/base/reply.ts';
@@ -169,8 +169,8 @@ describe('parsers answer whatever they get', () => {
     ['struct.pack(ARGV[1], 1, -1e300, "a", 0/0)', bytes('<>!bIcsfx019 ')],
     ['string.gsub(ARGV[1], ARGV[1], ARGV[1])', bytes('a%()[]^$*+-?.1bf\0')],
     ['string.format(ARGV[1], 1e300, -0.5, "a")', bytes('%%%-+#0.9dcqsxfge')],
-  ])('%s', (call, inputs) => {
-    fc.assert(
+  ])('%s', async (call, inputs) => {
+    await fc.assert(
       fc.property(inputs, (input) => {
         expect(answer(`return type(pcall(function() return ${call} end))`, input)).toBe(bulk('boolean'));
       }),
@@ -178,8 +178,8 @@ describe('parsers answer whatever they get', () => {
     );
   });
 
-  test('a program with a piece cut out runs or gets an error of Lua', () => {
-    fc.assert(
+  test('a program with a piece cut out runs or gets an error of Lua', async () => {
+    await fc.assert(
       fc.property(fc.nat(20), fc.nat(), fc.nat(30), (seed, position, length) => {
         const program = luaProgram(seed);
         const at = position % program.length;

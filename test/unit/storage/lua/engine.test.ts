@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ScriptEngine } from '../../../../src/storage/lua/engine.ts';
 import type { Library, RunOptions, RunResult, ScriptHost } from '../../../../src/storage/lua/engine.ts';
 import { bulkReply, errorReply } from '../../../../src/base/reply.ts';
@@ -52,9 +52,9 @@ const troublesome = [
   'local s = ("x"):rep(100000) for i = 1, 100 do s = s .. i end return s',
 ];
 
-test('results depend on no earlier script, and neither do the steps', () => {
+test('results depend on no earlier script, and neither do the steps', async () => {
   const fresh = sensitive.map((text) => run(new ScriptEngine(), text));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.shuffledSubarray([...sensitive, ...troublesome], { minLength: 4 }), (history) => {
       const engine = new ScriptEngine();
       for (const text of history) run(engine, text);
@@ -188,9 +188,9 @@ redis.log(redis.LOG_NOTICE, 'loaded')`);
   });
 });
 
-test('decimal numbers are read as the nearest double', () => {
+test('decimal numbers are read as the nearest double', async () => {
   const engine = new ScriptEngine();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.stringMatching(/^\d{1,12}\.\d{0,12}$/), (text) => {
       expect(run(engine, `return {double = tonumber('${text}')}`).reply).toEqual({ type: 'double', value: Number(text) });
     }),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addLongDoubles, formatLongDouble, parseLongDouble } from '../../../../../src/interfaces/redis/commands/long-double.ts';
 
 function sum(left: string, right: string): string | null {
@@ -60,8 +60,8 @@ describe("INCRBYFLOAT's numbers", () => {
     expect(sum('0e999999999999', '1')).toBe('1');
   });
 
-  test('integers up to 2^63 are exact, and printed numbers parse to the same value', () => {
-    fc.assert(
+  test('integers up to 2^63 are exact, and printed numbers parse to the same value', async () => {
+    await fc.assert(
       fc.property(fc.bigInt(-(2n ** 62n), 2n ** 62n), fc.bigInt(-(2n ** 62n), 2n ** 62n), (left, right) => {
         expect(sum(String(left), String(right))).toBe(String(left + right));
       }),

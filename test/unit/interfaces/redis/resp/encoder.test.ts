@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../../../../src/base/bytes.ts';
 import { NULL, NULL_ARRAY, OK, arrayReply, bulkReply, errorReply, integerReply } from '../../../../../src/base/reply.ts';
 import type { Reply } from '../../../../../src/base/reply.ts';
@@ -49,7 +49,7 @@ describe.each(cases)('%s', (_name, reply, second, third) => {
   });
 });
 
-test('replies of any size in one encoder equal separately encoded ones', () => {
+test('replies of any size in one encoder equal separately encoded ones', async () => {
   const part = fc.oneof(
     fc.uint8Array({ maxLength: 3000 }).map((bytes): Reply => bulkReply(bytes)),
     fc.string({ maxLength: 700, unit: 'grapheme' }).map((text): Reply => errorReply(`ERR ${text}`)),
@@ -57,7 +57,7 @@ test('replies of any size in one encoder equal separately encoded ones', () => {
     fc.string({ maxLength: 600 }).map((text): Reply => ({ type: 'verbatim', text })),
     fc.constantFrom<Reply>(OK, NULL, NULL_ARRAY),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 20 }), fc.constantFrom(2, 3), (replies, protocol) => {
       const encoder = new ReplyEncoder();
       for (const reply of [...replies, arrayReply(replies)]) encoder.write(reply, protocol);
@@ -96,8 +96,8 @@ describe('replies between members', () => {
     expect(() => readReply(new ByteReader(nested(REPLY_DEPTH_MAX + 1)))).toThrow(MalformedBytesError);
   });
 
-  test('random bytes only throw MalformedBytesError', () => {
-    fc.assert(
+  test('random bytes only throw MalformedBytesError', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           readReply(new ByteReader(bytes));

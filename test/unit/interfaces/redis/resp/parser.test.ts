@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ARGUMENT_OVERHEAD_BYTES,
   ARGUMENTS_MAX,
@@ -92,8 +92,8 @@ describe('properties', () => {
   const word = fc.uint8Array({ maxLength: 40 });
   const commandList = fc.array(fc.array(word, { minLength: 1, maxLength: 6 }), { maxLength: 6 });
 
-  test('commands are the same however the bytes are split', () => {
-    fc.assert(
+  test('commands are the same however the bytes are split', async () => {
+    await fc.assert(
       fc.property(commandList, fc.array(fc.nat({ max: 400 }), { maxLength: 8 }), (list, cuts) => {
         const bytes = Buffer.concat(list.map(encode));
         const borders = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
@@ -106,14 +106,14 @@ describe('properties', () => {
     );
   });
 
-  test('random bytes never cause an exception, and give the same result at once and byte by byte', () => {
+  test('random bytes never cause an exception, and give the same result at once and byte by byte', async () => {
     const piece = fc.oneof(
       fc.uint8Array({ maxLength: 12 }).map((bytes) => Buffer.from(bytes)),
       fc
         .constantFrom('*', '$', '\r\n', '\n', '*1\r\n', '*2\r\n$1\r\n', '$-1\r\n', '"', "'", '\\x', '*9999999999\r\n', 'PING\r\n')
         .map((text) => Buffer.from(text)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
         const bytes = Buffer.concat(pieces);
         expect(parse(bytesOf(bytes))).toEqual(parse([bytes]));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bulkReply, errorReply, integerReply } from '../../../../../src/base/reply.ts';
 import { ClientRegistry } from '../../../../../src/interfaces/redis/sessions/client-state.ts';
 import { LOCAL_REPLY_BYTES_MAX } from '../../../../../src/interfaces/redis/sessions/transaction.ts';
@@ -93,10 +93,10 @@ describe('S14: order', () => {
     }
   });
 
-  test('replies are in order, whatever the order of outcomes, and no write joins a batch of reads', () => {
+  test('replies are in order, whatever the order of outcomes, and no write joins a batch of reads', async () => {
     const command = fc.constantFrom('write', 'read', 'local');
-    fc.assert(
-      fc.property(fc.array(command, { maxLength: 30 }), fc.infiniteStream(fc.nat()), (kinds, draws) => {
+    await fc.assert(
+      fc.property(fc.array(command, { maxLength: 30 }), fc.iterator(fc.nat(), { minLength: Infinity }), (kinds, draws) => {
         const client = new Conversation();
         const lines = kinds.map((kind, at) => (kind === 'write' ? `SET k ${at}` : kind === 'read' ? `GET ${at}` : `ECHO ${at}`));
         client.say(...lines);

@@ -1,6 +1,6 @@
 /** The replicated state of objects (rule S26). */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { archivedThroughMs, epochOf, INTENT_MS, KEEP_GARBAGE_MS } from '../../../../../src/interfaces/s3/objects/blobs.ts';
 import {
   blobsMissingOn,
@@ -56,7 +56,7 @@ test('garbage is kept for the archiver only until its request expires', () => {
   expect([throughAt(KEEP_GARBAGE_MS - 1), throughAt(KEEP_GARBAGE_MS)]).toEqual([99, Infinity]);
 });
 
-test('every blob is an intent, stored or garbage, and is stored exactly while it is referenced', () => {
+test('every blob is an intent, stored or garbage, and is stored exactly while it is referenced', async () => {
   const step = fc.record({ kind: fc.nat(9), key: fc.constantFrom('x', 'y'), other: fc.constantFrom('x', 'y'), pick: fc.nat(20) });
   const check = (steps: readonly { kind: number; key: string; other: string; pick: number }[]): void => {
     const objects = new Objects();
@@ -99,7 +99,7 @@ test('every blob is an intent, stored or garbage, and is stored exactly while it
     expect([sumOver(view, 'chunks'), view.table('placement').size]).toEqual([2 * stored.length, stored.length]);
     expect(snapshotOf(restore(snapshotOf(objects.driver.state)))).toEqual(snapshotOf(objects.driver.state));
   };
-  fc.assert(fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), check), { seed: 1, numRuns: 60 });
+  await fc.assert(fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), check), { seed: 1, numRuns: 60 });
 });
 
 test('an intent expires unless it is renewed, and can then never be stored', () => {
@@ -194,7 +194,7 @@ describe('listings', () => {
     fc.string({ unit: fc.constantFrom('a', 'b', '/', '\uffee', '😀'), minLength, maxLength: 4 });
   const byBytes = (left: string, right: string): number => Buffer.compare(Buffer.from(left), Buffer.from(right));
 
-  test('return every key or common prefix once and in byte order, for any page size', () => {
+  test('return every key or common prefix once and in byte order, for any page size', async () => {
     const check = (keys: readonly string[], prefix: string, delimiter: string, countMax: number): void => {
       const objects = new Objects();
       objects.apply({ type: 'create-bucket', bucket: `${bucket}2` });
@@ -213,6 +213,8 @@ describe('listings', () => {
       expect(listed).toEqual([...new Set(keys.filter((key) => key.startsWith(prefix)).map(folded))].sort(byBytes));
     };
     const [keys, prefix] = [fc.array(text(1), { minLength: 10, maxLength: 30 }), fc.constantFrom('', 'a', 'a/', '/')];
-    fc.assert(fc.property(keys, prefix, fc.constantFrom('', '/', 'ab'), fc.integer({ min: 1, max: 5 }), check), { seed: 1 });
+    await fc.assert(fc.property(keys, prefix, fc.constantFrom('', '/', 'ab'), fc.integer({ min: 1, max: 5 }), check), {
+      seed: 1,
+    });
   });
 });

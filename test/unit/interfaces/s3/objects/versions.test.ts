@@ -1,6 +1,6 @@
 /** Versions and lifecycle rules in the replicated state. The tests set the log time. */
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LifecycleUpkeep } from '../../../../../src/interfaces/s3/content/lifecycle-upkeep.ts';
 import { ownersOf, removalOf } from '../../../../../src/interfaces/s3/objects/contents.ts';
 import { DAY_MS } from '../../../../../src/interfaces/s3/objects/lifecycle.ts';
@@ -79,7 +79,7 @@ class Bucket {
   }
 }
 
-test('versions follow a model of Amazon S3, and their blobs are stored exactly as long as they are', () => {
+test('versions follow a model of Amazon S3, and their blobs are stored exactly as long as they are', async () => {
   const step = fc.record({ kind: fc.nat(10), key: fc.constantFrom('a', 'a/', 'b'), pick: fc.nat(5) });
   const check = (steps: readonly { kind: number; key: string; pick: number }[]): void => {
     const files = new Bucket();
@@ -126,7 +126,7 @@ test('versions follow a model of Amazon S3, and their blobs are stored exactly a
     for (const { key, id } of model) files.delete(key, id);
     expect(['versions', 'null-versions', 'blobs'].map((name) => files.view.table(name).size)).toEqual([0, 0, 0]);
   };
-  fc.assert(fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), check), { numRuns: 100 });
+  await fc.assert(fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), check), { numRuns: 100 });
 });
 
 test('a bucket without versioning stores nothing that release 0.2.0 lacks', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { decodeConfiguration, encodeConfiguration } from '../../../../../src/replication/consensus/configuration.ts';
 import type { Entry } from '../../../../../src/replication/consensus/core.ts';
 import { decodeRaftMessage, writeRaftMessage, raftMessageLane } from '../../../../../src/replication/consensus/raft/codec.ts';
@@ -16,13 +16,15 @@ function appendOf(...entries: Entry[]): RaftMessage {
 }
 
 describe('encoding of Raft messages', () => {
-  test('every message is decoded as it was encoded', () => {
-    fc.assert(fc.property(raftMessages, (message) => expect(decodeRaftMessage(encodeRaftMessage(message))).toEqual(message)));
+  test('every message is decoded as it was encoded', async () => {
+    await fc.assert(
+      fc.property(raftMessages, (message) => expect(decodeRaftMessage(encodeRaftMessage(message))).toEqual(message)),
+    );
   });
 
-  test('for any bytes, the decoder throws nothing but MalformedBytesError and never reads past the end', () => {
+  test('for any bytes, the decoder throws nothing but MalformedBytesError and never reads past the end', async () => {
     const damaged = fc.tuple(raftMessages, fc.nat(), fc.nat(255), fc.boolean());
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, ([message, at, value, cut]) => {
         const bytes = Buffer.from(encodeRaftMessage(message));
         bytes[at % bytes.length] = value;

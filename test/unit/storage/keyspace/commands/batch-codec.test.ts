@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   BATCH_FORMAT_VERSION,
   decodeBatch,
@@ -15,8 +15,8 @@ import { commandOf } from '../../../../support/commands.ts';
 import { CATALOG } from '../../../../../src/catalog.ts';
 
 describe('encoding batches', () => {
-  test('a decoded batch equals the original, and its length was computed correctly', () => {
-    fc.assert(
+  test('a decoded batch equals the original, and its length was computed correctly', async () => {
+    await fc.assert(
       fc.property(batches, (value) => {
         const bytes = encodeBatch(value);
         expect(bytes.length).toBe(encodedBatchBytes(value));
@@ -51,8 +51,8 @@ describe('encoding batches', () => {
     expect(() => decodeBatch(bytes, CATALOG)).toThrow('batch format 77');
   });
 
-  test('bytes that are truncated, too long or random throw only the typed error', () => {
-    fc.assert(
+  test('bytes that are truncated, too long or random throw only the typed error', async () => {
+    await fc.assert(
       fc.property(batches, fc.nat(), fc.nat(255), (value, at, replacement) => {
         const bytes = encodeBatch(value);
         expect(() => decodeBatch(bytes.subarray(0, at % bytes.length), CATALOG)).toThrow(MalformedBytesError);

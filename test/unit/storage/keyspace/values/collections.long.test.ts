@@ -1,6 +1,6 @@
 /** Lists, sets and sorted sets behave like simple models, whatever their size, and snapshots keep them. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Driver, restore, snapshotOf } from '../driver.ts';
 
 const element = fc.oneof(
@@ -33,8 +33,8 @@ describe('a list', () => {
     { weight: 1, arbitrary: fc.tuple(fc.constant('LTRIM'), fc.nat(3).map(String), fc.integer({ min: -4, max: -1 }).map(String)) },
   );
 
-  test('behaves like an array', () => {
-    fc.assert(
+  test('behaves like an array', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (script) => {
         let model: string[] = [];
         const steps = script.map(([name, first, second]): ScriptStep => {
@@ -126,9 +126,9 @@ describe('a set', () => {
     expect(driver.line('SMEMBERS other')).toEqual(['5', '3', '07']);
   });
 
-  test('behaves like a set', () => {
+  test('behaves like a set', async () => {
     const step = fc.tuple(fc.constantFrom('SADD', 'SADD', 'SREM', 'SPOP'), element);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 300, size: 'max' }), (script) => {
         const model = new Set<string>();
         let driver = new Driver();
@@ -157,8 +157,8 @@ describe('a set', () => {
 describe('a sorted set', () => {
   const score = fc.oneof(fc.integer({ min: -5, max: 5 }), fc.constantFrom(Infinity, -Infinity, 0.1, 1e300, -1e-300, 2 ** 53));
 
-  test('has its members in the order of their scores', () => {
-    fc.assert(
+  test('has its members in the order of their scores', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.constantFrom('ZADD', 'ZADD', 'ZREM'), element, score), { maxLength: 300, size: 'max' }),
         (script) => {

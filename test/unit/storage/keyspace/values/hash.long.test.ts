@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Driver, OldDriver, restore, snapshotOf } from '../driver.ts';
 
 const field = fc.nat(400).map((number) => `field ${number}`);
@@ -15,8 +15,8 @@ const steps = fc.array(
   { maxLength: 400, size: 'max' },
 );
 
-test('a hash behaves like a map, whatever its size, and a snapshot keeps it', () => {
-  fc.assert(
+test('a hash behaves like a map, whatever its size, and a snapshot keeps it', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       let driver = new Driver();
       const model = new Map<string, string>();

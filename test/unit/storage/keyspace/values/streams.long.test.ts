@@ -1,6 +1,6 @@
 /** Streams and their consumer groups behave like simple models, whatever their size, and snapshots and restores keep them. */
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { recreate } from '../../../../../src/interfaces/redis/recreate.ts';
 import { VALUE_BYTES_MAX } from '../../../../../src/old-data/format-2/limits.ts';
 import { Driver, OldDriver, restore, snapshotOf } from '../driver.ts';
@@ -36,8 +36,8 @@ describe('a stream', () => {
     { weight: 1, arbitrary: fc.tuple(fc.constant('forget'), fc.nat(60), value) },
   );
 
-  test('behaves like an array of entries', () => {
-    fc.assert(
+  test('behaves like an array of entries', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 200, size: 'max' }), (script) => {
         let driver = new Driver();
         let model: Entry[] = [];
@@ -176,8 +176,8 @@ describe('a consumer group', () => {
     fc.nat(20),
   );
 
-  test('knows who has which entry, and how often it was delivered', () => {
-    fc.assert(
+  test('knows who has which entry, and how often it was delivered', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 250, size: 'max' }), (script) => {
         let driver = new Driver();
         driver.line('XGROUP CREATE s g 0 MKSTREAM');
