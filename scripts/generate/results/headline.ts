@@ -8,7 +8,7 @@ const SYSTEMS = ['Quorate', 'Valkey with WAITAOF', 'Valkey', 'Kvrocks'] as const
 const RATE_ROWS = {
   'Durable writes of new keys a second': 'SET of new keys with a TTL',
   'Overwrites of cold keys a second': 'SET of any key',
-  'Commands on hot keys a second, just after they were evicted': '80% GET and 20% SET of hot keys',
+  'Commands on hot keys a second': '80% GET and 20% SET of hot keys',
 };
 
 function lostWrites(report: Report, system: string): string {

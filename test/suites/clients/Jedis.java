@@ -6,9 +6,10 @@ import redis.clients.jedis.ClusterCommandObjects;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.JedisClientConfig;
-import redis.clients.jedis.JedisCluster;
-import redis.clients.jedis.JedisPooled;
-import redis.clients.jedis.JedisSentineled;
+import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.RedisProtocol;
+import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.csc.CacheConfig;
@@ -26,9 +27,9 @@ public final class Jedis {
     CacheConfig cache = mode.has("cache") ? CacheConfig.builder().build() : null;
     JedisClientConfig config = (cache == null ? builder : builder.resp3()).build(), open = DefaultJedisClientConfig.builder().build();
     Set<HostAndPort> seeds = Set.of(address);
-    if (mode.has("cluster")) return cache == null ? new JedisCluster(seeds, config) : new JedisCluster(seeds, config, cache);
-    if (!mode.has("sentinel")) return cache == null ? new JedisPooled(address, config) : new JedisPooled(address, config, cache);
-    return cache == null ? new JedisSentineled("mymaster", config, seeds, open) : new JedisSentineled("mymaster", config, cache, seeds, open);
+    if (mode.has("cluster")) return RedisClusterClient.builder().nodes(seeds).clientConfig(config).cacheConfig(cache).build();
+    if (!mode.has("sentinel")) return RedisClient.builder().hostAndPort(address).clientConfig(config).cacheConfig(cache).build();
+    return RedisSentinelClient.builder().masterName("mymaster").sentinels(seeds).sentinelClientConfig(open).clientConfig(config).cacheConfig(cache).build();
   }
 
   private static Loop.Commands commandsOf(Loop.Mode mode, UnifiedJedis client) {
@@ -37,7 +38,7 @@ public final class Jedis {
       public void set(String key, String value) { client.set(key, value); }
 
       public String get(String key) {
-        return mode.has("replicas") ? ((JedisCluster) client).executeCommandToReplica(new ClusterCommandObjects().get(key)) : client.get(key);
+        return mode.has("replicas") ? ((RedisClusterClient) client).executeCommandToReplica(new ClusterCommandObjects(RedisProtocol.RESP3).get(key)) : client.get(key);
       }
 
       public long incr(String key) { return client.incr(key); }
