@@ -65,11 +65,10 @@ class Client {
       return [words(name.length), Buffer.from(name), words(value.length), Buffer.from(value)];
     });
     const plain = Buffer.concat([words(Object.keys(headers).length), ...pairs]);
-    const packed = await new Promise<Buffer>((resolve) => {
-      this.#deflate.write(plain, () =>
-        this.#deflate.flush(constants.Z_SYNC_FLUSH, () => resolve(this.#deflate.read() as Buffer)),
-      );
+    await new Promise<void>((resolve) => {
+      this.#deflate.write(plain, () => this.#deflate.flush(constants.Z_SYNC_FLUSH, resolve));
     });
+    const packed = this.#deflate.read(this.#deflate.readableLength) as Buffer;
     return frame(1, 0, Buffer.concat([words(id, 0), Buffer.from([0, 0]), packed]));
   }
 
