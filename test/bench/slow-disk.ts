@@ -36,8 +36,8 @@ function casesOf(keys: number, hotKeys: number): readonly Case[] {
     { ...common, name: 'GET of any key', operation: 'get', keys },
     { ...common, name: 'SET of any key', operation: 'set', keys, stretch: WRITE_STRETCH },
     { ...common, name: 'SET of new keys with a TTL', operation: 'new', keys, stretch: WRITE_STRETCH },
-    // The other cases have pushed these keys out of the caches.
-    { ...common, name: '80% GET and 20% SET of hot keys', operation: 'mixed', keys: hotKeys, warmUpSeconds: 5 },
+    // The other cases have pushed these keys out of the caches, and every member has to read each one again.
+    { ...common, name: '80% GET and 20% SET of hot keys', operation: 'mixed', keys: hotKeys, warmUpSeconds: 25 },
   ];
 }
 
