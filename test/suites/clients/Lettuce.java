@@ -20,9 +20,6 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.masterreplica.StatefulRedisMasterReplicaConnection;
 import io.lettuce.core.resource.ClientResources;
-import io.lettuce.core.support.caching.CacheAccessor;
-import io.lettuce.core.support.caching.CacheFrontend;
-import io.lettuce.core.support.caching.ClientSideCaching;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -59,21 +56,29 @@ public final class Lettuce {
     return commandsOf(connection.sync(), connection.async(), mode.has("cache") ? cachedReads(connection) : connection.sync()::get);
   }
 
-  /** Lettuce leaves it to the application to empty the cache and to track again after a lost connection. It also ignores an invalidation of all keys. */
+  /** A read marks its key first, so that it keeps no value whose invalidation arrives before the read returns. */
   private static UnaryOperator<String> cachedReads(StatefulRedisConnection<String, String> connection) {
-    Map<String, String> cache = new ConcurrentHashMap<>();
-    AtomicBoolean isLost = new AtomicBoolean();
+    Map<String, Object> cache = new ConcurrentHashMap<>();
+    AtomicBoolean isUntracked = new AtomicBoolean(true);
     connection.addListener(new RedisConnectionStateListener() {
-      public void onRedisDisconnected(RedisChannelHandler<?, ?> handler) { isLost.set(true); }
+      public void onRedisDisconnected(RedisChannelHandler<?, ?> handler) { isUntracked.set(true); }
     });
-    connection.addListener((PushListener) message -> { if (message.getContent().get(1) == null) cache.clear(); });
-    CacheFrontend<String, String> frontend = ClientSideCaching.enable(CacheAccessor.forMap(cache), connection, TrackingArgs.Builder.enabled());
+    connection.addListener((PushListener) message -> {
+      if (!message.getType().equals("invalidate")) return;
+      if (message.getContent(StringCodec.UTF8::decodeKey).get(1) instanceof List<?> keys) keys.forEach(cache::remove);
+      else cache.clear();
+    });
     return key -> {
-      if (isLost.getAndSet(false)) {
+      if (isUntracked.getAndSet(false)) {
         cache.clear();
         connection.async().clientTracking(TrackingArgs.Builder.enabled());
       }
-      return frontend.get(key);
+      if (cache.get(key) instanceof String cached) return cached;
+      Object mark = new Object();
+      cache.put(key, mark);
+      String value = connection.sync().get(key);
+      if (value != null) cache.replace(key, mark, value);
+      return value;
     };
   }
 
