@@ -7,9 +7,9 @@ exec 9>"$cache/${1:?usage: emulators.sh Azurite|fake-gcs-server}.lock"
 flock 9
 case $1 in
   Azurite)
-    folder=$cache/azurite-3.37.0
+    folder=$cache/azurite-3.38.0
     program=$folder/node_modules/.bin/azurite-blob
-    [ -e "$program" ] || npm install --no-audit --no-fund --ignore-scripts --loglevel=error --prefix "$folder" azurite@3.37.0 >&2
+    [ -e "$program" ] || npm install --no-audit --no-fund --ignore-scripts --loglevel=error --prefix "$folder" azurite@3.38.0 >&2
     ;;
   fake-gcs-server)
     program=$cache/fake-gcs-server-1.56.1/fake-gcs-server

@@ -3,10 +3,11 @@
  * configured explicitly is asked, because outside GKE's workload identity, the metadata server has the account of the machine.
  */
 import { readFileSync } from 'node:fs';
+import type { AwsClientOptions, PluggableAuthClientOptions } from 'google-auth-library';
 import { request } from 'undici';
 import * as z from 'zod';
 import type { Environment } from '../../../api/settings.ts';
-import { ExternalAccountClient, JWT, OAuth2Client, UserRefreshClient } from './gcs-library.ts';
+import { AwsClient, IdentityPoolClient, JWT, OAuth2Client, PluggableAuthClient, UserRefreshClient } from './gcs-library.ts';
 import { TOKEN_CALL_MS, Tokens } from './tokens.ts';
 
 const SCOPES = ['https://www.googleapis.com/auth/devstorage.read_write'];
@@ -26,6 +27,7 @@ const externalAccount = z.looseObject({
   type: z.literal('external_account'),
   audience: z.string(),
   subject_token_type: z.string(),
+  credential_source: z.looseObject({}),
 });
 const user = z.object({
   type: z.literal('authorized_user'),
@@ -112,9 +114,11 @@ function clientOf(file: CredentialsFile): Client {
       transporterOptions,
     });
   if (file.type === 'external_account') {
-    const client = ExternalAccountClient.fromJSON({ ...file, transporterOptions });
-    if (client === null) throw new Error('the credentials are not those of an external account');
-    return client;
+    // The library's `fromJSON` would make this choice too, but prints a warning into our logs.
+    const { environment_id: aws, executable } = file.credential_source;
+    const options = { ...file, transporterOptions };
+    if (aws) return new AwsClient(options as AwsClientOptions);
+    return executable ? new PluggableAuthClient(options as PluggableAuthClientOptions) : new IdentityPoolClient(options);
   }
   const client = new JWT({ email: file.client_email, key: file.private_key, scopes: SCOPES, transporterOptions });
   // Unlike Google's libraries for other languages, this one ignores the address in the key.

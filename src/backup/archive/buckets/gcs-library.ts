@@ -2,4 +2,4 @@
 import './proxy-tunnels.ts';
 
 export { storage } from '@googleapis/storage';
-export { ExternalAccountClient, JWT, OAuth2Client, UserRefreshClient } from 'google-auth-library';
+export { AwsClient, IdentityPoolClient, JWT, OAuth2Client, PluggableAuthClient, UserRefreshClient } from 'google-auth-library';
