@@ -46,7 +46,7 @@ export function headline(published: Published): string {
     ...rates,
     [`On disk, for ${disk.row('Setup', 'MiB of keys')('')} MiB of JSON`, space('Quorate'), '', space('Valkey'), space('Kvrocks')],
     [
-      `A new member copies ${copies.match(/^(\d+ MiB) in/m)[0]}`,
+      `A new member copies ${copies.match(/^(\d+ MiB) in/m)[0]} of JSON`,
       `${copies.row('step', 'a new member')('seconds')} s`,
       '',
       '',
