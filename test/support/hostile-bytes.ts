@@ -137,9 +137,11 @@ function countAllocations<Result>(run: () => Result): { readonly result: Result;
 
 /** Checks a property for invalid input, with a time limit. If a decoder loops, it is stopped and its input is printed. */
 export function assertForHostile(valid: fc.Arbitrary<Uint8Array>, check: (bytes: Buffer) => void): Promise<void> {
+  const endMs = performance.now() + MILLISECONDS_MAX;
   return assertForHostileAsync(valid, (bytes) => {
     const given = Buffer.from(bytes);
     within(
+      Math.max(1, Math.ceil(endMs - performance.now())),
       () => check(bytes),
       () => describeBytes(given),
     );
@@ -161,9 +163,9 @@ export async function assertForHostileAsync(
 
 const [RUN, CONTEXT] = [new vm.Script('run()'), vm.createContext()];
 
-function within(run: () => void, reading: () => string): void {
+function within(timeout: number, run: () => void, reading: () => string): void {
   try {
-    RUN.runInContext(Object.assign(CONTEXT, { run }), { timeout: MILLISECONDS_MAX });
+    RUN.runInContext(Object.assign(CONTEXT, { run }), { timeout });
   } catch (error) {
     const isTimeout =
       typeof error === 'object' && error !== null && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
