@@ -187,6 +187,7 @@ export class RunningMember implements PeerHandler {
   readonly writeRate: WriteRate;
   readonly scrubber: Scrubber;
   readonly giveUp: GiveUp;
+  readonly excerptFetch: ExcerptFetch;
   readonly #rangeRepair: RangeRepair;
   readonly #excerptSource: ExcerptSource;
   readonly check: ContentCheck;
@@ -357,7 +358,7 @@ export class RunningMember implements PeerHandler {
       save: () => this.#taker.takeNew(),
       roomBytes: () => Math.max(EXCERPT_ROOM_BYTES_MIN, this.space.roomFor('received-pages')),
     };
-    const excerptFetch = new ExcerptFetch(repairing);
+    const excerptFetch = (this.excerptFetch = new ExcerptFetch(repairing));
     this.#excerptSource = new ExcerptSource(repairing);
     this.#rangeRepair = new RangeRepair({ ...repairing, fetch: excerptFetch });
     this.giveUp = new GiveUp({ ...repairing, fetch: excerptFetch, repair: this.#rangeRepair });

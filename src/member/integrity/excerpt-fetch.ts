@@ -36,6 +36,8 @@ export interface ExcerptFetchParts {
 }
 
 export class ExcerptFetch {
+  /** While this is true, the member runs no commands. */
+  isRunning = false;
   readonly #parts: ExcerptFetchParts;
   readonly #awaited = new Map<number, (answer: ExcerptAnswer) => void>();
 
@@ -61,6 +63,7 @@ export class ExcerptFetch {
     const { state } = replica;
     const [release, targets] = [leader.hold(), members.map((member) => ({ member, pages: new Pages(state.pages.store) }))];
     const isSettled = (): boolean => !replica.isStopped && replica.state === state && state.drafts.isEmpty;
+    this.isRunning = true;
     try {
       for (let leftMs = DRAIN_MS_MAX; !isSettled() && leftMs > 0; leftMs -= TICK_MS) await sleep(clock, TICK_MS);
       if (!isSettled()) return null;
@@ -73,6 +76,7 @@ export class ExcerptFetch {
       return await use(excerpts.flatMap((excerpt) => excerpt ?? []));
     } finally {
       for (const { pages } of targets) pages.end();
+      this.isRunning = false;
       release();
     }
   }

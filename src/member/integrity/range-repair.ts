@@ -35,6 +35,8 @@ export class RangeRepair {
   readonly turns = new Semaphore(1);
   readonly #parts: RangeRepairParts;
   #isRunning = false;
+  /** Only the end of the damage shows that this has helped: a key that is renamed meanwhile takes its damaged pages out of the range. */
+  #replacedRanges = 0;
   #last = { situation: '', pauseMs: 0, endedAtMs: 0 };
 
   constructor(parts: RangeRepairParts) {
@@ -42,7 +44,15 @@ export class RangeRepair {
   }
 
   onTick(nowMs: number): void {
-    if (this.#isRunning || !this.#parts.damageKeeper.needsRanges) return;
+    const { damage, damageKeeper, log } = this.#parts;
+    if (this.#replacedRanges > 0 && !damage.isKnown) {
+      log.info(
+        { event: 'ranges-repaired', repaired: this.#replacedRanges },
+        'replaced damaged ranges with those of other members',
+      );
+      this.#replacedRanges = 0;
+    }
+    if (this.#isRunning || !damageKeeper.needsRanges) return;
     const { situation, pauseMs, endedAtMs } = this.#last;
     const isNew = situation !== this.#situation;
     if (nowMs - endedAtMs >= (isNew ? Math.min(pauseMs, RETRY_MS_MIN) : pauseMs)) void this.#run(isNew ? 0 : pauseMs);
@@ -96,7 +106,7 @@ export class RangeRepair {
           'the other members have not sent all of the damaged ranges',
         );
       if (repaired === 0) return;
-      log.info({ event: 'ranges-repaired', ...found, repaired }, 'replaced damaged ranges with those of other members');
+      this.#replacedRanges += repaired;
     } catch (error) {
       if (!isPageError(error)) throw error;
       replica.onPagesFailed(error);

@@ -71,8 +71,11 @@ export function describeNode(node: StorageNode, confirmed: boolean): NodeStatus 
 }
 
 function describeDamage({ damage, serving }: StorageNode): DamageReport | undefined {
-  const { text: message, isRepairing, arePagesMissing } = damage;
-  if (message === null) return undefined;
+  const { text, isRepairing, arePagesMissing } = damage;
+  if (text === null) return undefined;
+  const message = serving?.excerptFetch.isRunning
+    ? `commands wait while it fetches damaged ranges from the other members; ${text}`
+    : text;
   const step = isRepairing ? 'repairing' : (serving?.damageKeeper.step ?? 'waiting');
   return { message, step, isStopped: arePagesMissing || (serving?.damageKeeper.isStopped ?? true) };
 }

@@ -84,7 +84,7 @@ function soakGate(facts: Facts, level: number, nowMs: number): Gate | null {
     'FeatureLevelSoak',
     null,
     message,
-    `The feature level is raised ${when}. To be able to roll back for longer, set spec.update.featureLevel.hold to true.`,
+    `The feature level is raised ${when}. To keep level ${level - 1} for longer, set spec.update.featureLevel.hold to true.`,
   );
 }
 

@@ -9,6 +9,7 @@ import { NodeGroup } from '../../../support/node-group.ts';
 import type { GroupMember } from '../../../support/node-group.ts';
 import { describeNode } from '../../../../src/member/status/describe.ts';
 import { CHECK_FIRST_MS } from '../../../../src/member/integrity/content-check.ts';
+import { ExcerptFetch } from '../../../../src/member/integrity/excerpt-fetch.ts';
 import { DIRTY } from '../../../../src/storage/pages/frames.ts';
 
 const KEYS = 40;
@@ -236,8 +237,33 @@ describe('S32: if every member has another bad page', () => {
     for (const [at, member] of group.members.entries()) group.begin(member, 'GET', `k${DAMAGED[at]}`);
     await group.until('it asks the others', () => isAsked, 20_000);
     const leader = present(group.leader(), 'elected');
+    expect(statusOf(leader).damage?.message).toMatch(/^commands wait while it fetches damaged ranges/);
     await group.until('the third member has repaired it', () => leader.logged.includes('ranges-repaired'), 10_000);
     expect(await group.run(leader, 'SET', 'later', '1')).toContain('OK');
+    expect(statusOf(leader).damage?.message ?? '').not.toContain('commands wait');
+  });
+
+  test('a key that is renamed during the search for damage is only reported as repaired once it is', async () => {
+    const group = await withCheckpoints(3, async (each) => {
+      for (let field = 50; field < 80; field += 1)
+        await each.run(present(each.leader(), 'elected'), 'HSET', 'long', `${field}`, valueOf(field));
+    });
+    const leader = present(group.leader(), 'elected');
+    const { excerptFetch, check } = group.servingOf(leader);
+    let resume = (): void => undefined;
+    const attempts = jest.spyOn(excerptFetch, 'withExcerpts').mockImplementationOnce(async (...call) => {
+      await new Promise<void>((resolve) => (resume = resolve));
+      return ExcerptFetch.prototype.withExcerpts.call(excerptFetch, ...call);
+    });
+    group.members.forEach((member, at) => damageKey(member, member === leader ? 62 : (DAMAGED[at] ?? 0)));
+    check.request();
+    await group.until('the search has ended', () => attempts.mock.calls.length > 0, 20_000);
+    const renamed = await group.run(leader, 'RENAME', 'long', 'other');
+    resume();
+    await group.until('it reports a repair', () => leader.logged.includes('ranges-repaired'), 60_000);
+    await group.time.advance(500);
+    expect([renamed, statusOf(leader).damage]).toEqual(['OK', undefined]);
+    expect(await group.run(leader, 'HGET', 'other', '62')).toBe(valueOf(62));
   });
 
   test('no key is lost if all replays stop at their pages', async () => {
