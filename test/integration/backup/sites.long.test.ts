@@ -183,7 +183,17 @@ test("a standby's archive offers no time whose writes it lacks, and its backups 
   expect((await restore(archive, {})).state.keys).toBe(3);
 });
 
-test.each(['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)(
+test.each(['0.3.0', '0.4.0', '0.5.0'] as const)('a standby of this build follows a primary of release %s', async (release) => {
+  const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease(release) }), siteNamed('west')]);
+  await Promise.all([east.startLink(west.linkPort), west.startLink(east.linkPort)]);
+  await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
+  expect(await east.redis.incr('rounds')).toBe(1);
+  west.orders = east.orders = { primary: 'west' };
+  await eventually('the standby is the primary', async () => (await west.report())?.role === 'Primary');
+  expect(await west.redis.incr('rounds')).toBe(2);
+});
+
+test.each(['0.6.0'] as const)(
   'a site of release %s and one of this build follow each other, and switch over both ways',
   async (release) => {
     const [east, west] = await Promise.all([siteNamed('east', { program: buildRelease(release) }), siteNamed('west')]);

@@ -99,7 +99,8 @@ describe('two of three volumes are permanently lost', () => {
     expect(recovered).toMatchObject({ name: survivor.name, generation: { number: 2 }, asideFolder: `aside-${before.memberId}` });
     expect(recovered.memberId).not.toBe(before.memberId);
     const aside = contentOf(join(survivor.folder, recovered.asideFolder));
-    const old = Object.entries(untouched).filter(([name]) => name.startsWith('current/'));
+    // No checkpoint refers to a draft of the pages, so a recovery replaces it.
+    const old = Object.entries(untouched).filter(([name]) => name.startsWith('current/') && name !== 'current/pages.new');
     expect(aside).toEqual(Object.fromEntries(old.map(([name, bytes]) => [name.slice('current/'.length), bytes])));
 
     await cluster.start(survivor);

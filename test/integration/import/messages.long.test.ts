@@ -6,6 +6,7 @@ import { expect, test } from '@jest/globals';
 import { runQuorate } from '../../support/command-line.ts';
 import { runAll, startImport, startProxy, startQuorate, startRedis } from './import-servers.ts';
 
+const WITHOUT_LONG_STRINGS = ['--proto-max-bulk-len', '8mb'];
 const UNUSED = 'redis://127.0.0.1:1';
 
 test.each([
@@ -60,7 +61,7 @@ test('a --database without keys gets a warning', async () => {
 });
 
 test('a live import names what is missing before the user switches over', async () => {
-  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_LONG_STRINGS)]);
   await runAll(source, 'SET small 1', 'SETBIT visitors 100000000 1');
   const finish = await startImport([source.address, '--to', target.address], { target, key: 'small' });
   const { err } = await finish();
@@ -93,7 +94,7 @@ test('a key that keeps changing fails the comparison, except in a trial run', as
 });
 
 test('a trial run reports a key that keeps changing if the target never has it', async () => {
-  const [source, target] = await Promise.all([startRedis(), startQuorate()]);
+  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_LONG_STRINGS)]);
   const proxy = await startProxy(source);
   await source.run('SETBIT visitors 100000000 1');
   let offset = 100_000_000;

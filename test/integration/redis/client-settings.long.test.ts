@@ -78,8 +78,8 @@ function beforeWrites(then: (writesBefore: number) => void): void {
   const write = service.write.bind(service);
   let writes = 0;
   service.write = (operation, done) => {
-    then(writes);
-    writes += 1;
+    // The commands of a run come back here one by one.
+    if (operation.type !== 'run') then(writes++);
     write(operation, done);
   };
 }

@@ -146,7 +146,7 @@ describe('information about the server', () => {
       (name) => !known.has(name) && !name.startsWith('latency_percentiles_usec_'),
     );
     const since72 = ['total_blocking_keys', 'total_blocking_keys_on_nokey', 'client_output_buffer_limit_disconnections'];
-    const ofValkey = ['pubsub_clients', 'watching_clients', 'paused_actions', 'paused_timeout_milliseconds'];
+    const ofValkey = ['availability_zone', 'pubsub_clients', 'watching_clients', 'paused_actions', 'paused_timeout_milliseconds'];
     expect(others.filter((name) => !name.startsWith('mem_budget_'))).toEqual(['quorate_version', ...ofValkey, ...since72]);
     expect(others).toContain('mem_budget_free');
   });

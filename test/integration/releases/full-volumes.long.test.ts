@@ -1,4 +1,4 @@
-/** Volumes that 0.5.0 has filled go through an upgrade, a rollback, and the conversion to layers, while clients change their keys. */
+/** Volumes that 0.5.0 has filled are converted after a full stop, and get layers while clients change their keys. */
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
@@ -59,17 +59,7 @@ async function awaitChanges(): Promise<void> {
   await eventually('clients change keys', () => changes >= goal);
 }
 
-async function roll(program: string): Promise<void> {
-  const { cluster } = volumes;
-  for (const member of cluster.members) {
-    await cluster.kill(member);
-    await cluster.start(member, program);
-    await eventually(`${member.name} is ready`, async () => (await cluster.status(member))?.ready === true);
-    await awaitChanges();
-  }
-}
-
-test('full volumes of 0.5.0 survive a rollback, convert under load, and then hold more', async () => {
+test('full volumes of 0.5.0 convert under load, and then hold more', async () => {
   const [release, program] = [buildRelease('0.5.0'), buildProgram()];
   volumes = await SmallVolumes.prepare(release, 3, VOLUME_BYTES);
   const { cluster } = volumes;
@@ -80,7 +70,9 @@ test('full volumes of 0.5.0 survive a rollback, convert under load, and then hol
 
   let isDone = false;
   const change = async (): Promise<void> => {
-    for (const each of [program, release, program]) await roll(each);
+    for (const member of cluster.members) await cluster.kill(member);
+    await Promise.all(cluster.members.map((member) => cluster.start(member, program)));
+    await awaitChanges();
     await raiseFeatureLevel(cluster);
     for (const member of cluster.members)
       await eventually(`${member.name} has converted its data`, async () => {

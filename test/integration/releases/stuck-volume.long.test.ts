@@ -44,7 +44,7 @@ function untilAccepted(member: LocalMember, ...command: string[]): Promise<void>
   return eventually(`${command[0]} succeeds`, async () => (await send(member, [command]).catch(() => []))[0] === 'OK', WAIT_MS);
 }
 
-test('a folder that 0.5.0 left stuck opens with all its data, and takes writes once its volume has grown', async () => {
+test('a folder that 0.5.0 left stuck asks for a larger volume, and then opens with all its data', async () => {
   const limits = { segmentBytes: defaultLimits(null).segmentBytes };
   const cluster = await LocalCluster.prepare({ program: buildRelease('0.5.0'), members: 1, memoryLimit: '512Mi', limits });
   const member = present(cluster.members[0], 'of one');
@@ -68,15 +68,9 @@ test('a folder that 0.5.0 left stuck opens with all its data, and takes writes o
   await cluster.kill(member);
 
   const program = buildProgram();
-  await cluster.start(member, program);
-  // Depending on how many pages of the transaction the cache can keep, the member stops all writes, or still takes deletes.
-  const isFull = async () => {
-    const status = await cluster.status(member);
-    return Boolean(status?.writesStopped) || (status?.full === 'disk' && status.keys === kept.length * BATCH);
-  };
-  await eventually('it has replayed its log, and reports that its disk is full', isFull, 300_000);
-  expect(await send(member, [['SET', 'refused', '1']])).toEqual([expect.stringMatching(/^-OOM /)]);
+  await expect(cluster.start(member, program)).rejects.toThrow(/nothing is lost: it needs \d+ free bytes .*enlarge the volume/);
   execFileSync('mount', ['-o', 'remount,size=2g', member.folder]);
+  await cluster.start(member, program);
   await untilAccepted(member, 'SET', 'later', '1');
   await untilAccepted(member, 'SAVE');
   await cluster.kill(member);

@@ -17,7 +17,7 @@ import { SeededRandom } from '../../../../src/base/random.ts';
 import type { Result } from '../../../../src/base/result.ts';
 import { openDataFolder } from '../../../../src/replication/log/data-folder.ts';
 import type { Disk } from '../../../../src/replication/log/disk.ts';
-import { openSnapshotFiles } from '../../../../src/replication/log/snapshot-files.ts';
+import { SavedStates } from '../../../../src/replication/log/saved-states.ts';
 import { openLog } from '../../../../src/replication/log/write-ahead-log.ts';
 import { SimulatedDisk } from '../../../support/simulated-disk.ts';
 import type { CrashMode } from '../../../support/simulated-disk.ts';
@@ -65,9 +65,9 @@ async function memberDisk(): Promise<{ disk: SimulatedDisk; id: string }> {
 }
 
 async function openLogOf(disk: Disk, identity: Parameters<typeof openLog>[0]['identity']) {
-  const files = await openSnapshotFiles({ disk, folder: 'current/snapshots' });
+  const { source } = await (await SavedStates.open(disk, () => undefined)).newest();
   const bootstrap = identity.membership?.bootstrap?.configuration ?? { index: 0, members: [], removed: [] };
-  const base = (await files.newest())?.header.base ?? { index: 0, term: 0, configuration: bootstrap };
+  const base = source?.header.base ?? { index: 0, term: 0, configuration: bootstrap };
   const opened = await openLog({
     disk,
     folder: 'current/wal',

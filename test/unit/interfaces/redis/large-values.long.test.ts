@@ -88,6 +88,8 @@ const NEEDS: readonly Need[] = [
       /^json\.(arrindex|debug)|^json\.(strlen|type) .*\*/,
     ],
   },
+  // Without COUNT, a part of the pending entries would look like all of them.
+  { readMibMax: FULL_REPLY_MIB, error: REPLY_TOO_LONG, calls: [/^xreadgroup GROUP g c STREAMS stream 0$/] },
   // These stop once the reply or the result is full. An intersection also looks up each member in each source.
   { readMibMax: FULL_REPLY_MIB, calls: [/^(xread|xreadgroup|xautoclaim) | item /] },
   { readMibMax: FULL_REPLY_MIB, error: NO_MEMORY_TO_SORT, calls: [/^geosearchstore|^sort list ALPHA$/] },
