@@ -25,6 +25,8 @@ const SAMPLES_MAX = 10;
 const PACE_SHARE = 3 / 4;
 /** About how long a member takes to sync a snapshot, and to ask for the log. */
 const INSTALL_SECONDS = 1;
+/** Writes stay limited for at most this long after the end of a snapshot, until the member has opened it. */
+const OPENING_MS_MAX = 5000;
 /** A member that is this close gets the rest from memory. */
 const CLOSE_SHARE_OF_MEMORY = 1 / 8;
 
@@ -97,6 +99,7 @@ export class CatchUp implements ReplicaComponent {
   #observe(id: MemberId, before: Laggard | undefined, atMs: number): Laggard | undefined {
     const { copies, replica } = this.#parts;
     const copy = copies.progressOf(id);
+    if (!copy && before && this.#isOpening(id, before, atMs)) return before;
     const leftBytes = copy ? copy.totalBytes - copy.doneBytes : this.#lackedBytes(id, before !== undefined);
     if (leftBytes === null) return undefined;
     const snapshotIndex = copy?.index ?? null;
@@ -126,7 +129,15 @@ export class CatchUp implements ReplicaComponent {
     // A single second of unlimited writes could fill a short log.
     const isLogShort = paceMin < this.#parts.limits.writeBytesPerSecondMin;
     const isLimited = (isLogShort || written > (wasLimited ? pace / 2 : pace)) && pace >= paceMin;
-    return { snapshotIndex, startOffset, samples, progress, bytesPerSecondMax: isLimited ? Math.round(pace) : Infinity };
+    // Until its speed with the log is known, the limit of the snapshot stays. The pipelines that have waited would overrun the log at once.
+    const bytesPerSecondMax = !copy && before && !earlier ? before.bytesPerSecondMax : isLimited ? Math.round(pace) : Infinity;
+    return { snapshotIndex, startOffset, samples, progress, bytesPerSecondMax };
+  }
+
+  #isOpening(id: MemberId, { snapshotIndex, samples, bytesPerSecondMax }: Laggard, atMs: number): boolean {
+    if (snapshotIndex === null || bytesPerSecondMax === Infinity) return false;
+    const peer = this.#parts.replica.status.progress.find((each) => each.id === id);
+    return peer !== undefined && peer.matchIndex < snapshotIndex && atMs - (samples.at(-1)?.atMs ?? -Infinity) < OPENING_MS_MAX;
   }
 
   /** Segments are deleted as a whole, and rates change. */
