@@ -6,7 +6,8 @@ import { expect, test } from '@jest/globals';
 import { runQuorate } from '../../support/command-line.ts';
 import { runAll, startImport, startProxy, startQuorate, startRedis } from './import-servers.ts';
 
-const WITHOUT_LONG_STRINGS = ['--proto-max-bulk-len', '8mb'];
+/** Makes a target reject sets. */
+const WITHOUT_SETS = ['SADD', 'RESTORE'].flatMap((name) => ['--rename-command', name, `${name}-is-gone`]);
 const UNUSED = 'redis://127.0.0.1:1';
 
 test.each([
@@ -61,8 +62,8 @@ test('a --database without keys gets a warning', async () => {
 });
 
 test('a live import names what is missing before the user switches over', async () => {
-  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_LONG_STRINGS)]);
-  await runAll(source, 'SET small 1', 'SETBIT visitors 100000000 1');
+  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_SETS)]);
+  await runAll(source, 'SET small 1', 'SADD visitors 0');
   const finish = await startImport([source.address, '--to', target.address], { target, key: 'small' });
   const { err } = await finish();
   expect(err).toMatch(/not imported:\n {2}"visitors".*The copy is incomplete/s);
@@ -94,12 +95,12 @@ test('a key that keeps changing fails the comparison, except in a trial run', as
 });
 
 test('a trial run reports a key that keeps changing if the target never has it', async () => {
-  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_LONG_STRINGS)]);
+  const [source, target] = await Promise.all([startRedis(), startRedis(...WITHOUT_SETS)]);
   const proxy = await startProxy(source);
-  await source.run('SETBIT visitors 100000000 1');
-  let offset = 100_000_000;
+  await source.run('SADD visitors 0');
+  let visitor = 0;
   proxy.onRequest = async (request) => {
-    if (request.includes('PTTL')) await source.run(`SETBIT visitors ${(offset += 1)} 1`);
+    if (request.includes('PTTL')) await source.run(`SADD visitors ${(visitor += 1)}`);
   };
   const { out } = await runQuorate(['import', proxy.address, '--to', target.address, '--once', '--verify']);
   expect(out).toContain('"visitors": missing in the target');
