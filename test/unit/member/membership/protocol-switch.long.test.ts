@@ -56,7 +56,13 @@ async function switchTo(group: NodeGroup, protocol: ProtocolName): Promise<Resul
 
 async function untilAllUse(group: NodeGroup, protocol: ProtocolName): Promise<void> {
   await group.until(`all members use ${protocol} and follow a leader`, () =>
-    group.running().every((member) => protocolOf(group, member) === protocol && group.servingOf(member).replica.status.leader),
+    // A member doesn't serve while it opens a copy.
+    group
+      .running()
+      .every(
+        (member) =>
+          member.node?.serving && protocolOf(group, member) === protocol && group.servingOf(member).replica.status.leader,
+      ),
   );
 }
 
