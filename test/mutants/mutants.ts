@@ -110,9 +110,9 @@ export const MUTANTS: readonly Mutant[] = [
   ),
   one(
     'M15',
-    'src/member/snapshots/taker.ts',
-    'configuration: replica.configurationAt(index)',
-    'configuration: replica.status.configuration',
+    'src/member/replica/replica.ts',
+    'configuration: this.#host.configurationAt(index)',
+    'configuration: this.status.configuration',
   ),
   one('M16', following, 'if (base.index > state.commitIndex) {', 'if (base.index > 0) {'),
   one(

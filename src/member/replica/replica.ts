@@ -5,6 +5,7 @@
  * the core, in one place and in a fixed order. All writes of a turn become one entry, and all reads share one confirmation. The
  * replica accesses sockets, files and clocks only through ports, so the simulator runs exactly this code.
  */
+import { decodeConfiguration } from '../../replication/consensus/configuration.ts';
 import { isFilledGap } from '../../replication/consensus/core.ts';
 import type {
   Effects,
@@ -69,6 +70,9 @@ export class Replica {
   #state: StateMachine;
   #termAtStart: number;
   #appliedIndex: number;
+  /** As of that entry. After a restart, the log in memory can begin later, because it only waits for the commit of an entry. */
+  #appliedTerm: number | null = null;
+  #appliedConfiguration: LogBase['configuration'];
   #status: CoreStatus;
   #log: WriteAheadLog | null = null;
   /** The last entry that has set the time back. */
@@ -99,7 +103,6 @@ export class Replica {
   constructor(parts: ReplicaParts) {
     this.#clock = parts.clock;
     this.#events = parts.events;
-    // Less than the log keeps, because a snapshot needs the last applied entry.
     this.#backlogBytesMax = parts.limits.logMemoryBytesMax / 2;
     this.#state = parts.state;
 
@@ -107,6 +110,8 @@ export class Replica {
     this.#memories = new PeerRecords(parts.peerMemory);
     this.#host = new CoreHost(parts.inForce, this.#memories);
     this.#status = this.#host.status();
+    const { term = null, configuration = this.#status.configuration } = this.baseAt(parts.appliedIndex) ?? {};
+    [this.#appliedTerm, this.#appliedConfiguration] = [term, configuration];
     this.#termAtStart = this.#status.term;
     this.#backlog = new Backlog(this.#status.lastIndex);
     this.#time.advanceTo(parts.state.timeMs, parts.clock.monotonicMs());
@@ -223,6 +228,14 @@ export class Replica {
 
   clockOffsetMs(): number | null {
     return this.#time.ownOffsetMs(this.#clock.wallMs(), this.#clock.monotonicMs());
+  }
+
+  /** Null if the entry is neither in memory nor the last applied one. */
+  baseAt(index: number): LogBase | null {
+    const term = this.#host.termAt(index);
+    if (term !== null) return { index, term, configuration: this.#host.configurationAt(index) };
+    if (index !== this.#appliedIndex || this.#appliedTerm === null) return null;
+    return { index, term: this.#appliedTerm, configuration: this.#appliedConfiguration };
   }
 
   configurationAt(index: number): LogBase['configuration'] {
@@ -359,18 +372,15 @@ export class Replica {
   }
 
   #findProtocolEnd(index: number, isSnapshot: boolean): void {
-    const term = this.#host.termAt(index);
-    if (term === null) return;
-    const configuration = this.#host.configurationAt(index);
-    if ((configuration.protocol?.since ?? 0) > this.protocolSince)
-      this.#protocolEnd = { base: { index, term, configuration }, isSnapshot };
+    const base = this.baseAt(index);
+    if (base && (base.configuration.protocol?.since ?? 0) > this.protocolSince) this.#protocolEnd = { base, isSnapshot };
   }
 
   #install({ state, base }: ReceivedSnapshot): void {
     assert(base.index >= this.#appliedIndex, 'an installed snapshot never rolls back what was applied');
     this.#state = state;
 
-    this.#appliedIndex = base.index;
+    [this.#appliedIndex, this.#appliedTerm, this.#appliedConfiguration] = [base.index, base.term, base.configuration];
     // The snapshot contains everything that was waiting.
     this.#backlog.remove();
     // One of its entries may have set the time back.
@@ -520,7 +530,11 @@ export class Replica {
       if (this.#state.featureLevel !== levelBefore) this.#raise(this.#state.featureLevel);
     }
     this.#appliedIndex = entry.index;
-    if (entry.kind === 'configuration') this.#findProtocolEnd(entry.index, false);
+    this.#appliedTerm = entry.term;
+    if (entry.kind === 'configuration') {
+      this.#appliedConfiguration = decodeConfiguration(entry.payload);
+      this.#findProtocolEnd(entry.index, false);
+    }
     for (const applied of this.#phases.applied) applied(entry);
   }
 

@@ -258,13 +258,12 @@ export class SnapshotTaker implements ReplicaComponent {
    * disk up to there. At the next start, a saved state that is ahead of the log is treated like one received from a leader. If we waited,
    * a disk that is always slightly behind would never free its log.
    *
-   * @returns null if the member stops, or if the log in memory begins later, as it may after a restart
+   * @returns null if the member stops, or if it has applied further entries, and this one has left the memory
    */
   async #committedBase(index: number): Promise<LogBase | null> {
     const { replica } = this.#parts;
-    const term = replica.termAt(index);
-    if (term === null || this.#stopped) return null;
-    const base = { index, term, configuration: replica.configurationAt(index) };
+    const base = replica.baseAt(index);
+    if (base === null || this.#stopped) return null;
     if (replica.status.commitIndex >= index) return base;
     const isCommitted = await new Promise<boolean>((resolve) => {
       const end = (outcome: boolean): void => {

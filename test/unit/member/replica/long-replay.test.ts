@@ -43,3 +43,23 @@ test('a leader counts the time that a replay of its own entries would take, so t
   for (let write = 0; write < 10; write += 1) await group.run(member, 'SET', 'k', 'v'.repeat(100_000));
   expect(group.servingOf(member).replica.applyingMs).toBeGreaterThan(10);
 });
+
+test('S17: a replay that has to wait for a checkpoint gets one, although the log in memory begins later', async () => {
+  const group = await NodeGroup.create(3, { segmentBytes: 1024 * 1024, logMemoryBytesMax: 256 * 1024 });
+  const [leader, member] = [present(group.leader(), 'a leader'), present(group.followers()[0], 'a follower')];
+  for (let write = 0; write < 40; write += 1) await group.run(leader, 'APPEND', 'k', 'v'.repeat(50_000));
+  await group.time.advance(200);
+  await group.kill(member);
+  await group.start(member);
+  const serving = group.servingOf(member);
+  const { replica } = serving;
+  replica.mayApply = () => replica.appliedIndex < 10;
+  await group.until('the log in memory has moved on', () => replica.appliedIndex === 10 && replica.termAt(10) === null);
+  void serving.takeSnapshot();
+  await group.until('it has a checkpoint', () => member.logged.includes('snapshot-taken'));
+  await group.kill(member);
+  await group.start(member);
+  expect(group.servingOf(member).replica.appliedIndex).toBe(10);
+  await group.until('it is ready', () => member.node?.readiness().ready === true);
+  expect(await group.run(member, 'STRLEN', 'k')).toBe('2000000');
+});
