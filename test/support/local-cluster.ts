@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createWriteStream, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -20,6 +20,7 @@ import { freePorts } from './ports.ts';
 import { eventually } from './system.ts';
 import type { TlsFiles } from '../../src/system/tls/files.ts';
 import { writeTlsFiles } from './tls.ts';
+import { DATA_SHARE_OF_FILE_SYSTEM } from '../../src/api/sizing.ts';
 import { MEMBER_FLAGS } from '../../src/system/v8-flags.ts';
 
 export const PASSWORD = 'a password';
@@ -214,6 +215,14 @@ export class LocalCluster {
 
   processId(member: LocalMember): number {
     return present(this.#processes.get(member.name)?.pid, 'the member runs');
+  }
+
+  /** From its next start on, the member has the largest limit that its volume can promise, which leaves no room for objects. */
+  reserveVolume({ name }: LocalMember, isReserved = true): void {
+    const [file, { blocks, bsize }] = [join(this.folder, `${name}.yaml`), statfsSync(this.folder)];
+    const config = JSON.parse(readFileSync(file, 'utf8')) as { limits: object };
+    const dataBytesMax = isReserved ? Math.floor(DATA_SHARE_OF_FILE_SYSTEM * blocks * bsize) : 1e8;
+    writeFileSync(file, JSON.stringify({ ...config, limits: { ...config.limits, dataBytesMax } }));
   }
 
   /**

@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Disk, NamedPageFile } from '../../replication/log/disk.ts';
-import { CURRENT_FOLDER, PAGES_FILE } from '../../replication/log/data-folder.ts';
+import { CURRENT_FOLDER, PAGES_FILE, UNSAVED_PAGES_FILE } from '../../replication/log/data-folder.ts';
 import type { SavedStates } from '../../replication/log/saved-states.ts';
 import type { StoredSnapshot } from '../../replication/log/snapshot-files.ts';
 import type { CacheOptions } from '../../storage/pages/cache.ts';
@@ -16,15 +16,11 @@ import { Semaphore } from '../../base/semaphore.ts';
 import { errorMessage } from '../../base/error-message.ts';
 import type { LogBase } from '../../replication/consensus/core.ts';
 import type { Checkpoint } from '../../storage/keyspace/checkpoint.ts';
-import { TEMPORARY_SUFFIX } from '../../replication/log/durable-file.ts';
 import { runInTurns } from '../../base/steps.ts';
 import type { Steps } from '../../base/steps.ts';
 import { openingCheckpoint } from '../../storage/keyspace/checkpoint.ts';
 import type { NodePorts } from '../ports.ts';
 import { deflateOf } from '../ports.ts';
-
-/** The name of the file while no checkpoint needs it. The next start deletes it. */
-const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 
 /** After this time, a member is ready even if its cache is still filling. */
 const WARM_UP_MS_MAX = 30_000;

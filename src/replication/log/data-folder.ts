@@ -25,7 +25,7 @@ import type { Random } from '../../base/random.ts';
 import { refuse, succeed } from '../../base/result.ts';
 import type { Result } from '../../base/result.ts';
 import type { Disk } from './disk.ts';
-import { isTemporary, pathIn, readWholeFile, removeTemporaries, writeDurably } from './durable-file.ts';
+import { isTemporary, pathIn, readWholeFile, removeTemporaries, TEMPORARY_SUFFIX, writeDurably } from './durable-file.ts';
 import { decodeIdentity, encodeIdentity, FORMER_IDS_MAX } from './identity-file.ts';
 import { removeDamagedSegments } from './salvage.ts';
 import type { FolderDamage, BootstrapRecord, Identity, Membership } from './types.ts';
@@ -34,6 +34,8 @@ export const CURRENT_FOLDER = 'current';
 export const WAL_FOLDER = 'current/wal';
 export const SNAPSHOTS_FOLDER = 'current/snapshots';
 export const PAGES_FILE = 'current/pages';
+/** The name of that file while no checkpoint needs it. The next start empties it. */
+export const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 /** That of a checkpoint which belongs to the pages of another member. */
 export const COPIED_SUFFIX = '.copied';
 export const NEXT_FOLDER = 'next';
@@ -77,7 +79,8 @@ export async function openDataFolder(disk: Disk, random: Random): Promise<Result
   // If the process was killed between renaming a new identity and syncing it, it may exist in memory only. It must be durable
   // before anyone acts on it.
   await disk.syncFolder(CURRENT_FOLDER);
-  await removeTemporaries(disk, CURRENT_FOLDER);
+  await removeTemporaries(disk, CURRENT_FOLDER, UNSAVED_PAGES_FILE);
+  await emptyUnsavedPages(disk);
   const identity = await readIdentityIn(disk, CURRENT_FOLDER);
   if (!identity.ok) return identity;
   await moveInheritedPages(disk, identity.value);
@@ -130,6 +133,17 @@ async function prepareNext(disk: Disk, identity: Identity, fill: FillFolder = as
   // Last, because a `next` with an identity counts as complete: if there is no `current`, the next start uses it.
   await writeDurably(disk, NEXT_FOLDER, IDENTITY_FILE, encodeIdentity(identity));
   await disk.syncFolder('');
+}
+
+/** A full XFS wouldn't create the file again, and the member could not start. */
+async function emptyUnsavedPages(disk: Disk): Promise<void> {
+  if (!(await disk.exists(UNSAVED_PAGES_FILE))) return;
+  const file = await disk.openPages(UNSAVED_PAGES_FILE);
+  try {
+    file.truncate(0);
+  } finally {
+    await file.close();
+  }
 }
 
 /** Replaces `current` with `next`, which must be complete and durable. Returns the new name of the old folder. */

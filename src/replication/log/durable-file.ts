@@ -46,8 +46,8 @@ export async function readWholeFile(disk: Disk, path: string): Promise<Buffer> {
   }
 }
 
-export async function removeTemporaries(disk: Disk, folder: string): Promise<void> {
+export async function removeTemporaries(disk: Disk, folder: string, keptPath?: string): Promise<void> {
   for (const name of await disk.list(folder)) {
-    if (isTemporary(name)) await disk.remove(pathIn(folder, name));
+    if (isTemporary(name) && pathIn(folder, name) !== keptPath) await disk.remove(pathIn(folder, name));
   }
 }

@@ -133,6 +133,7 @@ describe('two of three volumes are permanently lost', () => {
       // The halt survives a restart.
       await cluster.kill(member);
       await cluster.start(member);
+      await eventually('it has opened its data', async () => (await cluster.status(member))?.readyReason !== 'opening its data');
       expect((await cluster.status(member))?.halt?.reason).toBe('HigherGeneration');
     }
     expect(await cluster.status(survivor, true)).toMatchObject({ halt: null, confirmed: true });

@@ -1,9 +1,8 @@
 /** Rule S26 on real processes: kills, damaged and lost disks, full disks and garbage. The tests build on each other. */
 import { createHash, randomBytes } from 'node:crypto';
-import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { DATA_SHARE_OF_FILE_SYSTEM } from '../../../src/api/sizing.ts';
 import { ADMIN_PATHS } from '../../../src/api/admin-calls.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
@@ -43,13 +42,8 @@ async function untilAllHoldAll(): Promise<void> {
     });
 }
 
-/** The largest limit that a volume can promise reserves all of it for the data. */
 async function restart(member: LocalMember, disk: 'full' | 'free'): Promise<void> {
-  const file = join(cluster.folder, `${member.name}.yaml`);
-  const config = JSON.parse(readFileSync(file, 'utf8')) as { limits: object };
-  const { blocks, bsize } = statfsSync(cluster.folder);
-  const dataBytesMax = disk === 'full' ? Math.floor(DATA_SHARE_OF_FILE_SYSTEM * blocks * bsize) : 1e8;
-  writeFileSync(file, JSON.stringify({ ...config, limits: { ...config.limits, dataBytesMax } }));
+  cluster.reserveVolume(member, disk === 'full');
   await cluster.kill(member);
   await cluster.start(member);
   await untilServes(member);

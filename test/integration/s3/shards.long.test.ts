@@ -1,6 +1,6 @@
 /** The content of objects in three shards, on real processes (rule S26). The tests build on each other. */
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Archive } from '../../../src/backup/archive/archive.ts';
@@ -174,12 +174,7 @@ test('reads survive the loss of a leader, and uploads avoid a shard that is down
   await cluster.kill(second);
   const putMany = (prefix: string) => Promise.all(Array.from({ length: 15 }, (_, count) => put(`${prefix}-${count}`)));
   await putMany('down');
-  // A huge limit for the data makes the whole disk the reserve of the log.
-  for (const { name } of [leader, second]) {
-    const file = join(cluster.folder, `${name}.yaml`);
-    const config = JSON.parse(readFileSync(file, 'utf8')) as { limits: object };
-    writeFileSync(file, JSON.stringify({ ...config, limits: { ...config.limits, dataBytesMax: 1e15 } }));
-  }
+  for (const member of [leader, second]) cluster.reserveVolume(member);
   await Promise.all([cluster.start(leader), cluster.start(second)]);
   await cluster.leader(1);
   await eventually('the object has enough copies', async () => (await classOf(key)) === 'STANDARD');

@@ -60,6 +60,6 @@ test('S17: a replay that has to wait for a checkpoint gets one, although the log
   await group.kill(member);
   await group.start(member);
   expect(group.servingOf(member).replica.appliedIndex).toBe(10);
-  await group.until('it is ready', () => member.node?.readiness().ready === true);
+  await group.until('it follows the leader', () => group.servingOf(member).replica.status.leader !== null);
   expect(await group.run(member, 'STRLEN', 'k')).toBe('2000000');
 });
