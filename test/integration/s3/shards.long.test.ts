@@ -1,7 +1,7 @@
 /** The content of objects in three shards, on real processes (rule S26). The tests build on each other. */
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Archive } from '../../../src/backup/archive/archive.ts';
 import { restore } from '../../../src/backup/archive/restore.ts';
