@@ -59,7 +59,7 @@ test('a standby gets long values and etcd keys over TLS, and its promotion moves
 
   await east.stop();
   west.orders = { primary: 'west', promote: (await west.report())?.confirmation };
-  await eventually('west is promoted', async () => (await west.report())?.role === 'Primary');
+  await eventually('west is promoted', async () => (await Promise.all([west.report(), east.report()]))[0]?.role === 'Primary');
   expect(Number((await west.etcd.put('name', 'other')).header?.revision)).toBeGreaterThan(Number(header?.revision) + 1e9);
 });
 

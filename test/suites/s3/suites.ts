@@ -44,7 +44,9 @@ async function deleteBuckets(client: S3Client): Promise<void> {
   const isEmpty = async (): Promise<boolean> => {
     const listing = await client.ask('GET /');
     for (const bucket of listing.all('Name')) {
-      const objects = (await client.ask(`GET /${bucket}`)).all('Key').map((key) => `<Object><Key>${key}</Key></Object>`);
+      const versions = await client.ask(`GET /${bucket}?versions`);
+      const ids = versions.all('VersionId');
+      const objects = versions.all('Key').map((key, at) => `<Object><Key>${key}</Key><VersionId>${ids[at]}</VersionId></Object>`);
       await client.ask(`POST /${bucket}?delete`, `<Delete>${objects.join('')}</Delete>`);
       await client.ask(`DELETE /${bucket}`);
     }
