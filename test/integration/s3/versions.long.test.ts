@@ -178,3 +178,27 @@ test('an old version keeps its content through garbage collection, an archive an
   for (const client of [s3, new S3Client(member)])
     expect((await client.ask(`GET /kept/a?versionId=${id}`)).bytes).toEqual(content);
 });
+
+test('a delete whose version or condition would be ignored deletes nothing', async () => {
+  await createVersioned('careful');
+  await s3.ask('PUT /careful/a', 'kept');
+  expect((await s3.ask('DELETE /careful/a?versionId=')).outcome).toBe('InvalidArgument');
+  for (const condition of ['<Size>1</Size>', '<LastModifiedTime>Mon, 01 Jan 2001 00:00:00 GMT</LastModifiedTime>']) {
+    const answer = await s3.ask('POST /careful?delete', `<Delete><Object><Key>a</Key>${condition}</Object></Delete>`);
+    expect(answer.all('Code')).toEqual(['NotImplemented']);
+  }
+  expect(String((await s3.ask('GET /careful/a')).bytes)).toBe('kept');
+});
+
+test('a repeated completion succeeds only with the same parts', async () => {
+  await createVersioned('twice');
+  const upload = `/twice/a?uploadId=${(await s3.ask('POST /twice/a?uploads')).all('UploadId').join()}`;
+  const completion = async (number: number): Promise<string> => {
+    const etag = (await s3.ask(`PUT ${upload}&partNumber=${number}`, `part ${number}`)).headers.get('etag');
+    return `<CompleteMultipartUpload><Part><PartNumber>${number}</PartNumber><ETag>${etag}</ETag></Part></CompleteMultipartUpload>`;
+  };
+  const [first, second] = [await completion(1), await completion(2)];
+  const outcomes = [];
+  for (const body of [first, first, second]) outcomes.push((await s3.ask(`POST ${upload}`, body)).outcome);
+  expect(outcomes).toEqual([200, 200, 'NoSuchUpload']);
+});

@@ -105,7 +105,10 @@ export function parseVersionId(text: string | undefined): string | undefined {
 
 /** The object or version that the URL names. */
 export function versionNameOf(call: Call): VersionName {
-  return { ...nameOf(call), versionId: parseVersionId(call.query.get('versionId')) };
+  const text = call.query.get('versionId');
+  // A delete would otherwise hit the current version.
+  if (text === '') throw new S3Error('InvalidArgument', 'versionId must not be empty');
+  return { ...nameOf(call), versionId: parseVersionId(text) };
 }
 
 export function versionHeaders({ versionId, isMarker, expiry }: VersionFacts): Record<string, string> {

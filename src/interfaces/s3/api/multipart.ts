@@ -132,11 +132,13 @@ export const completeUpload: Handler = async (call) => {
   const numbers = listed.map((part) => parsePartNumber(part.textOf('PartNumber')?.trim()));
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0)))
     throw new S3Error('InvalidPartOrder', 'the parts must be in ascending order');
+  const md5 = createHash('md5').update(listed.map((part) => unquoted(part.textOf('ETag') ?? '')).join(''), 'hex');
+  const etag = `${md5.digest('hex')}-${listed.length}`;
   return untilUnchanged(async () => {
     const found = await readBucket(call, name.bucket, (view, bucket) => {
       const head = objectOf(view, name)?.head;
-      // This is a retry: the upload is already complete.
-      if (head?.uploadId === name.uploadId) return { head, facts: factsOf(view, name, bucket, head) };
+      // This is a retry: the upload is already complete, with these parts.
+      if (head?.uploadId === name.uploadId && head.etag === etag) return { head, facts: factsOf(view, name, bucket, head) };
       return {
         upload: uploadIn(view, name),
         isAtRisk: mayLackCopies(call.copies, view),
@@ -148,10 +150,9 @@ export const completeUpload: Handler = async (call) => {
     // After a success, the client may delete its own copy.
     if (found.isAtRisk && (await isAnyLost(call.copies, parts)))
       throw new S3Error('InvalidPart', 'the content of a part was lost; upload the parts again');
-    const md5 = createHash('md5').update(parts.map((part) => part.etag).join(''), 'hex');
     const extents = parts.map((part) => ({ ...part, checksum: part.checksum?.value }));
     const head = {
-      etag: `${md5.digest('hex')}-${parts.length}`,
+      etag,
       checksum: found.upload.checksum && (await combineChecksums(found.upload.checksum, extents)),
     };
     checkWhole(call, parts, head.checksum, expected);

@@ -162,6 +162,8 @@ async function deleteListed(call: Call, object: XmlElement): Promise<XmlFields> 
   try {
     checkName(name);
     authorize(call.user, 'del', name);
+    const unsupported = ['LastModifiedTime', 'Size'].find((condition) => object.textOf(condition) !== undefined);
+    if (unsupported) throw new S3Error('NotImplemented', `the condition ${unsupported} is not supported`);
     const conditions = { ifMatch: etag ? unquoted(etag) : undefined };
     const reply = await write(call, { type: 'delete', ...name, versionId: parseVersionId(versionId), conditions });
     return {
