@@ -59,7 +59,7 @@ test('a standby gets long values and etcd keys over TLS, and its promotion moves
 
   await east.stop();
   west.orders = { primary: 'west', promote: (await west.report())?.confirmation };
-  await eventually('west is promoted', async () => (await Promise.all([west.report(), east.report()]))[0]?.role === 'Primary');
+  await eventually('west is promoted', async () => (await west.report())?.role === 'Primary');
   expect(Number((await west.etcd.put('name', 'other')).header?.revision)).toBeGreaterThan(Number(header?.revision) + 1e9);
 });
 
@@ -189,7 +189,11 @@ test.each(['0.3.0', '0.4.0', '0.5.0'] as const)('a standby of this build follows
   await Promise.all([east.until('Primary', 'Connected'), west.until('Standby', 'Connected')]);
   expect(await east.redis.incr('rounds')).toBe(1);
   west.orders = east.orders = { primary: 'west' };
-  await eventually('the standby is the primary', async () => (await west.report())?.role === 'Primary');
+  // A link gets its orders with the call for its report.
+  await eventually(
+    'the standby is the primary',
+    async () => (await east.report()) !== null && (await west.report())?.role === 'Primary',
+  );
   expect(await west.redis.incr('rounds')).toBe(2);
 });
 
