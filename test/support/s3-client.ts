@@ -31,7 +31,9 @@ export class S3Client {
   /** @param line the method and the path, such as `GET /bucket/key` */
   async ask(line: string, body: Buffer | string | null = null, headers: Record<string, string> = {}): Promise<S3Response> {
     const [method = '', path = ''] = line.split(' ');
-    return responseOf(await this.signer.fetch(this.endpoint + path, { method, body, headers }));
+    // The library would ignore a clock that a test has set.
+    const datetime = new Date(Date.now()).toISOString().replaceAll(/[:-]|\.\d+/g, '');
+    return responseOf(await this.signer.fetch(this.endpoint + path, { method, body, headers, aws: { datetime } }));
   }
 }
 

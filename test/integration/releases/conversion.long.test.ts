@@ -9,6 +9,7 @@ import { readContents } from '../../releases/details.ts';
 import { expectEqualStates } from '../../releases/equal-states.ts';
 import { stringCommands } from '../../releases/redis-data.ts';
 import { FEATURE_LEVELS } from '../../releases/releases.ts';
+import { useSampleDate } from '../../releases/sample-date.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import { LocalCluster } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
@@ -17,6 +18,7 @@ import { eventually } from '../../support/system.ts';
 
 let cluster: LocalCluster;
 afterEach(() => cluster.stop());
+useSampleDate();
 
 /** A member without a saved state only writes its last segment again. */
 const KILLED_AT = [/pages|\.checkpoint|\.wal/, /\.checkpoint$|\.wal/];

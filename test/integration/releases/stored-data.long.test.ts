@@ -10,6 +10,7 @@ import { DETAILS_LEVEL, readContents, without } from '../../releases/details.ts'
 import { expectEqualStates, raiseFeatureLevel } from '../../releases/equal-states.ts';
 import { stringCommands } from '../../releases/redis-data.ts';
 import { FEATURE_LEVELS } from '../../releases/releases.ts';
+import { useSampleDate } from '../../releases/sample-date.ts';
 import { SAMPLES, unpack } from '../../releases/stored.ts';
 import type { Recorded, Sample } from '../../releases/stored.ts';
 import { TRIMMED_SETS } from '../../releases/unfinished-work.ts';
@@ -26,6 +27,7 @@ const RELEASES = ['0.2.0', '0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const;
 let cluster: LocalCluster;
 let first: LocalMember;
 afterEach(() => cluster.stop());
+useSampleDate();
 
 async function prepare(sample: Sample): Promise<Recorded> {
   cluster = await LocalCluster.prepare({ ...SAMPLES[sample], program: buildProgram() });
