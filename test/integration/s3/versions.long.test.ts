@@ -179,18 +179,35 @@ test('an old version keeps its content through garbage collection, an archive an
     expect((await client.ask(`GET /kept/a?versionId=${id}`)).bytes).toEqual(content);
 });
 
-test('a delete whose version or condition would be ignored deletes nothing', async () => {
+test('a delete or a write whose version or condition would be ignored changes nothing', async () => {
   await createVersioned('careful');
   await s3.ask('PUT /careful/a', 'kept');
-  expect((await s3.ask('DELETE /careful/a?versionId=')).outcome).toBe('InvalidArgument');
-  for (const condition of ['<Size>1</Size>', '<LastModifiedTime>Mon, 01 Jan 2001 00:00:00 GMT</LastModifiedTime>']) {
-    const answer = await s3.ask('POST /careful?delete', `<Delete><Object><Key>a</Key>${condition}</Object></Delete>`);
-    expect(answer.all('Code')).toEqual(['NotImplemented']);
+  await s3.ask('PUT /careful/source', 'other');
+  const early = 'Mon, 01 Jan 2001 00:00:00 GMT';
+  for (const [line, headers, outcome] of [
+    ['DELETE /careful/a?versionId=', {}, 'InvalidArgument'],
+    ['DELETE /careful/a', { 'if-none-match': '*' }, 'NotImplemented'],
+    ['DELETE /careful/a', { 'if-unmodified-since': early }, 'NotImplemented'],
+    ['PUT /careful/a', { 'if-unmodified-since': early }, 'NotImplemented'],
+    ['PUT /careful/a', { 'content-range': 'bytes 2-3/4' }, 'NotImplemented'],
+    ['PUT /careful/a', { 'x-amz-copy-source': 'careful/source?versionId=' }, 'InvalidArgument'],
+  ] as const)
+    expect([line, headers, (await s3.ask(line, null, headers)).outcome]).toEqual([line, headers, outcome]);
+  for (const [element, code] of [
+    ['<Size>1</Size>', 'NotImplemented'],
+    [`<LastModifiedTime>${early}</LastModifiedTime>`, 'NotImplemented'],
+    ['<VersionID>null</VersionID>', 'NotImplemented'],
+    ['<VersionId/>', 'InvalidArgument'],
+    ['<ETag/>', 'PreconditionFailed'],
+  ]) {
+    const answer = await s3.ask('POST /careful?delete', `<Delete><Object><Key>a</Key>${element}</Object></Delete>`);
+    expect([element, answer.all('Code')]).toEqual([element, [code]]);
   }
   expect(String((await s3.ask('GET /careful/a')).bytes)).toBe('kept');
+  expect((await s3.ask('GET /careful?versions&key-marker=&version-id-marker=')).all('Key')).toEqual(['a', 'source']);
 });
 
-test('a repeated completion succeeds only with the same parts', async () => {
+test('a repeated completion succeeds only with the same ETags', async () => {
   await createVersioned('twice');
   const upload = `/twice/a?uploadId=${(await s3.ask('POST /twice/a?uploads')).all('UploadId').join()}`;
   const completion = async (number: number): Promise<string> => {
@@ -199,6 +216,7 @@ test('a repeated completion succeeds only with the same parts', async () => {
   };
   const [first, second] = [await completion(1), await completion(2)];
   const outcomes = [];
-  for (const body of [first, first, second]) outcomes.push((await s3.ask(`POST ${upload}`, body)).outcome);
-  expect(outcomes).toEqual([200, 200, 'NoSuchUpload']);
+  const odd = first.replace(/<ETag>.*<\/ETag>/, '<ETag>abc</ETag>');
+  for (const body of [odd, first, first, second]) outcomes.push((await s3.ask(`POST ${upload}`, body)).outcome);
+  expect(outcomes).toEqual(['InvalidPart', 200, 200, 'NoSuchUpload']);
 });

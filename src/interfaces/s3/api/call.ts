@@ -97,18 +97,16 @@ export async function write({ copies }: Call, operation: ObjectOperation): Promi
   return accepted(await copies.space.write(operation), 'conditions' in operation ? operation.conditions : undefined);
 }
 
-/** Undefined if the text is absent or empty. @throws S3Error */
+/** An empty text is invalid, because a delete or a copy would otherwise take the current version. @throws S3Error */
 export function parseVersionId(text: string | undefined): string | undefined {
-  if (text && !VERSION_ID.test(text)) throw new S3Error('InvalidArgument', 'the version ID is invalid');
-  return text || undefined;
+  if (text !== undefined && !VERSION_ID.test(text))
+    throw new S3Error('InvalidArgument', `the version ID is ${text === '' ? 'empty' : 'invalid'}`);
+  return text;
 }
 
 /** The object or version that the URL names. */
 export function versionNameOf(call: Call): VersionName {
-  const text = call.query.get('versionId');
-  // A delete would otherwise hit the current version.
-  if (text === '') throw new S3Error('InvalidArgument', 'versionId must not be empty');
-  return { ...nameOf(call), versionId: parseVersionId(text) };
+  return { ...nameOf(call), versionId: parseVersionId(call.query.get('versionId')) };
 }
 
 export function versionHeaders({ versionId, isMarker, expiry }: VersionFacts): Record<string, string> {

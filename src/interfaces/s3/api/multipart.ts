@@ -132,12 +132,13 @@ export const completeUpload: Handler = async (call) => {
   const numbers = listed.map((part) => parsePartNumber(part.textOf('PartNumber')?.trim()));
   if (numbers.some((number, at) => number <= (numbers[at - 1] ?? 0)))
     throw new S3Error('InvalidPartOrder', 'the parts must be in ascending order');
-  const md5 = createHash('md5').update(listed.map((part) => unquoted(part.textOf('ETag') ?? '')).join(''), 'hex');
+  const md5 = createHash('md5');
+  for (const part of listed) md5.update(Buffer.from(unquoted(part.textOf('ETag') ?? ''), 'hex'));
   const etag = `${md5.digest('hex')}-${listed.length}`;
   return untilUnchanged(async () => {
     const found = await readBucket(call, name.bucket, (view, bucket) => {
       const head = objectOf(view, name)?.head;
-      // This is a retry: the upload is already complete, with these parts.
+      // This is a retry: the upload is already complete, with these ETags.
       if (head?.uploadId === name.uploadId && head.etag === etag) return { head, facts: factsOf(view, name, bucket, head) };
       return {
         upload: uploadIn(view, name),

@@ -51,6 +51,8 @@ export function isHeaderValue(latin1: string): boolean {
 /** The conditions of a write, which are checked when the leader runs it. @throws S3Error */
 export function conditionsOf(headers: Headers): Conditions {
   const [ifMatch, ifNoneMatch] = [headers.get('if-match'), headers.get('if-none-match')];
+  if (headers.has('if-unmodified-since'))
+    throw new S3Error('NotImplemented', 'a write cannot have If-Unmodified-Since; use If-Match');
   if (ifNoneMatch !== undefined && (unquoted(ifNoneMatch) !== '*' || ifMatch !== undefined))
     throw new S3Error('NotImplemented', 'in a write, If-None-Match must be *, and cannot be combined with If-Match');
   return {

@@ -81,7 +81,7 @@ export async function readSource(call: Call): Promise<Source> {
   const [path, query] = splitAt(Buffer.from(call.headers.get(COPY_SOURCE) ?? '', 'latin1').toString(), '?');
   const [bucket, key] = splitAt(uriDecode(path, 'InvalidArgument').replace(/^\//, ''), '/');
   if (key === '' || !isBucketName(bucket)) throw new S3Error('InvalidArgument', `${COPY_SOURCE} must be BUCKET/KEY`);
-  const versionId = parseVersionId(query.replace(/^versionId=/, ''));
+  const versionId = query === '' ? undefined : parseVersionId(query.replace(/^versionId=/, ''));
   checkName({ bucket, key });
   authorize(call.user, 'get', { bucket, key });
   const source = await readObject(call, { bucket, key, versionId });
@@ -138,8 +138,9 @@ const copyObject: Handler = (call) =>
   });
 
 export const deleteObject: Handler = async (call) => {
-  const conditions = { ifMatch: conditionsOf(call.headers).ifMatch };
-  const reply = await write(call, { type: 'delete', ...versionNameOf(call), conditions });
+  const { ifMatch, ifAbsent } = conditionsOf(call.headers);
+  if (ifAbsent) throw new S3Error('NotImplemented', 'a delete cannot have If-None-Match');
+  const reply = await write(call, { type: 'delete', ...versionNameOf(call), conditions: { ifMatch } });
   return { ...NO_CONTENT, headers: versionHeaders(reply) };
 };
 
@@ -162,9 +163,10 @@ async function deleteListed(call: Call, object: XmlElement): Promise<XmlFields> 
   try {
     checkName(name);
     authorize(call.user, 'del', name);
-    const unsupported = ['LastModifiedTime', 'Size'].find((condition) => object.textOf(condition) !== undefined);
-    if (unsupported) throw new S3Error('NotImplemented', `the condition ${unsupported} is not supported`);
-    const conditions = { ifMatch: etag ? unquoted(etag) : undefined };
+    // A condition or a misspelled version that was ignored would delete too much.
+    const unsupported = object.children.find((child) => !['Key', 'VersionId', 'ETag'].includes(child.name));
+    if (unsupported) throw new S3Error('NotImplemented', `the element ${unsupported.name} is not supported`);
+    const conditions = { ifMatch: etag === undefined ? undefined : unquoted(etag) };
     const reply = await write(call, { type: 'delete', ...name, versionId: parseVersionId(versionId), conditions });
     return {
       Key: key,

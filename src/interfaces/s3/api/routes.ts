@@ -97,6 +97,8 @@ function checkFeatures({ headers, query, user }: Call, route: string): void {
   if ((parseVersionId(query.get('versionId')) ?? 'null') !== 'null' && route === 'PUT object')
     throw new S3Error('InvalidArgument', 'a version cannot be overwritten, so a PUT cannot have a versionId');
   if (route === 'PUT object' && query.has('partNumber')) throw new S3Error('InvalidArgument', 'partNumber requires uploadId');
+  if (route === 'PUT object' && headers.has('content-range'))
+    throw new S3Error('NotImplemented', 'a PUT replaces the whole object, so it cannot have a Content-Range');
   const unsupported = [...headers.keys(), ...query.keys()].find((name) => UNSUPPORTED_HEADERS.test(name.toLowerCase()));
   if (unsupported !== undefined) throw new S3Error('NotImplemented', `the header ${unsupported} is not supported`);
   for (const name of ['x-amz-expected-bucket-owner', 'x-amz-source-expected-bucket-owner'])

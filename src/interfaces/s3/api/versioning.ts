@@ -34,7 +34,8 @@ async function startOf(call: Call, key: string, versionId: string | undefined): 
 
 /** Without versioning, each object has a single version, `null`. */
 export const listVersions: Handler = async (call) => {
-  const [marker, versionMarker] = [call.query.get('key-marker') ?? '', parseVersionId(call.query.get('version-id-marker'))];
+  const marker = call.query.get('key-marker') ?? '';
+  const versionMarker = parseVersionId(call.query.get('version-id-marker') || undefined);
   const listing = await list(call, 'versions', await startOf(call, marker, versionMarker));
   const { encode, next, countMax, fields, rows } = listing;
   const heads = rows.map(({ value }) => headIn(value));
