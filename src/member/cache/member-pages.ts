@@ -2,7 +2,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Disk, NamedPageFile } from '../../replication/log/disk.ts';
-import { CURRENT_FOLDER, PAGES_FILE, UNSAVED_PAGES_FILE } from '../../replication/log/data-folder.ts';
+import { CURRENT_FOLDER, emptyUnsavedPages, PAGES_FILE, UNSAVED_PAGES_FILE } from '../../replication/log/data-folder.ts';
 import type { SavedStates } from '../../replication/log/saved-states.ts';
 import type { StoredSnapshot } from '../../replication/log/snapshot-files.ts';
 import type { CacheOptions } from '../../storage/pages/cache.ts';
@@ -182,10 +182,11 @@ export class MemberPages {
     await this.#disk.remove(PAGES_FILE);
   }
 
-  /** Without a checkpoint, the file is deleted. */
+  /** Without a checkpoint, the pages are dropped. */
   async close(): Promise<void> {
     await this.#turns.run(() => this.#closeFile());
-    if (this.#path === UNSAVED_PAGES_FILE || !(await this.#saved.checkpoints.hasAny())) await this.#disk.remove(this.#path);
+    if (this.#path === UNSAVED_PAGES_FILE) await emptyUnsavedPages(this.#disk);
+    else if (!(await this.#saved.checkpoints.hasAny())) await this.#disk.remove(this.#path);
   }
 
   async #closeFile(): Promise<void> {

@@ -34,7 +34,7 @@ export const CURRENT_FOLDER = 'current';
 export const WAL_FOLDER = 'current/wal';
 export const SNAPSHOTS_FOLDER = 'current/snapshots';
 export const PAGES_FILE = 'current/pages';
-/** The name of that file while no checkpoint needs it. The next start empties it. */
+/** The name of that file while no checkpoint needs it. A stop or the next start empties it. */
 export const UNSAVED_PAGES_FILE = PAGES_FILE + TEMPORARY_SUFFIX;
 /** That of a checkpoint which belongs to the pages of another member. */
 export const COPIED_SUFFIX = '.copied';
@@ -135,8 +135,8 @@ async function prepareNext(disk: Disk, identity: Identity, fill: FillFolder = as
   await disk.syncFolder('');
 }
 
-/** A full XFS wouldn't create the file again, and the member could not start. */
-async function emptyUnsavedPages(disk: Disk): Promise<void> {
+/** The file is never deleted: a full XFS wouldn't create it again, and the member could not start. */
+export async function emptyUnsavedPages(disk: Disk): Promise<void> {
   if (!(await disk.exists(UNSAVED_PAGES_FILE))) return;
   const file = await disk.openPages(UNSAVED_PAGES_FILE);
   try {

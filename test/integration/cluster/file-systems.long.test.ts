@@ -1,13 +1,14 @@
 /** Rule S17 on real file systems: a full one ends no member, which serves reads and starts again, and deleting leads out. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { Redis } from 'ioredis';
 import { present } from '../../../src/base/assert.ts';
-import { PAGES_FILE } from '../../../src/replication/log/data-folder.ts';
+import { PAGES_FILE, WAL_FOLDER } from '../../../src/replication/log/data-folder.ts';
+import { isTemporary } from '../../../src/replication/log/durable-file.ts';
 import { LocalCluster, PASSWORD } from '../../support/local-cluster.ts';
 import type { LocalMember } from '../../support/local-cluster.ts';
 import { mountVolume } from '../../support/loop-volume.ts';
@@ -99,9 +100,9 @@ class Subject {
     await this.#client.save();
   }
 
-  async restart(whileDown: () => void = () => undefined): Promise<void> {
+  async restart(whileDown: () => void = () => undefined, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     expect(this.cluster.isRunning(this.member)).toBe(true);
-    await this.cluster.kill(this.member);
+    await this.cluster.kill(this.member, signal);
     whileDown();
     await this.cluster.start(this.member);
     await this.cluster.leader();
@@ -148,6 +149,19 @@ test.each<FileSystem>(['ext4', 'xfs', 'btrfs'])('S17: a member outlasts another 
   rmSync(join(folder, 'other-0'));
   await eventually('writes are accepted again', () => subject.add(), WAIT_MS);
 });
+
+test.each(['SIGKILL', 'SIGTERM'] as const)(
+  'S17: after %s, a member without a checkpoint starts on a full XFS',
+  async (signal) => {
+    const subject = await Subject.on('xfs');
+    const { folder } = subject.member;
+    for (let batch = 0; batch < 3; batch += 1) expect(await subject.add()).toBe(true);
+    await eventually('it has a spare segment', () => readdirSync(join(folder, WAL_FOLDER)).some(isTemporary));
+    fillWithOtherFiles(folder);
+    await subject.restart(() => fillWithOtherFiles(folder, 'later'), signal);
+    await subject.expectValues();
+  },
+);
 
 test('S17: deleting leads out on btrfs if the file of pages is copied on write, as release 0.6.0 left it', async () => {
   const subject = await Subject.on('btrfs');
