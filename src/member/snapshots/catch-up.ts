@@ -25,8 +25,6 @@ const SAMPLES_MAX = 10;
 const PACE_SHARE = 3 / 4;
 /** About how long a member takes to sync a snapshot, and to ask for the log. */
 const INSTALL_SECONDS = 1;
-/** Writes stay limited for at most this long after the end of a snapshot, until the member has opened it. */
-const OPENING_MS_MAX = 5000;
 /** A member that is this close gets the rest from memory. */
 const CLOSE_SHARE_OF_MEMORY = 1 / 8;
 
@@ -99,7 +97,7 @@ export class CatchUp implements ReplicaComponent {
   #observe(id: MemberId, before: Laggard | undefined, atMs: number): Laggard | undefined {
     const { copies, replica } = this.#parts;
     const copy = copies.progressOf(id);
-    if (!copy && before && this.#isOpening(id, before, atMs)) return before;
+    if (!copy && before && this.#isOpening(id, before)) return before;
     const leftBytes = copy ? copy.totalBytes - copy.doneBytes : this.#lackedBytes(id, before !== undefined);
     if (leftBytes === null) return undefined;
     const snapshotIndex = copy?.index ?? null;
@@ -130,14 +128,16 @@ export class CatchUp implements ReplicaComponent {
     const isLogShort = paceMin < this.#parts.limits.writeBytesPerSecondMin;
     const isLimited = (isLogShort || written > (wasLimited ? pace / 2 : pace)) && pace >= paceMin;
     // Until its speed with the log is known, the limit of the snapshot stays. The pipelines that have waited would overrun the log at once.
-    const bytesPerSecondMax = !copy && before && !earlier ? before.bytesPerSecondMax : isLimited ? Math.round(pace) : Infinity;
+    const hasJustOpened = !copy && before && !earlier;
+    const bytesPerSecondMax = hasJustOpened ? before.bytesPerSecondMax : isLimited ? Math.round(pace) : Infinity;
     return { snapshotIndex, startOffset, samples, progress, bytesPerSecondMax };
   }
 
-  #isOpening(id: MemberId, { snapshotIndex, samples, bytesPerSecondMax }: Laggard, atMs: number): boolean {
-    if (snapshotIndex === null || bytesPerSecondMax === Infinity) return false;
-    const peer = this.#parts.replica.status.progress.find((each) => each.id === id);
-    return peer !== undefined && peer.matchIndex < snapshotIndex && atMs - (samples.at(-1)?.atMs ?? -Infinity) < OPENING_MS_MAX;
+  /** Writes stay limited until the member has opened its copy, or the report of the delivery expires. */
+  #isOpening(id: MemberId, { snapshotIndex, bytesPerSecondMax }: Laggard): boolean {
+    const { copies, replica } = this.#parts;
+    if (snapshotIndex === null || bytesPerSecondMax === Infinity || !copies.wasDelivered(id, snapshotIndex)) return false;
+    return replica.status.progress.some((peer) => peer.id === id && peer.matchIndex < snapshotIndex);
   }
 
   /** Segments are deleted as a whole, and rates change. */

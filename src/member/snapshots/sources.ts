@@ -82,6 +82,11 @@ export class CopySources {
     return all.find(({ to, state, totalBytes }) => to === id && state === 'sending' && totalBytes > 0) ?? null;
   }
 
+  /** Only within `TRANSFER_STALL_MS` after the delivery. */
+  wasDelivered(id: MemberId, copyIndex: number): boolean {
+    return this.#reports.some(({ to, state, index }) => to === id && state === 'delivered' && index === copyIndex);
+  }
+
   /** A majority has other content than this member. */
   suspect(id: MemberId): void {
     this.#suspects.add(id);

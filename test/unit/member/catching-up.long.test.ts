@@ -109,6 +109,31 @@ test.each(['the leader', 'a follower'])('S17: a long pipeline to %s keeps to the
   expect(new Set(replies)).toEqual(new Set(['+OK']));
 });
 
+test('S17: writes stay limited while a member opens its copy, so it needs no second one', async () => {
+  const { group, behind, writer, isCaughtUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
+  const rename = behind.disk.rename.bind(behind.disk);
+  let openings = 0;
+  behind.disk.rename = async (from, to) => {
+    if (from.endsWith('copied-pages')) {
+      openings += 1;
+      await new Promise<void>((resolve) => group.time.schedule(2000, resolve));
+    }
+    return rename(from, to);
+  };
+  await group.until('it has caught up', isCaughtUp, 60_000);
+  expect(openings).toBe(1);
+  writer.stop();
+});
+
+test('S17: the limit ends at once if a member dies during its copy', async () => {
+  const { group, behind, writer, catchUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
+  await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
+  await group.kill(behind);
+  await group.time.advance(5 * TICK_MS);
+  expect(catchUp.writeLimit).toBeNull();
+  writer.stop();
+});
+
 test('S17: while writes are slowed, only connections that write lose their pipelines', async () => {
   const { group, leader, writer, catchUp } = await outrun({ writeBytesPerSecondMin: 10 * KIB });
   await group.until('writers are slowed down', () => catchUp.writeLimit !== null);
