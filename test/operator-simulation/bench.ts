@@ -135,7 +135,10 @@ export class CallChecker implements Tap {
     if (act.type !== 'lease' && act.type !== 'event') this.#world.trace('the operator writes', { ...describeCall(call) });
     const name = nameIn(call);
     const shard = shardOf(name);
-    if (this.rests) this.#restWrites.push({ type: act.type, fields: 'status' in act ? Object.keys(act.status) : [], name });
+    if (this.rests) {
+      const [fields, version] = 'status' in act ? [Object.keys(act.status), resourceVersionIn(call)] : [[], undefined];
+      this.#restWrites.push({ type: act.type, fields, name, version });
+    }
     this.#checkLease(call, act);
     const truth = this.#world.truthAbout(name);
     const scene = truth.scene();
@@ -318,4 +321,8 @@ function describeCall(call: Call): object {
     subresource,
     body: JSON.stringify(body).slice(0, 400),
   };
+}
+
+function resourceVersionIn(call: Call): string | undefined {
+  return (call.type === 'api' && textOf(field(call.request.body, 'metadata.resourceVersion'))) || undefined;
 }

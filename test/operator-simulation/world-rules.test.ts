@@ -26,6 +26,13 @@ describe('S20: an idle cluster', () => {
     expect(checkRest([{ ...compared, fields: [...compared.fields, 'ready'] }], 310_000)).toMatch(/^S20: while idle/);
   });
 
+  test('a write may be repeated once for the same resourceVersion, because only one is stored', () => {
+    const compared = (version: string) => ({ type: 'status', fields: ['contentComparedAt'], version });
+    expect(checkRest(['1', '1'].map(compared), 310_000)).toBeNull();
+    expect(checkRest(['1', '2'].map(compared), 310_000)).toMatch(/written 2 times/);
+    expect(checkRest(['1', '1', '1'].map(compared), 310_000)).toMatch(/written 2 times/);
+  });
+
   test('any other write is a violation', () => {
     expect(checkRest([lease, { type: 'status', fields: ['observedAt', 'ready'] }], 310_000)).toMatch(/^S20: while idle/);
     expect(checkRest([{ type: 'apply-stateful-set', fields: [] }], 10_000)).toMatch(/^S20: while idle/);

@@ -8,6 +8,8 @@ export interface RestWrite {
   readonly fields: readonly string[];
   /** Of the object that it concerns. */
   readonly name?: string;
+  /** The resourceVersion that a write to status requires. */
+  readonly version?: string | undefined;
 }
 
 /** `observedAt` may be up to five minutes old. The operator updates it a little earlier. */
@@ -20,7 +22,8 @@ const USAGE_MS = 59_000;
 const COMPARED = 'contentComparedAt';
 
 /** S20: while the cluster is idle, the operator writes only its Lease, measurements, and `observedAt` about every five minutes. */
-export function checkRest(all: readonly RestWrite[], durationMs: number): string | null {
+export function checkRest(sent: readonly RestWrite[], durationMs: number): string | null {
+  const all = sent.filter((write) => !isFirstRepeat(write, sent));
   const comparisons = mostOfOneObject(all.filter(({ fields }) => fields.includes(COMPARED)));
   if (comparisons > 1) return `S20: ${COMPARED} is written ${comparisons} times in ${durationMs / 1000} s of idle time`;
   const writes = all.flatMap((write) => {
@@ -42,6 +45,12 @@ export function checkRest(all: readonly RestWrite[], durationMs: number): string
   if (reports > Math.ceil(durationMs / PROGRESS_MS))
     return `S20: progress is written ${reports} times in ${durationMs / 1000} s of idle time`;
   return null;
+}
+
+/** A reconcile can begin before the cache shows the last write, and send it again. The API server rejects that as a conflict. */
+function isFirstRepeat(write: RestWrite, sent: readonly RestWrite[]): boolean {
+  const same = sent.filter(({ name, version }) => name === write.name && version === write.version);
+  return write.version !== undefined && same[1] === write;
 }
 
 function mostOfOneObject(writes: readonly RestWrite[]): number {
