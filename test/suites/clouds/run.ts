@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, rmSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { FormattedTestResults } from '@jest/test-result';
+import { buildRelease } from '../../releases/releases.ts';
 import { EMULATORS, startEmulator } from '../../support/buckets/emulator.ts';
 import { LOOPBACK_ONLY } from '../../support/buckets/loopback-only.ts';
 import { table } from '../../support/report.ts';
@@ -18,6 +19,8 @@ const FILES = [
 export async function main(run: Run): Promise<void> {
   const [results, rows] = [`${dirname(run.path)}/only.json`, [] as (string | number)[][]];
   mkdirSync(dirname(results), { recursive: true });
+  // The tests of sites need these. Building them installs packages, which the tests can't do: they only reach this machine.
+  for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const) buildRelease(release);
   for (const name of chosen(EMULATORS)) {
     const emulator = await startEmulator(name);
     run.defer(() => emulator.stop());
