@@ -56,6 +56,8 @@ async function createDisk(run: Run, folder: string): Promise<string> {
   const libraries = (await run.prepare('ldd', [process.execPath, BUSYBOX])).flatMap((line) => /\/\S+(?= \()/.exec(line) ?? []);
   const files = {
     ...Object.fromEntries(libraries.map((path) => [path, path])),
+    // Without it, the loader finds only the libraries in the standard folders.
+    'etc/ld.so.cache': '/etc/ld.so.cache',
     busybox: BUSYBOX,
     node: process.execPath,
     'member-node': process.execPath,
