@@ -129,9 +129,9 @@ types: install
 lint: install
 	npx oxlint
 
-# Asks the registry about the packages that ship.
+# Asks the registry about all packages, because those in the bundles are devDependencies, too.
 advisories:
-	npm audit --omit=dev
+	npm audit
 
 style: lint
 	npx oxfmt --check .

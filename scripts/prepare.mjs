@@ -2,6 +2,7 @@
 //
 // npm prepares its temporary clone with an `npm install` of its own, which inherits -g. So that one installs no packages to build
 // with, and links the clone into the global folder, where the link would dangle once npm has deleted the clone.
+// Meanwhile, the outer npm would unpack `dependencies` through that link, so the package must have none.
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';

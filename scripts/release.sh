@@ -27,7 +27,7 @@ cp dist/quorate.cjs dist/THIRD-PARTY-NOTICES LICENSE NOTICE examples/orders.yaml
 # The package is complete: installing it runs no script and downloads nothing.
 mkdir "$work/package"
 cp --parents package.json README.md LICENSE $(node -p 'require("./package.json").files.join(" ")') "$work/package"
-(cd "$work/package" && npm pkg delete scripts dependencies devDependencies overrides && npm pack --silent >/dev/null)
+(cd "$work/package" && npm pkg delete scripts devDependencies overrides && npm pack --silent >/dev/null)
 mv "$work/package/quorate-$version.tgz" "$folder/quorate-$version-npm.tgz"
 
 scripts/release-image.sh "$version" "$work/image" "$work/base"

@@ -20,12 +20,7 @@ async function tarball(): Promise<string> {
   const folder = join(home, 'packed');
   cpSync(dirname(buildProgram()), join(folder, 'dist'), { recursive: true });
   for (const file of ['LICENSE', 'NOTICE', 'README.md']) cpSync(file, join(folder, file));
-  const {
-    scripts: _,
-    dependencies: __,
-    overrides: ___,
-    ...built
-  } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, unknown>;
+  const { scripts: _, ...built } = JSON.parse(readFileSync('package.json', 'utf8')) as Record<string, unknown>;
   writeFileSync(join(folder, 'package.json'), JSON.stringify(built));
   await npm(folder, 'pack');
   return join(folder, `quorate-${VERSION}.tgz`);
@@ -38,9 +33,7 @@ test.each([
   const prefix = join(home, name.replace(' ', '-'));
   await npm(home, 'install', '--global', '--prefix', prefix, '--prefer-offline', await source());
   const installed = join(prefix, 'lib/node_modules/quorate');
-  // npm reads the manifest of a git URL before any script can change it, so it also installs the packages that are bundled.
-  const names = readdirSync(installed).filter((file) => name === 'tarball' || file !== 'node_modules');
-  expect(names.sort()).toEqual(['LICENSE', 'NOTICE', 'README.md', 'dist', 'package.json']);
+  expect(readdirSync(installed).sort()).toEqual(['LICENSE', 'NOTICE', 'README.md', 'dist', 'package.json']);
   const notices = readFileSync(join(installed, 'dist/THIRD-PARTY-NOTICES'), 'utf8');
   for (const bundled of ['@kubernetes/client-node', 'express', 'preact'])
     expect(notices).toMatch(new RegExp(`^${bundled} \\d`, 'm'));
