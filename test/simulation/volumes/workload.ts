@@ -58,6 +58,7 @@ export class Workload {
     await this.#fill();
     await this.#overwrite(SHORT_CYCLE_SHARES);
     const written = new Map(this.client.values);
+    this.#target.announce('read the written keys');
     const count = await this.client.verifyChanges(before);
     await this.#delete(SHORT_CYCLE_SHARES);
     // A large change may be refused whole, but a small delete must get through.

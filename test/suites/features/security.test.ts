@@ -163,16 +163,17 @@ describe('with the default policy', () => {
 
   test("every admin call is rejected without a token, and with the clients' password", async () => {
     const headers = ['', `Authorization: Bearer ${await cluster.password()}\r\n`];
-    const requests = Object.values(ADMIN_PATHS).flatMap((path) =>
-      ['GET', 'POST'].flatMap((method) => headers.map((header) => request(method, path, header))),
-    );
-    for (const member of onPort(8080)) {
-      for (const tls of [false, true]) {
-        const answers = await attempt(
-          'fake-operator',
-          requests.map((send) => ({ ...member, tls, send })),
-        );
-        expect(answers.filter((answer) => ![401, 403].includes(statusOf(answer)))).toEqual([]);
+    // All of these at once would be more connections than a member keeps open.
+    for (const header of headers) {
+      const requests = Object.values(ADMIN_PATHS).flatMap((path) => ['GET', 'POST'].map((verb) => request(verb, path, header)));
+      for (const member of onPort(8080)) {
+        for (const tls of [false, true]) {
+          const answers = await attempt(
+            'fake-operator',
+            requests.map((send) => ({ ...member, tls, send })),
+          );
+          expect(answers.filter((answer) => ![401, 403].includes(statusOf(answer)))).toEqual([]);
+        }
       }
     }
   });
