@@ -21,6 +21,8 @@ export class Members implements Target {
   readonly names: readonly string[];
   readonly counts: Record<string, number> = {};
   step = 'start';
+  /** A run that comes close to `REPLY_MS_MAX` fails on a busier machine. */
+  slowest = { ms: 0, step: this.step };
   readonly #cluster: LocalCluster;
   readonly #signal: AbortSignal;
   readonly #clients = new Map<string, RespClient>();
@@ -43,7 +45,9 @@ export class Members implements Target {
   async send(name: string, commands: readonly Command[]): Promise<readonly CallOutcome[]> {
     this.#checkRunning();
     try {
+      const startMs = this.nowMs;
       const outcomes = await (await this.#clientOf(name)).pipeline(commands);
+      if (this.nowMs - startMs > this.slowest.ms) this.slowest = { ms: this.nowMs - startMs, step: this.step };
       if (outcomes.some(({ type }) => type === 'lost')) await sleep(LOG_DELAY_MS);
       return outcomes;
     } catch (error) {

@@ -38,6 +38,7 @@ export async function main(run: Run): Promise<void> {
     run.fail(`seed ${seed}, after ${passed} cycles (${members.step}): ${errorMessage(error)}; the members' logs are in ${LOGS}`);
   }
   run.report(table(['what', 'count'], [['passed cycles', passed], ...Object.entries(members.counts)]));
+  run.report(`The slowest reply took ${Math.round(members.slowest.ms)} ms (${members.slowest.step}).`);
   run.report(await members.usage());
 }
 
