@@ -103,6 +103,25 @@ describe.each([
     await finish();
     expect(client.take()).toEqual([role === 'leader' ? 'new' : 'old', 'other']);
   });
+
+  // A session sorts its replies, so a client only notices the order if a write comes in between.
+  test('runs the reads of a connection in their order', async () => {
+    const { group, beginWrite, ...cluster } = await start(size, { protocol, reads });
+    const finish = await beginWrite('SET a new');
+    const handler = group.servingOf(cluster[role]).reads;
+    const answered: string[] = [];
+    const read = (key: string, connection: number) =>
+      handler.read({ type: 'read', command: commandOf('GET', key) }, () => answered.push(key), { connection, grantedBytes: 0 });
+    read('a', 1);
+    read('b', 1);
+    await group.time.advance(0.5);
+    read('c', 1);
+    read('d', 2);
+    await group.time.advance(0.5);
+    expect(answered).toEqual(['d']);
+    await finish();
+    expect(answered).toEqual(['d', 'a', 'b', 'c']);
+  });
 });
 
 test('reads that wait for the memory of uncommitted replies keep their order, so that none starves', async () => {
