@@ -28,5 +28,7 @@ HttpsProxyAgent.prototype.connect = async function (this: HttpsProxyAgent<string
     .pipe(tunnel)
     .on('error', (error) => secure.destroy(error))
     .pipe(relay);
+  // TLS may still say goodbye after the server has left. That write would fail a call whose answer is complete.
+  tunnel.once('end', () => relay.unpipe(tunnel).resume());
   return secure.on('close', () => tunnel.destroy());
 };
