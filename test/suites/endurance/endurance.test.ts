@@ -31,7 +31,7 @@ const ledger = new TestCluster(NAMESPACE, 'ledger');
 const spec = {
   replicas: 3,
   version: VERSION,
-  storage: { size: '1Gi' },
+  storage: { size: '1Gi', retention: { whenDeleted: 'Delete' } },
   podTemplate: {
     metadata: { annotations: { 'endurance.example/roll': '0' } },
     spec: { resources: { requests: { cpu: '20m', memory: '128Mi' } } },

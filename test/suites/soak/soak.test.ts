@@ -19,7 +19,8 @@ beforeAll(async () => {
   await installOperator();
   await createNamespace(NAMESPACE);
   const resources = { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: MEMORY_LIMIT_MIN } };
-  await cache.create({ replicas: 3, version: VERSION, storage: { size: '2Gi' }, podTemplate: { spec: { resources } } });
+  const storage = { size: '2Gi', retention: { whenDeleted: 'Delete' } };
+  await cache.create({ replicas: 3, version: VERSION, storage, podTemplate: { spec: { resources } } });
   await cache.ready(3);
 });
 
