@@ -46,6 +46,7 @@ import type { ChunkClient } from '../interfaces/s3/chunks/chunk-client.ts';
 import { heapBoundBytesOf } from '../api/sizing.ts';
 import { FILE_BYTES_MAX } from '../storage/pages/layout.ts';
 import { deflateInPool } from '../replication/log/node-deflate.ts';
+import { pauseForNewConnections } from '../system/turns.ts';
 
 /** How long a shutdown waits for open client commands. */
 export const CLIENT_DRAIN_MS_MAX = 5000;
@@ -88,6 +89,7 @@ export async function runNode(parts: RunNodeParts): Promise<Result<RunningNode, 
     return refuse('usersFile requires clientPasswordFile: without it, every client has all permissions');
   const users = config.usersFile ? new UsersWatch(config.usersFile) : null;
   if (users?.error) return refuse(users.error);
+  pauseForNewConnections();
   const plainDisk = openNodeDisk(config.dataFolder);
   const ballast = new Ballast(plainDisk, systemClock, config.limits.segmentBytes);
   const disk = withBallast(plainDisk, ballast);

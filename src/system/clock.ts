@@ -1,4 +1,5 @@
 import type { Clock } from '../base/clock.ts';
+import { inNextTurn } from './turns.ts';
 
 /** A timer with a longer delay would fire at once. */
 const TIMER_DELAY_MS_MAX = 2_147_483_647;
@@ -8,10 +9,7 @@ export const systemClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
   schedule(delayMs, callback) {
-    if (delayMs <= 0) {
-      const immediate = setImmediate(callback);
-      return () => clearImmediate(immediate);
-    }
+    if (delayMs <= 0) return inNextTurn(callback);
     const timer = setTimeout(callback, Math.min(delayMs, TIMER_DELAY_MS_MAX));
     return () => clearTimeout(timer);
   },

@@ -36,6 +36,8 @@ export class Witness {
       // Its member may be restarting.
       if (!client?.isOpen) client = await this.#connect().catch(() => null);
       const outcome = await client?.call('SADD', this.#key, number);
+      // New clients must get their turn, too.
+      if (number % 2 === 1) client?.close();
       if (outcome?.type !== 'replied') continue;
       if (outcome.reply.type !== 'error') {
         this.acknowledged.push(number);

@@ -1,0 +1,47 @@
+/**
+ * Work for the next turn of the event loop. Node.js accepts one connection per port in each turn, and those of a busy member can take
+ * 200 ms. A new client behind 500 others would wait for over a minute. So this work pauses briefly while connections arrive.
+ */
+import { subscribe } from 'node:diagnostics_channel';
+
+const PAUSE_MS_MAX = 50;
+
+/** Oldest first. Later work doesn't overtake them. */
+const postponed = new Set<() => void>();
+/** Whether this turn has accepted a connection, so that more may wait. */
+let isPaused = false;
+/** Null if work has run since the last connection. */
+let pauseEndsMs: number | null = null;
+
+/** Call this once. It applies to all ports of the process. */
+export function pauseForNewConnections(): void {
+  let acceptedAtMs = -Infinity;
+  subscribe('net.server.socket', () => {
+    const nowMs = performance.now();
+    // No longer than the work before it, so that a flood of connections gets at most half of the time.
+    pauseEndsMs ??= nowMs + Math.min(PAUSE_MS_MAX, nowMs - acceptedAtMs);
+    acceptedAtMs = nowMs;
+    if (isPaused || nowMs >= pauseEndsMs) return;
+    isPaused = true;
+    setImmediate(() => (isPaused = false));
+  });
+}
+
+/** The returned function cancels the call. */
+export function inNextTurn(work: () => void): () => void {
+  const attempt = (): void => {
+    if (isPaused || (postponed.size > 0 && postponed.values().next().value !== attempt)) {
+      postponed.add(attempt);
+      immediate = setImmediate(attempt);
+      return;
+    }
+    postponed.delete(attempt);
+    pauseEndsMs = null;
+    work();
+  };
+  let immediate = setImmediate(attempt);
+  return () => {
+    postponed.delete(attempt);
+    clearImmediate(immediate);
+  };
+}

@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { inNextTurn, pauseForNewConnections } from '../../../src/system/turns.ts';
+
+const CLIENTS = 120;
+let nowMs = 0;
+
+beforeAll(() => {
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  pauseForNewConnections();
+});
+afterAll(() => jest.restoreAllMocks());
+
+/** All clients wait before the first is accepted, and each takes a millisecond. */
+async function acceptAll(onAccepted: (count: number) => void): Promise<void> {
+  let count = 0;
+  const all = Promise.withResolvers<void>();
+  const server = createServer((socket) => {
+    socket.destroy();
+    nowMs += 1;
+    onAccepted((count += 1));
+    if (count === CLIENTS) all.resolve();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  nowMs += 1000;
+  const { port } = server.address() as AddressInfo;
+  for (let left = CLIENTS; left > 0; left -= 1) connect(port, '127.0.0.1').on('error', () => undefined);
+  await all.promise;
+  await new Promise<void>((resolve) => inNextTurn(resolve));
+  server.close();
+}
+
+test.each([
+  [200, [51, 51, 18]],
+  [19, [51, 21, 21, 21, 6]],
+  [0, [51, ...Array<number>(34).fill(2), 1]],
+])('between endless work of %i ms each, waiting clients are accepted in groups', async (workMs, expected) => {
+  const groups = [0];
+  let cancel: () => void;
+  const work = () => {
+    nowMs += workMs;
+    if (groups.at(-1) !== 0) groups.push(0);
+    cancel = inNextTurn(work);
+  };
+  work();
+  await acceptAll(() => (groups[groups.length - 1]! += 1));
+  cancel!();
+  expect(groups).toEqual([...expected, 0]);
+});
+
+test('postponed work keeps its order, and can be cancelled', async () => {
+  const [planned, done] = [[] as string[], [] as string[]];
+  const plan = (name: string) => {
+    planned.push(name);
+    inNextTurn(() => done.push(name));
+  };
+  let cancel: () => void = () => undefined;
+  await acceptAll((count) => {
+    cancel();
+    if (count === 5) cancel = inNextTurn(() => done.push('cancelled'));
+    plan(`on ${count}`);
+    setImmediate(() => count < CLIENTS && plan(`after ${count}`));
+  });
+  expect(done).toEqual(planned);
+});
