@@ -5,13 +5,15 @@
 import { subscribe } from 'node:diagnostics_channel';
 
 const PAUSE_MS_MAX = 50;
+/** Their logins pause too, and a member closes connections if too many haven't logged in. */
+const PAUSE_CONNECTIONS_MAX = 32;
 
 /** Oldest first. Later work doesn't overtake them. */
 const postponed = new Set<() => void>();
 /** Whether this turn has accepted a connection, so that more may wait. */
 let isPaused = false;
 /** Null if work has run since the last connection. */
-let pauseEndsMs: number | null = null;
+let pause: { readonly endsMs: number; connections: number } | null = null;
 
 /** Call this once. It applies to all ports of the process. */
 export function pauseForNewConnections(): void {
@@ -19,9 +21,10 @@ export function pauseForNewConnections(): void {
   subscribe('net.server.socket', () => {
     const nowMs = performance.now();
     // No longer than the work before it, so that a flood of connections gets at most half of the time.
-    pauseEndsMs ??= nowMs + Math.min(PAUSE_MS_MAX, nowMs - acceptedAtMs);
+    pause ??= { endsMs: nowMs + Math.min(PAUSE_MS_MAX, nowMs - acceptedAtMs), connections: 0 };
+    pause.connections += 1;
     acceptedAtMs = nowMs;
-    if (isPaused || nowMs >= pauseEndsMs) return;
+    if (isPaused || nowMs >= pause.endsMs || pause.connections >= PAUSE_CONNECTIONS_MAX) return;
     isPaused = true;
     setImmediate(() => (isPaused = false));
   });
@@ -36,7 +39,7 @@ export function inNextTurn(work: () => void): () => void {
       return;
     }
     postponed.delete(attempt);
-    pauseEndsMs = null;
+    pause = null;
     work();
   };
   let immediate = setImmediate(attempt);

@@ -13,15 +13,15 @@ beforeAll(() => {
 });
 afterAll(() => jest.restoreAllMocks());
 
-/** All clients wait before the first is accepted, and each takes a millisecond. */
-async function acceptAll(onAccepted: (count: number) => void): Promise<void> {
+/** All clients wait before the first is accepted, and each takes `acceptMs`. */
+async function acceptAll(acceptMs: number, onAccepted: (count: number) => void): Promise<void> {
   let count = 0;
-  const all = Promise.withResolvers<void>();
+  const all = Promise.withResolvers<null>();
   const server = createServer((socket) => {
     socket.destroy();
-    nowMs += 1;
+    nowMs += acceptMs;
     onAccepted((count += 1));
-    if (count === CLIENTS) all.resolve();
+    if (count === CLIENTS) all.resolve(null);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   nowMs += 1000;
@@ -33,10 +33,11 @@ async function acceptAll(onAccepted: (count: number) => void): Promise<void> {
 }
 
 test.each([
-  [200, [51, 51, 18]],
-  [19, [51, 21, 21, 21, 6]],
-  [0, [51, ...Array<number>(34).fill(2), 1]],
-])('between endless work of %i ms each, waiting clients are accepted in groups', async (workMs, expected) => {
+  [200, 1, [32, 32, 32, 24]],
+  [200, 2, [26, 26, 26, 26, 16]],
+  [19, 1, [32, 21, 21, 21, 21, 4]],
+  [0, 1, [32, ...Array<number>(44).fill(2)]],
+])('between endless work of %i ms each, clients of %i ms each are accepted in groups', async (workMs, acceptMs, expected) => {
   const groups = [0];
   let cancel: () => void;
   const work = () => {
@@ -45,7 +46,7 @@ test.each([
     cancel = inNextTurn(work);
   };
   work();
-  await acceptAll(() => (groups[groups.length - 1]! += 1));
+  await acceptAll(acceptMs, () => (groups[groups.length - 1]! += 1));
   cancel!();
   expect(groups).toEqual([...expected, 0]);
 });
@@ -57,7 +58,7 @@ test('postponed work keeps its order, and can be cancelled', async () => {
     inNextTurn(() => done.push(name));
   };
   let cancel: () => void = () => undefined;
-  await acceptAll((count) => {
+  await acceptAll(1, (count) => {
     cancel();
     if (count === 5) cancel = inNextTurn(() => done.push('cancelled'));
     plan(`on ${count}`);
