@@ -11,7 +11,7 @@ beforeAll(() => {
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
   pauseForNewConnections();
 });
-afterAll(() => jest.restoreAllMocks());
+afterAll(() => void jest.restoreAllMocks());
 
 /** All clients wait before the first is accepted, and each takes `acceptMs`. */
 async function acceptAll(acceptMs: number, onAccepted: (count: number) => void): Promise<void> {
