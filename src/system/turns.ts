@@ -11,7 +11,7 @@ const PAUSE_CONNECTIONS_MAX = 32;
 /** Oldest first. Later work doesn't overtake them. */
 const postponed = new Set<() => void>();
 /** Whether this turn has accepted a connection, so that more may wait. */
-let isPaused = false;
+let hasAccepted = false;
 /** Null if work has run since the last connection. */
 let pause: { readonly endsMs: number; connections: number } | null = null;
 
@@ -24,16 +24,19 @@ export function pauseForNewConnections(): void {
     pause ??= { endsMs: nowMs + Math.min(PAUSE_MS_MAX, nowMs - acceptedAtMs), connections: 0 };
     pause.connections += 1;
     acceptedAtMs = nowMs;
-    if (isPaused || nowMs >= pause.endsMs || pause.connections >= PAUSE_CONNECTIONS_MAX) return;
-    isPaused = true;
-    setImmediate(() => (isPaused = false));
+    hasAccepted = true;
+    setImmediate(() => (hasAccepted = false));
   });
+}
+
+function isPaused(): boolean {
+  return hasAccepted && pause !== null && pause.connections < PAUSE_CONNECTIONS_MAX && performance.now() < pause.endsMs;
 }
 
 /** The returned function cancels the call. */
 export function inNextTurn(work: () => void): () => void {
   const attempt = (): void => {
-    if (isPaused || (postponed.size > 0 && postponed.values().next().value !== attempt)) {
+    if (isPaused() || (postponed.size > 0 && postponed.values().next().value !== attempt)) {
       postponed.add(attempt);
       immediate = setImmediate(attempt);
       return;

@@ -2,10 +2,12 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { inNextTurn, pauseForNewConnections } from '../../../src/system/turns.ts';
+import { systemClock } from '../../../src/system/clock.ts';
+import { pauseForNewConnections } from '../../../src/system/turns.ts';
 
 const CLIENTS = 120;
 let nowMs = 0;
+const inNextTurn = (work: () => void) => systemClock.schedule(0, work);
 
 beforeAll(() => {
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
@@ -49,6 +51,17 @@ test.each([
   await acceptAll(acceptMs, () => (groups[groups.length - 1]! += 1));
   cancel!();
   expect(groups).toEqual([...expected, 0]);
+});
+
+test('work does not wait another turn if the pause has ended since the last connection', async () => {
+  let accepted = 0;
+  const seen: number[] = [];
+  await acceptAll(1, (count) => {
+    accepted = count;
+    if (count === 1) inNextTurn(() => seen.push(accepted));
+    if (count === 2) process.nextTick(() => (nowMs += 200));
+  });
+  expect(seen).toEqual([2]);
 });
 
 test('postponed work keeps its order, and can be cancelled', async () => {
