@@ -95,6 +95,7 @@ export class MemoryMeter {
       if (bytes >= comingBytes || usedBytes + comingBytes - this.#leastBytes < GARBAGE_SHARE * this.#charge.limitBytes) break;
       bytes = this.#collect(type);
     }
+    if (this.#member) this.#member.budget.isNearLimit = bytes - comingBytes < -BURST_BYTES;
     return bytes - comingBytes;
   }
 

@@ -51,6 +51,8 @@ export class MemoryBudget implements MemoryShares {
   /** They follow the memory limit. */
   shares: MemoryShares;
   measured: Measurement = { headroomBytes: Infinity, socketBytes: 0 };
+  /** Whether the process is close to being killed. Unlike `measured`, this also changes within a turn, in which the cache can't shrink. */
+  isNearLimit = false;
   /** The most for the pool, with what it borrows. Much of it may be on the heap, whose limit is fixed at the start. */
   heapBoundBytes = Infinity;
   /** What the cache needs to hold everything. */

@@ -79,6 +79,16 @@ test('S17: a long allocation that would not fit is preceded by a collection', ()
   expect(collections).toContain('major');
 });
 
+test('S17: the budget learns within a turn that the process is near its limit, unless that was garbage', () => {
+  const { use, budget } = pod();
+  const answers = [{ live: 400 }, { garbage: 40 }, { live: 420 }, { live: 380 }].map((change) => {
+    use(change);
+    willAllocate(MIB);
+    return budget.isNearLimit;
+  });
+  expect(answers).toEqual([false, false, true, false]);
+});
+
 test('S17: what clients have held is collected, although nothing grows', async () => {
   const { time, use, budget } = pod();
   use({ live: 400 });
@@ -167,7 +177,8 @@ test.each(['max', 3 * LIMIT])('a cgroup with the limit %s is shared with others,
 test('the memory of this process follows what it writes to', () => {
   const charged = new ChargedMemory(LIMIT);
   const before = charged.processBytes();
-  const bytes = Buffer.alloc(256 * MIB, 1);
+  // A plain buffer could get memory that earlier tests have used.
+  const bytes = new Uint8Array(new ArrayBuffer(256 * MIB, { maxByteLength: 256 * MIB })).fill(1);
   expect(charged.processBytes() - before).toBeGreaterThan(bytes.length / 2);
 });
 

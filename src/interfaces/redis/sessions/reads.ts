@@ -114,7 +114,8 @@ export class SessionReads {
     if (reservedBytes > 0 && unread.shortReplyBytesOf(this.#client) >= LONG_REPLY_BYTES) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(
-      reservedBytes,
+      // The process may have grown since that room was reserved.
+      memory.isNearLimit ? 0 : reservedBytes,
       Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()),
     );
   }

@@ -66,6 +66,26 @@ test('many short replies in one turn are counted, and make further reads wait', 
   expect(clients.filter(({ disconnected }) => disconnected !== null)).toEqual([]);
 });
 
+test.each(['GET a', `MGET${' k'.repeat(40)}`])(
+  'near the memory limit, reads that have begun wait until others are read: %#',
+  (command) => {
+    const { registry } = clientsWithRoomFor(64 * MIB);
+    const clients = Array.from({ length: 100 }, () => new Conversation({ registry }));
+    for (const client of clients) client.say(command);
+    registry.memory.isNearLimit = true;
+    const answer = ({ service }: Conversation): void => {
+      while (service.open.length > 0) service.end(`read ${command}`, replied(bulkReply('x'.repeat(200_000))));
+    };
+    clients.forEach(answer);
+    expect(registry.unread.count()).toBeLessThan(10 * MIB);
+    for (const client of clients) {
+      registry.unread.check();
+      answer(client);
+      expect(firstLine(client)).toBe('$200000');
+    }
+  },
+);
+
 test.each(['ECHO', 'PING'])('%s with a long argument waits for room, and its input stays counted', (name) => {
   const { registry } = clientsWithRoomFor(8 * MIB);
   const clients = Array.from({ length: 20 }, () => new Conversation({ registry }));
