@@ -610,6 +610,10 @@ export class RunningMember implements PeerHandler {
     this.watchdog.onSignOfLife(id);
   }
 
+  isBusyLeader(id: MemberId): boolean {
+    return id === this.replica.status.leader?.id && this.watchdog.isBusy(id);
+  }
+
   onExited(id: MemberId): void {
     this.watchdog.onBusy(id, 0);
     this.#subscribers.onExited(id);

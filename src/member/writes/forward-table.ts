@@ -9,7 +9,7 @@ import { operationBytes } from './operations.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { ForwardedRequest } from './forwarding.ts';
-import { FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
+import { BUSY_MS_MAX, FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { loggedPart, Unanswered, WHOLE } from '../runs/sent-run.ts';
 
@@ -17,6 +17,8 @@ interface Forwarded {
   readonly leader: MemberId;
   readonly term: number;
   deadlineMs: number;
+  /** Infinity unless the request or its answer may be lost. A leader that is often busy would then postpone the deadline forever. */
+  deadlineMsMax: number;
   /** Whether a snapshot has replaced log entries that may contain the operation. */
   isCovered: boolean;
   readonly bytes: number;
@@ -63,7 +65,7 @@ export class ForwardTable {
     this.#bytes += bytes;
     this.#termMin = Math.min(this.#termMin, term);
     const parts = operation.type === 'run' ? new Unanswered(operation.run) : null;
-    this.#open.set(request, { leader, term, deadlineMs, isCovered: false, bytes, done, parts });
+    this.#open.set(request, { leader, term, deadlineMs, deadlineMsMax: Infinity, isCovered: false, bytes, done, parts });
     return { request, operation };
   }
 
@@ -104,7 +106,9 @@ export class ForwardTable {
   /** The connection to this member broke, so its answers may be lost. */
   unreachable(leader: MemberId, nowMs: number): void {
     for (const forwarded of this.#open.values()) {
-      if (forwarded.leader === leader) forwarded.deadlineMs = Math.min(forwarded.deadlineMs, nowMs + ORPHAN_WAIT_MS);
+      if (forwarded.leader !== leader) continue;
+      forwarded.deadlineMs = Math.min(forwarded.deadlineMs, nowMs + ORPHAN_WAIT_MS);
+      forwarded.deadlineMsMax = Math.min(forwarded.deadlineMsMax, nowMs + BUSY_MS_MAX);
     }
   }
 
@@ -127,7 +131,10 @@ export class ForwardTable {
   }
 
   expire(nowMs: number): void {
-    this.#giveUp((forwarded) => nowMs >= forwarded.deadlineMs, 'the leader did not answer in time');
+    this.#giveUp(
+      ({ deadlineMs, deadlineMsMax }) => nowMs >= Math.min(deadlineMs, deadlineMsMax),
+      'the leader did not answer in time',
+    );
   }
 
   abandon(message: string): void {

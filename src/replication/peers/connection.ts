@@ -36,7 +36,7 @@ export const REDIAL_DELAY_MS_MAX = 1000;
 export const STEADY_MS = 200;
 /**
  * If a connection accepts no bytes for this long while frames are waiting, the peer is unreachable: close the connection and
- * reconnect.
+ * reconnect. A busy leader is waited for, because the writes that were forwarded to it would get an unknown outcome.
  */
 export const STALL_MS = 3000;
 
@@ -264,7 +264,7 @@ export class PeerConnection {
     const check = (): void => {
       const link = this.#link;
       if (this.#state !== 'open' || !link) return;
-      if (link.waitingBytes > 0 && link.sentBytes === lastSentBytes) {
+      if (link.waitingBytes > 0 && link.sentBytes === lastSentBytes && !this.#events.isBusyLeader?.(this.peer.id)) {
         link.destroy();
         return;
       }

@@ -65,6 +65,8 @@ export interface PeerHandler {
   onExited(id: MemberId): void;
   /** The member is blocked by its disk, but makes progress (sign-of-life.ts). */
   onSignOfLife?(id: MemberId): void;
+  /** Whether the member is a leader that has said that it is busy, and so reads nothing for now. */
+  isBusyLeader?(id: MemberId): boolean;
   /** A member of another shard has connected. */
   onShardLink(link: ShardLink): ShardLinkEvents;
   /** A connection was rejected by the peer or by us. */

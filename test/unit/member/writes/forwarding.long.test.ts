@@ -7,7 +7,7 @@ import {
   decodeForwardAnswers,
   encodeForwardAnswers,
 } from '../../../../src/member/writes/forwarding.ts';
-import { FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
+import { BUSY_MS_MAX, FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
 import { NodeService } from '../../../../src/member/calls/node-service.ts';
 import type { Outcome } from '../../../../src/member/calls/command-service.ts';
 import { bulkReply } from '../../../../src/base/reply.ts';
@@ -133,6 +133,29 @@ test("S14: if the leader's connection is lost before it replies, the reply comes
   member.handler?.onInboundClosed(group.idOf(leader));
   await group.until('there is an outcome', () => outcome() !== null);
   expect(textOf(outcome())).toBe('1');
+});
+
+test.each([
+  ['has an unknown outcome in the end if its connection broke', true, 'unknown'],
+  ['waits if its connection holds', false, undefined],
+])('S18: a write for a leader that is busy again and again %s', async (_, breaks, type) => {
+  const group = await NodeGroup.create(3);
+  const [leader, member, other] = [group.leader()!, group.followers()[0]!, group.followers()[1]!];
+  let isSent = false;
+  group.passes = ({ frame }) => {
+    isSent ||= frame.type === 'forward-request';
+    return frame.type !== 'forward-request';
+  };
+  const outcome = group.begin(member, 'INCR', 'n');
+  await group.until('the write has left', () => isSent);
+  if (breaks) member.handler!.onInboundClosed(group.idOf(leader));
+  for (let ms = 0; ms <= BUSY_MS_MAX; ms += 2000) {
+    if (ms < BUSY_MS_MAX) expect(outcome()).toBeNull();
+    for (const from of [leader, other]) deliver(group, from, member, { type: 'busy', forMs: 500 });
+    expect([leader, other].map((each) => member.handler!.isBusyLeader!(group.idOf(each)))).toEqual([true, false]);
+    await group.time.advance(2000);
+  }
+  expect(outcome()?.type).toBe(type);
 });
 
 test('S14: a write that waits too long on the leader is rejected, and not executed later', async () => {

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { connect, createServer, Socket } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import {
   AnswerAssembler,
@@ -14,7 +16,7 @@ import { systemClock } from '../../../../src/system/clock.ts';
 import { systemRandom } from '../../../../src/system/random.ts';
 import { present } from '../../../../src/base/assert.ts';
 import type { Lane, PeerFrame } from '../../../../src/replication/peers/frame.ts';
-import { STALE_CONNECTION_AGE_MS } from '../../../../src/replication/peers/connection.ts';
+import { STALE_CONNECTION_AGE_MS, STALL_MS } from '../../../../src/replication/peers/connection.ts';
 import { encodeHello, encodeHelloAnswer, generateNonce } from '../../../../src/replication/peers/handshake.ts';
 import type { PeerIdentity, AcknowledgedPosition } from '../../../../src/replication/peers/handshake.ts';
 import { FrameSplitter, lengthPrefixed } from '../../../../src/replication/peers/length-prefix.ts';
@@ -42,6 +44,7 @@ class TestPeer implements PeerHandler {
   readonly alive: MemberId[] = [];
   readonly self: PeerIdentity;
   network: MemberNetwork | null = null;
+  isBusyLeader: (id: MemberId) => boolean = () => false;
 
   readonly onShardLink = (): never => {
     throw new Error('these tests have one shard');
@@ -95,10 +98,12 @@ const ports = new Map<string, number>();
 let aheadMs = 0;
 /** While true, the members' timers don't fire, so no member reconnects by itself. */
 let isFrozen = false;
+let stallMs = STALL_MS;
 const clock: Clock = {
   ...systemClock,
   monotonicMs: () => systemClock.monotonicMs() + aheadMs,
-  schedule: (delayMs, callback) => (isFrozen ? () => undefined : systemClock.schedule(delayMs, callback)),
+  schedule: (delayMs, callback) =>
+    isFrozen ? () => undefined : systemClock.schedule(delayMs === STALL_MS ? stallMs : delayMs, callback),
 };
 
 async function listen(peer: TestPeer, secret: string | (() => string | null) = 'a shared secret'): Promise<MemberNetwork> {
@@ -128,6 +133,7 @@ afterEach(async () => {
   ports.clear();
   aheadMs = 0;
   isFrozen = false;
+  stallMs = STALL_MS;
 });
 
 function protocol(text: string): PeerFrame {
@@ -382,6 +388,34 @@ describe('the network between members', () => {
     const outcome = frames.flatMap((frame) => (frame.type === 'forward-answer' ? assembler.push(frame) : []))[0]?.outcome;
     expect(outcome?.type === 'replied' && outcome.reply.type === 'bulk' && value.equals(outcome.reply.bytes)).toBe(true);
     expect(value.length).toBe(101 * 1024 * 1024);
+  });
+
+  test('S18: a connection that takes no bytes is closed, but not while it leads to a busy leader', async () => {
+    stallMs = 20;
+    const [a, b] = [new TestPeer('a'), new TestPeer('b')];
+    const network = await listen(a);
+    await listen(b);
+    const [port, sockets] = [ports.get(b.self.name)!, [] as Socket[]];
+    const relay = createServer((socket) => {
+      const onward = connect(port, '127.0.0.1');
+      for (const each of [socket, onward]) sockets.push(each.on('error', () => undefined));
+      socket.pipe(onward).pipe(socket);
+    });
+    await once(relay.listen(0, '127.0.0.1'), 'listening');
+    ports.set(b.self.name, (relay.address() as AddressInfo).port);
+    try {
+      await sendUntilTaken(a, b, protocol('first'), 'bulk');
+      await eventually('it has arrived', () => b.frames.length > 0);
+      let stalls = 0;
+      a.isBusyLeader = (id) => id === b.self.id && (stalls += 1) <= 5;
+      for (const socket of sockets) socket.unpipe().pause();
+      for (let left = 40; left > 0; left -= 1) network.send(b.self, 'bulk', protocol('x'.repeat(1_000_000)));
+      await eventually('the connection is closed', () => a.unreachable.length > 0);
+      expect(stalls).toBe(6);
+    } finally {
+      for (const socket of sockets) socket.destroy();
+      relay.close();
+    }
   });
 
   test('S17: a backlog of short frames reaches the socket in parts, because TLS copies each write twice', async () => {
