@@ -147,7 +147,7 @@ export class ReplyRoom {
 
   /** The longest reply that this reader may get while long ones wait. */
   shortReplyBytesOf(reader: Reader): number {
-    const isFull = this.#countedBytes > FULL_SHARE * this.#bytesMax || this.#budget.isNearLimit;
+    const isFull = this.#countedBytes > (this.#budget.isNearLimit ? CROWDED_SHARE : FULL_SHARE) * this.#bytesMax;
     return isFull ? Math.max(0, SHORT_REPLY_BYTES - reader.unreadBytes()) : LONG_REPLY_BYTES;
   }
 

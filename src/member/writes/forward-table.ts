@@ -9,7 +9,7 @@ import { operationBytes } from './operations.ts';
 import type { OrderedOperation } from './operations.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import type { ForwardedRequest } from './forwarding.ts';
-import { BUSY_MS_MAX, FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
+import { BLOCKED_MS_MAX, BUSY_MS_MAX, FORMER_LEADER_WAIT_MS, FORWARD_TIMEOUT_MS, ORPHAN_WAIT_MS } from '../settings/limits.ts';
 import type { RequestNumbers } from './request-numbers.ts';
 import { loggedPart, Unanswered, WHOLE } from '../runs/sent-run.ts';
 
@@ -17,7 +17,7 @@ interface Forwarded {
   readonly leader: MemberId;
   readonly term: number;
   deadlineMs: number;
-  /** Infinity unless the request or its answer may be lost. A leader that is often busy would then postpone the deadline forever. */
+  /** The request or its answer may be lost, and a leader that is often busy would then postpone the deadline forever. */
   deadlineMsMax: number;
   /** Whether a snapshot has replaced log entries that may contain the operation. */
   isCovered: boolean;
@@ -61,11 +61,12 @@ export class ForwardTable {
     const command = operation.type === 'read-after-write' ? operation.command : operation;
     const isScript = command.type === 'command' && command.definition.isScript;
     const deadlineMs = nowMs + FORWARD_TIMEOUT_MS + (isScript ? this.#scriptMsMax : 0);
+    const deadlineMsMax = deadlineMs + BLOCKED_MS_MAX;
     const bytes = operationBytes(operation);
     this.#bytes += bytes;
     this.#termMin = Math.min(this.#termMin, term);
     const parts = operation.type === 'run' ? new Unanswered(operation.run) : null;
-    this.#open.set(request, { leader, term, deadlineMs, deadlineMsMax: Infinity, isCovered: false, bytes, done, parts });
+    this.#open.set(request, { leader, term, deadlineMs, deadlineMsMax, isCovered: false, bytes, done, parts });
     return { request, operation };
   }
 

@@ -7,7 +7,7 @@ import {
   decodeForwardAnswers,
   encodeForwardAnswers,
 } from '../../../../src/member/writes/forwarding.ts';
-import { BUSY_MS_MAX, FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
+import { BLOCKED_MS_MAX, BUSY_MS_MAX, FORWARD_TIMEOUT_MS } from '../../../../src/member/settings/limits.ts';
 import { NodeService } from '../../../../src/member/calls/node-service.ts';
 import type { Outcome } from '../../../../src/member/calls/command-service.ts';
 import { bulkReply } from '../../../../src/base/reply.ts';
@@ -136,9 +136,9 @@ test("S14: if the leader's connection is lost before it replies, the reply comes
 });
 
 test.each([
-  ['has an unknown outcome in the end if its connection broke', true, 'unknown'],
-  ['waits if its connection holds', false, undefined],
-])('S18: a write for a leader that is busy again and again %s', async (_, breaks, type) => {
+  ['soon if its connection broke', true, BUSY_MS_MAX],
+  ['in the end', false, FORWARD_TIMEOUT_MS + BLOCKED_MS_MAX],
+])('S18: a lost write for a leader that is busy again and again gets an unknown outcome %s', async (_, breaks, waitMs) => {
   const group = await NodeGroup.create(3);
   const [leader, member, other] = [group.leader()!, group.followers()[0]!, group.followers()[1]!];
   let isSent = false;
@@ -149,13 +149,13 @@ test.each([
   const outcome = group.begin(member, 'INCR', 'n');
   await group.until('the write has left', () => isSent);
   if (breaks) member.handler!.onInboundClosed(group.idOf(leader));
-  for (let ms = 0; ms <= BUSY_MS_MAX; ms += 2000) {
-    if (ms < BUSY_MS_MAX) expect(outcome()).toBeNull();
+  for (let ms = 0; ms <= waitMs; ms += 2000) {
+    if (ms < waitMs) expect(outcome()).toBeNull();
     for (const from of [leader, other]) deliver(group, from, member, { type: 'busy', forMs: 500 });
     expect([leader, other].map((each) => member.handler!.isBusyLeader!(group.idOf(each)))).toEqual([true, false]);
     await group.time.advance(2000);
   }
-  expect(outcome()?.type).toBe(type);
+  expect(outcome()?.type).toBe('unknown');
 });
 
 test('S14: a write that waits too long on the leader is rejected, and not executed later', async () => {

@@ -66,7 +66,7 @@ test('many short replies in one turn are counted, and make further reads wait', 
   expect(clients.filter(({ disconnected }) => disconnected !== null)).toEqual([]);
 });
 
-test.each(['GET a', `MGET${' k'.repeat(40)}`])(
+test.each(['GET a', `MGET${' k'.repeat(200)}`])(
   'near the memory limit, reads that have begun wait until others are read: %#',
   (command) => {
     const { registry } = clientsWithRoomFor(64 * MIB);
@@ -85,6 +85,19 @@ test.each(['GET a', `MGET${' k'.repeat(40)}`])(
     }
   },
 );
+
+test('near the memory limit, new reads do not queue behind waiting ones once little is unread', () => {
+  const { registry, clients } = clientsWithRoomFor(64 * MIB);
+  const [slow, waiting, later] = clients;
+  registry.memory.isNearLimit = true;
+  get(slow, 9 * MIB);
+  get(waiting, 20_000);
+  expect(firstLine(waiting)).toBeUndefined();
+  firstLine(slow);
+  registry.unread.check();
+  get(later, 20_000);
+  expect(firstLine(later)).toBe('$20000');
+});
 
 test.each(['ECHO', 'PING'])('%s with a long argument waits for room, and its input stays counted', (name) => {
   const { registry } = clientsWithRoomFor(8 * MIB);
