@@ -145,10 +145,10 @@ export class ReplyRoom {
     this.#reservedBytes -= bytes;
   }
 
-  /** The longest reply that this reader may get while long ones wait. */
-  shortReplyBytesOf(reader: Reader): number {
+  /** The longest reply that a reader with this much unread may get while long ones wait. */
+  shortReplyBytesBeside(unreadBytes: number): number {
     const isFull = this.#countedBytes > (this.#budget.isNearLimit ? CROWDED_SHARE : FULL_SHARE) * this.#bytesMax;
-    return isFull ? Math.max(0, SHORT_REPLY_BYTES - reader.unreadBytes()) : LONG_REPLY_BYTES;
+    return isFull ? Math.max(0, SHORT_REPLY_BYTES - unreadBytes) : LONG_REPLY_BYTES;
   }
 
   /** Whether a reply of a known length fits now. If not, room is made as if it waited, because its client will ask again. */

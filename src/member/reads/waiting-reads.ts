@@ -13,6 +13,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { MemoryBudget } from '../../base/memory/budget.ts';
 import { NULL_ARRAY } from '../../base/reply.ts';
 import type { Reply } from '../../base/reply.ts';
+import { CROWDED } from '../calls/command-service.ts';
 import type { Outcome, OutcomeCallback } from '../calls/command-service.ts';
 import { DELAY_MS_MAX, TICK_MS } from '../settings/limits.ts';
 import type { Replica } from '../replica/replica.ts';
@@ -139,17 +140,29 @@ export class WaitingReads implements ReplicaComponent {
     for (const read of [...this.#open]) this.#finish(read, { type: 'refused', code: 'LOADING', message });
   }
 
-  /** Runs it like a read that doesn't wait, whose reply can be streamed. */
-  #run(read: WaitingRead, isWoken = false): void {
+  /**
+   * Runs it like a read that doesn't wait: its reply can be streamed, and a long one waits for room (rule S17). A session can't arrange
+   * that, because it would keep the room for as long as the read then blocks.
+   */
+  #run(read: WaitingRead, isWoken = false, hasRoom = false): void {
     const { command } = read;
+    const { replies } = this.#memory;
+    const reservedBytes = hasRoom ? REPLY_BYTES_MAX : 0;
     let repeated = command;
     const beforeRun = (): number => {
       repeated = this.#replica.state.repeated(command);
-      return read.replyBytesMax?.() ?? REPLY_BYTES_MAX;
+      const bytesMax = read.replyBytesMax?.() ?? REPLY_BYTES_MAX;
+      return hasRoom || !replies.isCrowded ? bytesMax : replies.shortReplyBytesBeside(0);
     };
+    replies.reserve(reservedBytes);
     this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
+      replies.release(reservedBytes);
       if (!this.#open.has(read)) return;
-      if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
+      if (outcome.type === 'refused' && outcome.code === CROWDED)
+        replies.whenRoom(() => {
+          if (this.#open.has(read)) this.#run(read, isWoken, true);
+        });
+      else if (outcome.type === 'replied' && outcome.reply === NULL_ARRAY) this.#wait(read, repeated);
       // Its caller would repeat it with `$`, and skip the entries that have woken it.
       else if (isWoken && outcome.type !== 'replied') this.#reply(read, REPLY_TOO_LONG);
       else this.#finish(read, outcome);

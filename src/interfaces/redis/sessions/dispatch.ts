@@ -222,7 +222,7 @@ export class SessionDispatch {
   #runWithRoom(command: Handlers, words: Words): void {
     const { unread } = this.#environment.registry;
     const bytes = commandBytes(words);
-    if (bytes <= SHORT_REPLY_BYTES || !unread.isCrowded || bytes <= unread.shortReplyBytesOf(this.#client)) {
+    if (bytes <= SHORT_REPLY_BYTES || !unread.isCrowded || bytes <= unread.shortReplyBytesBeside(this.#client.unreadBytes())) {
       this.#runLocal(command, words);
       return;
     }

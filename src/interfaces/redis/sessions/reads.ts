@@ -111,12 +111,12 @@ export class SessionReads {
     if (this.isBehind && memory.isShort && !this.#hasRoom) return 0;
     if (this.#hasRoom || !(this.isBehind || unread.isCrowded)) return STREAMED;
     // It has reserved room for short values only.
-    if (reservedBytes > 0 && unread.shortReplyBytesOf(this.#client) >= LONG_REPLY_BYTES) return STREAMED;
+    if (reservedBytes > 0 && unread.shortReplyBytesBeside(this.#client.unreadBytes()) >= LONG_REPLY_BYTES) return STREAMED;
     const { clientUnreadBytesMax } = this.#environment.limits;
     return Math.max(
       // The process may have grown since that room was reserved.
       memory.isNearLimit ? 0 : reservedBytes,
-      Math.min(unread.shortReplyBytesOf(this.#client), clientUnreadBytesMax / 2 - this.#client.unreadBytes()),
+      Math.min(unread.shortReplyBytesBeside(this.#client.unreadBytes()), clientUnreadBytesMax / 2 - this.#client.unreadBytes()),
     );
   }
 }

@@ -71,3 +71,44 @@ test.each(Object.entries(READS))('readers in %s wait while the replies of a foll
   replies.count();
   await group.until('all have it', () => countServed() === READERS, 1000);
 });
+
+async function withCrowdedRoom() {
+  const group = await NodeGroup.create(1, { segmentBytes: 4 * 1024 * 1024, cacheBytesMax: 8 * 1024 * 1024 });
+  const leader = present(group.leader(), 'elected');
+  await group.run(leader, 'XADD', 'long', '*', 'body', EVENT);
+  await group.run(leader, 'XADD', 'short', '*', 'body', 'brief');
+  const { replies } = present(leader.node, 'a leader').memory;
+  replies.configuredBytes = 60 * 1024 * 1024;
+  const slow = { unreadBytes: () => 50 * 1024 * 1024, disconnectSlowReader: () => undefined };
+  replies.readers.add(slow);
+  replies.count();
+  const read = async (stream: string): Promise<MemberClient> => {
+    const client = await new MemberClient(group, leader).send(`XREAD BLOCK 0 STREAMS ${stream} 0`);
+    await group.time.advance(100);
+    return client;
+  };
+  const makeRoom = async (): Promise<void> => {
+    replies.readers.delete(slow);
+    replies.proceed();
+    await group.time.advance(100);
+  };
+  return { group, leader, replies, read, makeRoom };
+}
+
+test('an XREAD that finds long entries at once waits for room, and one that finds short ones does not', async () => {
+  const { read, makeRoom } = await withCrowdedRoom();
+  const [long, short] = [await read('long'), await read('short')];
+  expect([long.takeOutput().length, short.takeOutput().includes('brief')]).toEqual([0, true]);
+  await makeRoom();
+  expect(long.takeOutput().includes(EVENT)).toBe(true);
+});
+
+test('an XREAD whose entries are gone when it gets room blocks, and gives the room back', async () => {
+  const { group, leader, replies, read, makeRoom } = await withCrowdedRoom();
+  const client = await read('long');
+  await group.run(leader, 'DEL', 'long');
+  await makeRoom();
+  expect([client.takeOutput().length, replies.isCrowded]).toEqual([0, false]);
+  await group.run(leader, 'XADD', 'long', '*', 'body', 'later');
+  await group.until('it has the next entry', () => client.takeOutput().includes('later'));
+});
