@@ -29,6 +29,21 @@ export function ownCopies(all: readonly Buffer[]): Buffer[] {
   });
 }
 
+const KEPT_SLAB_BYTES = 8 * 1024;
+let [keptSlab, keptEnd] = [Buffer.alloc(0), 0];
+
+/**
+ * For the many short copies that stay until their entry is committed. They only share memory with each other. In Node's pool, each could
+ * keep 64 KiB of the records that were read around it (rule S17).
+ */
+export function keptCopy(bytes: Buffer): Buffer {
+  if (bytes.length > KEPT_SLAB_BYTES / 8) return ownCopy(bytes);
+  if (keptEnd + bytes.length > keptSlab.length) [keptSlab, keptEnd] = [Buffer.allocUnsafeSlow(KEPT_SLAB_BYTES), 0];
+  copyBytes(bytes, 0, keptSlab, keptEnd, bytes.length);
+  keptEnd += bytes.length;
+  return keptSlab.subarray(keptEnd - bytes.length, keptEnd);
+}
+
 type ViewClass = new (memory: ArrayBufferLike, byteOffset: number, length: number) => Buffer;
 
 /**

@@ -2,6 +2,7 @@
  * The replicated state, as commands and entries change it. On the leader, each change is also recorded for the log, and so is its inverse.
  */
 import { assert, present } from '../../base/assert.ts';
+import { keptCopy } from '../../base/bytes.ts';
 import { DATABASES_MIN } from '../../base/databases.ts';
 import { errorReply } from '../../base/reply.ts';
 import type { SpaceName, WatchedRow } from '../../base/space.ts';
@@ -511,7 +512,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
     this.#waiters.keyChanged(key, type);
     if (type !== 'stream') return;
     // Without its key, readers check all streams, which is better than many copies of a long key.
-    const named = this.budget.spendAnnouncedBytes(key.bytes.length) ? Buffer.from(key.bytes) : null;
+    const named = this.budget.spendAnnouncedBytes(key.bytes.length) ? keptCopy(key.bytes) : null;
     this.announce({ type: 'stream', database: key.database, key: named });
   }
 
@@ -792,7 +793,7 @@ export class Keyspace extends ReplicatedSettings implements KeyspaceWriter {
   notify(eventClass: EventClass, event: string, key: Key): void {
     if (!this.notifiedEvents.includes(eventClass) || this.shard?.serves(slotAt(key.position)) === false) return;
     if (this.budget.spendAnnouncedBytes(key.bytes.length))
-      this.announce({ type: 'event', database: key.database, event, key: Buffer.from(key.bytes) });
+      this.announce({ type: 'event', database: key.database, event, key: keptCopy(key.bytes) });
   }
 
   expire(key: Key): void {

@@ -37,12 +37,17 @@ export function encodeBlock(block: Buffer, deflated: Buffer): Buffer {
   return stored;
 }
 
-/** The result may be a view of the stored bytes. Null if they are not a block. */
+/**
+ * The result may be a view of the stored bytes. Null if they are not a block.
+ *
+ * Blocks stay out of Node's pool of buffers (rule S17). There, a short key or reply that is copied from one would keep all of it in memory.
+ */
 export function decodeBlock(stored: Buffer): Buffer | null {
   try {
     const [length, body] = [stored.readUInt32LE(1), stored.subarray(HEADER_BYTES)];
     willAllocate(length);
-    const block = stored[0] === CODEC.deflate ? inflateRawSync(body, { chunkSize: length + constants.Z_MIN_CHUNK }) : body;
+    const chunkSize = Math.max(length + constants.Z_MIN_CHUNK, Buffer.poolSize / 2);
+    const block = stored[0] === CODEC.deflate ? inflateRawSync(body, { chunkSize }) : body;
     return block.length === length ? block : null;
   } catch {
     return null;

@@ -102,7 +102,7 @@ export function readBlock(pages: Pages, layer: Layer, block: number): Buffer {
   const [recent = new Map<string, Buffer>(), name] = [decodedBlocks.get(pages.store), `${layer.id} ${block}`];
   const known = recent.get(name);
   if (known) return known;
-  const stored = Buffer.allocUnsafe(end - start);
+  const stored = Buffer.allocUnsafeSlow(end - start);
   readBlob(pages, data, start, end, stored, 0, true);
   const result = decoded(stored, data.root);
   if (recent.size >= Math.min(DECODED_BLOCKS_MAX, pages.cache.expectedCountMax / 4))

@@ -1,7 +1,8 @@
 /** The inverses of the changes that the leader has made for one entry, until that entry is committed (rule S27). */
 import { present } from '../../../base/assert.ts';
 import { willAllocate } from '../../../base/memory/allocations.ts';
-import { copyBytes } from '../../../base/bytes.ts';
+import { copyBytes, keptCopy } from '../../../base/bytes.ts';
+import { OWN_MEMORY_BYTES_MIN } from '../../../base/free-memory.ts';
 import { Journal } from '../../pages/journal.ts';
 import { KeyRecord, typeOfTag } from '../keys/entry.ts';
 import type { Entry, RecordFacts } from '../keys/entry.ts';
@@ -24,8 +25,6 @@ const IS_COLD = 0xff;
 const FACT_BYTES = 8;
 const NO_DEADLINE = -1;
 
-/** After this many steps, short keys are copied into the records, where they need a fraction of the memory of their objects. */
-const OBJECT_STEPS_MAX = 4096;
 /** Approximate memory of a place in the lists, and of a key or function in it. */
 const STEP_BYTES = 30;
 const OBJECT_BYTES = 200;
@@ -66,17 +65,21 @@ export class UndoLog {
 
   /** Call before a key's record changes. */
   addRecord(key: Key, before: Entry | undefined): void {
-    const step =
-      this.length > OBJECT_STEPS_MAX && key.bytes.length <= CURSOR_KEY_BYTES_MAX
-        ? this.#pack(key.database, key.bytes, 0, key.bytes.length)
-        : key;
+    const step = this.#stepOf(key);
     if (!before) this.#push(step, NO_RECORD);
     else if (before.isCold)
       this.#push(step, this.#noteCold(before.tag, before.length, before.deadlineMs, before.fieldDeadlineMs));
     else this.#push(step, this.#copy(before.tag, before.references, before.bytes, before.payloadStart, before.end));
   }
 
-  /** The same for a key that is missing or has a short string. */
+  /** Copies the key, unless it is too long to share its memory with other buffers (rule S17). */
+  #stepOf(key: Key): Key | number {
+    const { bytes, database, position } = key;
+    if (bytes.length <= CURSOR_KEY_BYTES_MAX) return this.#pack(database, bytes, 0, bytes.length);
+    return bytes.length < OWN_MEMORY_BYTES_MIN ? new Key(keptCopy(bytes), database, position) : key;
+  }
+
+  /** The same as `addRecord`, for a key that is missing or has a short string. */
   addShort(key: KeyCursor): void {
     const step = this.#pack(key.database, key.keyBytes, key.keyStart, key.keyEnd);
     if (!key.exists) this.#push(step, NO_RECORD);
