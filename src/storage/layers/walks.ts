@@ -28,8 +28,8 @@ const MARKS_BETWEEN_JUMPS = 256;
 const EXPECTED_RECORDS_MIN = 100;
 const EXPECTED_WALKS = 4;
 
-/** The records of the keys in an interval, in order. @throws PageDamagedError */
-export function* placesIn(table: Table, first = 0, last = LAST_ORDER): Places {
+/** The records of the keys in an interval, in order. @param onMark called for each deleted key that it passes @throws PageDamagedError */
+export function* placesIn(table: Table, first = 0, last = LAST_ORDER, onMark?: () => void): Places {
   for (let from = first; from <= last && table.size > 0;) {
     const top = new TreeSource(table.top, from);
     const merges = mergesIn(table, { first: from, last }, [top], (range) => range.layers);
@@ -38,6 +38,7 @@ export function* placesIn(table: Table, first = 0, last = LAST_ORDER): Places {
     for (const merge of merges) {
       for (let place = merge.next(); place && from === Infinity; place = merge.next()) {
         marks = place.tag === DELETED ? marks + 1 : 0;
+        if (marks > 0) onMark?.();
         if (marks === 0) yield place;
         else if (marks % MARKS_BETWEEN_JUMPS === 0) from = jumpFrom(table, place.order) ?? Infinity;
       }

@@ -65,6 +65,18 @@ interface Sample {
   readonly candidates: Candidate[];
   /** How many records were looked at. */
   seen: number;
+  /** The deleted keys between them. Until their layers are merged, they cost as much to pass. */
+  marks: number;
+}
+
+function emptySample(): Sample {
+  return { candidates: [], seen: 0, marks: 0 };
+}
+
+function addTo(sample: Sample, { candidates, seen, marks }: Sample): void {
+  sample.candidates.push(...candidates);
+  sample.seen += seen;
+  sample.marks += marks;
 }
 
 interface Run extends Sample {
@@ -87,7 +99,7 @@ export class Victims {
   /** The search finds keys so often that it only advances as victims are needed, if necessary within a command. */
   #findsSoon = false;
   /** What the search has found since it last chose victims. */
-  #found: Sample = { candidates: [], seen: 0 };
+  #found = emptySample();
   #draws = 0;
   #isPreparing = false;
 
@@ -162,18 +174,18 @@ export class Victims {
     return Math.max(LIST_BYTES_MIN, LIST_SHARE_OF_CACHE * this.#keyspace.pages.cache.bytesMax);
   }
 
-  #worstOf({ candidates, seen }: Sample): Candidate[] {
+  #worstOf({ candidates, seen, marks }: Sample): Candidate[] {
     candidates.sort((left, right) => left.score - right.score || right.revision - left.revision);
     const affordable = this.#keyspace.pages.isCached
       ? 0
-      : Math.min(candidates.length * COLD_VICTIMS_SHARE_MAX, seen / COLD_RECORDS_PER_VICTIM);
+      : Math.min(candidates.length * COLD_VICTIMS_SHARE_MAX, (seen + marks) / COLD_RECORDS_PER_VICTIM);
     return candidates.slice(-Math.ceil(Math.max(affordable, candidates.length * VICTIMS_SHARE)));
   }
 
   /** Chooses victims and loads their pages while the thread does other work. */
   async #prepare(): Promise<void> {
     const keyspace = this.#keyspace;
-    const sample: Sample = { candidates: [], seen: 0 };
+    const sample = emptySample();
     this.#isPreparing = true;
     // The current command has to end first.
     await Promise.resolve();
@@ -196,18 +208,17 @@ export class Victims {
   /** One step of the search, which chooses victims as it finds keys. It can run as an attempt. */
   search(recordsMax: number): void {
     const [found, run] = [this.#found, this.#searchNext(recordsMax)];
-    found.candidates.push(...run.candidates);
-    found.seen += run.seen;
+    addTo(found, run);
     if (found.seen >= SAMPLED_RECORDS_MAX) this.#findsSoon = false;
     if (this.#isListing && (found.candidates.length < COLD_SAMPLE_KEYS_MIN || found.seen < COLD_SAMPLE_RECORDS)) return;
     // The complete list offers a better choice.
     if (this.#chosen.length < PREPARED_VICTIMS_MIN) this.#chosen.unshift(...this.#worstOf(found));
-    this.#found = { candidates: [], seen: 0 };
+    this.#found = emptySample();
   }
 
   #searchNext(recordsMax: number): Sample {
     const list = this.#list;
-    if (!list?.next) return { candidates: [], seen: 0 };
+    if (!list?.next) return emptySample();
     const run = this.#collect(this.#keyspace.databaseAt(list.next.database), list.next, recordsMax, Infinity);
     list.advanceTo(run.end);
     for (const { key, ...version } of run.keys) this.#note(key, version);
@@ -241,7 +252,7 @@ export class Victims {
 
   #sample(): Sample {
     const total = this.#recordCount;
-    const sample: Sample = { candidates: [], seen: 0 };
+    const sample = emptySample();
     while (!this.#isEnough(sample) && sample.seen < Math.min(SAMPLED_RECORDS_MAX, total / 4))
       this.#addRun(sample, this.#draw(2 ** 32));
     if (this.#isEnough(sample)) {
@@ -251,7 +262,7 @@ export class Victims {
     this.#beginList();
     this.#findsSoon = false;
     if (this.#keyspace.expiry.isSliced && total > SEARCHED_AT_ONCE_MAX) return sample;
-    const all: Sample = { candidates: [], seen: 0 };
+    const all = emptySample();
     while (this.#isListing) all.candidates.push(...this.#searchNext(SEARCH_STEP_RECORDS).candidates);
     return all;
   }
@@ -266,10 +277,10 @@ export class Victims {
     return this.#databases.reduce((sum, { records }) => sum + records.size, 0);
   }
 
-  /** Whether most of what was read for this sample is durable, and the evictable keys would fit into a list. */
-  #isWorthListing({ candidates, seen }: Sample): boolean {
+  /** Whether most of what was read for this sample is durable or deleted, and the evictable keys would fit into a list. */
+  #isWorthListing({ candidates, seen, marks }: Sample): boolean {
     const bytes = candidates.reduce((sum, { key }) => sum + LISTED_KEY_BYTES + key.bytes.length, 0);
-    const isSparse = candidates.length < LISTED_SHARE_MAX * seen;
+    const isSparse = candidates.length < LISTED_SHARE_MAX * (seen + marks);
     return !this.#list && isSparse && (bytes / seen) * this.#recordCount < this.#listBytesMax / 2;
   }
 
@@ -294,7 +305,7 @@ export class Victims {
   /** It reads nothing. Empty unless the list is complete. */
   #sampleOfList(): Sample {
     const listed = this.#isListing ? [] : (this.#list?.sample(LISTED_SAMPLE_KEYS, this.#draw(2 ** 32)) ?? []);
-    return { candidates: listed.flatMap(({ key, ...version }) => this.#candidate(key, version) ?? []), seen: 0 };
+    return { ...emptySample(), candidates: listed.flatMap(({ key, ...version }) => this.#candidate(key, version) ?? []) };
   }
 
   #isEnough({ candidates, seen }: Sample): boolean {
@@ -321,14 +332,17 @@ export class Victims {
         factor > 1 ? COLD_SAMPLE_RECORDS - (sample.seen % COLD_SAMPLE_RECORDS) : RUN_RECORDS_MAX,
         factor * RUN_KEYS,
       );
-    sample.candidates.push(...(run?.candidates ?? []));
-    sample.seen += 1 + (run?.seen ?? RUN_RECORDS_MAX);
+    if (run) addTo(sample, run);
+    sample.seen += 1 + (run ? 0 : RUN_RECORDS_MAX);
   }
 
   /** The matching keys in an interval, until there are `keysMax`. */
   #collect({ records, number }: Database, { first, last }: Interval, recordsMax: number, keysMax: number): Run {
-    const run: Run = { candidates: [], seen: 0, keys: [], end: null };
-    for (const place of skippingDamage(first, (order) => placesIn(records, order, last))) {
+    const run: Run = { ...emptySample(), keys: [], end: null };
+    const onMark = (): void => {
+      if (run.marks++ % 16 === 0) this.#keyspace.pace.count(2);
+    };
+    for (const place of skippingDamage(first, (order) => placesIn(records, order, last, onMark))) {
       if ((run.keys.length >= keysMax || run.seen >= recordsMax) && place.order > first) return { ...run, end: place.order };
       if (run.seen++ % 16 === 0) this.#keyspace.pace.count(2);
       const entry = new Entry(place, records.pages);

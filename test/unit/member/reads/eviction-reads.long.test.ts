@@ -6,7 +6,7 @@ import { EvictionSettings } from '../../../../src/storage/keyspace/eviction/sett
 import { MemberClient } from '../../../support/member-client.ts';
 import { memoryPages } from '../../../support/memory-pages.ts';
 import { NodeGroup } from '../../../support/node-group.ts';
-import { handFor } from '../../storage/layers/model.ts';
+import { coolAll, handFor } from '../../storage/layers/model.ts';
 import { Driver, stateAt } from '../../storage/keyspace/driver.ts';
 
 const valueOf = (key: string): string => createHash('shake128', { outputLength: 300 }).update(key).digest('base64');
@@ -56,4 +56,27 @@ test('while a top that exceeds the cache is cooled, evictions search the part th
   for (let number = 0; number < 200; number += 1) expect(set([`cache:${90_000 + number}`])).toBe('+OK');
   expect(state.counts.evictedKeys).toBeGreaterThanOrEqual(200);
   expect((counts.misses + counts.readAhead - before) / 200).toBeLessThan(4);
+});
+
+test('a write that evicts the last keys among many deleted ones reads the table only about twice', async () => {
+  const driver = new Driver(stateAt(5, memoryPages(1024 * 1024)));
+  const { state } = driver;
+  const keys = Array.from({ length: 60_000 }, (_, at) => `k${at}`);
+  for (let first = 0; first < keys.length; first += 3000)
+    driver.run('MSET', ...keys.slice(first, first + 3000).flatMap((key) => [key, valueOf(key)]));
+  await coolAll(state);
+  for (let first = 3000; first < keys.length; first += 3000) driver.run('DEL', ...keys.slice(first, first + 3000));
+  driver.apply({ type: 'eviction', text: new EvictionSettings({ policy: 'allkeys-lru' }).text });
+  state.workInBackground();
+  driver.dataBytesMax = state.dataBytes;
+  const { counts } = state.pages.cache;
+  const readsOf = (work: () => unknown): number => {
+    const before = counts.misses + counts.readAhead;
+    work();
+    return counts.misses + counts.readAhead - before;
+  };
+  const walk = readsOf(() => driver.read('KEYS none*'));
+  const eviction = readsOf(() => expect(driver.run('SET', 'long', 'v'.repeat(Math.floor(0.9 * state.dataBytes)))).toBe('+OK'));
+  expect(state.keys).toBeLessThan(400);
+  expect(eviction / walk).toBeLessThan(3);
 });
