@@ -157,6 +157,8 @@ export class WaitingReads implements ReplicaComponent {
     replies.reserve(reservedBytes);
     this.#reads.read({ type: 'read', command, replyBytesMax: beforeRun }, (outcome) => {
       replies.release(reservedBytes);
+      // Nothing else starts the next one soon if the reply leaves for another shard, or if there is none.
+      if (hasRoom) this.#clock.schedule(0, () => replies.proceed());
       if (!this.#open.has(read)) return;
       if (outcome.type === 'refused' && outcome.code === CROWDED)
         replies.whenRoom(() => {

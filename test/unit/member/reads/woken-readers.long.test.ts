@@ -103,8 +103,9 @@ test('an XREAD that finds long entries at once waits for room, and one that find
   expect(long.takeOutput().includes(EVENT)).toBe(true);
 });
 
-test('an XREAD whose entries are gone when it gets room blocks, and gives the room back', async () => {
+test('readers whose entries are gone when they get room block, and pass the room on', async () => {
   const { group, leader, replies, read, makeRoom } = await withCrowdedRoom();
+  await read('long');
   const client = await read('long');
   await group.run(leader, 'DEL', 'long');
   await makeRoom();
